@@ -1,26 +1,62 @@
+using System;
+using System.Diagnostics;
+using System.Globalization;
 using System.IO;
+using System.Threading.Tasks;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 using Xunit;
+using Xunit.Abstractions;
 
 namespace Testbed.Tests.Orders.Coyote;
 
 /// <summary>
 /// The second opinion on orders of events; `testbed explore` is the first, and much faster.
 /// </summary>
-public sealed class CoyoteTests
+public sealed class CoyoteTests(ITestOutputHelper output)
 {
-    [Fact]
-    public void A_small_cluster_keeps_its_promises_in_orders_that_Coyote_chooses()
+    private static readonly uint Iterations = uint.Parse(
+        Environment.GetEnvironmentVariable("COYOTE_ITERATIONS") ?? "20", CultureInfo.InvariantCulture);
+
+    [Theory]
+    [InlineData("prioritization")]
+    [InlineData("probabilistic")]
+    [InlineData("random")]
+    public void A_small_cluster_keeps_its_promises_in_orders_that_Coyote_chooses(string name)
     {
         var run = new CoyoteRun(SmallPlan.Of);
-        var strategy = CoyoteRun.Configure(iterations: 20).WithPrioritizationStrategy(isFair: false, 10);
+        var strategy = name switch
+        {
+            "prioritization" => CoyoteRun.Configure(Iterations).WithPrioritizationStrategy(isFair: false, 10),
+            "probabilistic" => CoyoteRun.Configure(Iterations).WithProbabilisticStrategy(3),
+            _ => CoyoteRun.Configure(Iterations).WithRandomStrategy(),
+        };
         if (run.Explore(strategy) is { } trace)
         {
             File.WriteAllText("coyote.trace", trace);
             Assert.Fail($"{run.Problem}\n{SavedPlan.Of(run.Plan!)}\nthe same with Coyote: "
                 + $"COYOTE_TRACE={Path.GetFullPath("coyote.trace")} dotnet test");
         }
+        Assert.Null(run.Problem);
+    }
+
+    [Fact]
+    public async Task A_trace_gives_the_same_hash_in_another_process()
+    {
+        var run = new CoyoteRun(SmallPlan.Of) { FailsAlways = true };
+        var path = Path.GetFullPath("replayed.trace");
+        await File.WriteAllTextAsync(path, run.Explore(CoyoteRun.Configure(1).WithRandomStrategy()));
+        Assert.NotEmpty(run.Plan!.Order!.Picks);
+
+        string[] arguments =
+        [
+            "test", typeof(CoyoteTests).Assembly.Location, "--logger", "console;verbosity=detailed",
+            "--filter", nameof(A_saved_trace_breaks_no_promise_any_more),
+        ];
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
+        start.Environment["COYOTE_TRACE"] = path;
+        using var other = Process.Start(start)!;
+        Assert.Contains($"hash={run.Report!.Hash:x16}", await other.StandardOutput.ReadToEndAsync());
     }
 
     [Fact]
@@ -41,5 +77,6 @@ public sealed class CoyoteTests
     {
         var run = new CoyoteRun(SmallPlan.Of);
         Assert.False(run.Replay(File.ReadAllText(TraceFactAttribute.Path!)), run.Problem);
+        output.WriteLine($"hash={run.Report?.Hash:x16}");
     }
 }
