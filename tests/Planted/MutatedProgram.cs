@@ -25,16 +25,19 @@ internal sealed class MutatedProgram : IDisposable
         return program;
     }
 
-    /// <summary>Runs a command to its end.</summary>
-    public async Task<(int ExitCode, string Output)> Run(params string[] arguments)
-    {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(Folder, "testbed.dll"), .. arguments])
+    /// <summary>A command of the program, with its standard output redirected.</summary>
+    public ProcessStartInfo Command(params string[] arguments) =>
+        new("dotnet", [Path.Combine(Folder, "testbed.dll"), .. arguments])
         {
             RedirectStandardOutput = true,
             UseShellExecute = false,
             WorkingDirectory = Folder,
         };
-        using var process = Process.Start(start)!;
+
+    /// <summary>Runs a command to its end.</summary>
+    public async Task<(int ExitCode, string Output)> Run(params string[] arguments)
+    {
+        using var process = Process.Start(Command(arguments))!;
         try
         {
             var output = await process.StandardOutput.ReadToEndAsync().WaitAsync(Limit);

@@ -1,7 +1,6 @@
 using System;
-using System.Globalization;
+using System.Diagnostics;
 using System.IO;
-using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -9,13 +8,13 @@ using Xunit;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// Compares how soon a sweep finds each planted bug with and without orders of events. Each test adds a row
-/// to order-gain.tsv beside the assembly: the bug, then first seed and seconds of one processor for both.
+/// Measures how soon drawn plans find each planted bug, in time order and with the portfolio of orders. Each
+/// test adds a row to order-gain.tsv beside the assembly: the bug, then the first failing seed and the
+/// seconds of processor time for both searches.
 /// </summary>
-public sealed partial class OrderGainTests
+public sealed class OrderGainTests
 {
-    private static string Minutes { get; } =
-        Environment.GetEnvironmentVariable("TESTBED_SWEEP_MINUTES") ?? "10";
+    private static readonly TimeSpan ProcessorTimeMax = TimeSpan.FromMinutes(10);
 
     [LongTheory]
     [MemberData(nameof(PlantedBugs.Names), MemberType = typeof(PlantedBugs))]
@@ -23,31 +22,38 @@ public sealed partial class OrderGainTests
     {
         var bug = PlantedBugs.Find(name);
         using var program = MutatedProgram.Build(bug);
-        var inTime = await Sweep("none");
-        var drawn = await Sweep("half");
-        var row = $"{name}\t{inTime.Seed}\t{inTime.Seconds}\t{drawn.Seed}\t{drawn.Seconds}\n";
+        var inTime = await Search(program, bug, "none");
+        var ordered = await Search(program, bug, "all");
+        var row = $"{name}\t{inTime.Seed}\t{inTime.Seconds:F0}\t{ordered.Seed}\t{ordered.Seconds:F0}\n";
         await File.AppendAllTextAsync(Path.Combine(AppContext.BaseDirectory, "order-gain.tsv"), row);
-        Assert.True(drawn.Seed is not null || inTime.Seed is null, row);
-
-        async Task<(string? Seed, double Seconds)> Sweep(string orders)
-        {
-            string[] mode = bug.Mode is { } told ? ["--mode", told.ToString().ToLowerInvariant()] : [];
-            var (_, output) = await program.Run(
-            [
-                "sim", "sweep", "--seeds", "1..1000000", "--fail-fast", "--jobs", "1", "--minutes", Minutes,
-                "--orders", orders, "--failures", $"found-{orders}", .. mode,
-            ]);
-            var failure = Failure().Match(output);
-            var seconds = Wall().Match(output).Groups["seconds"].Value;
-            return (
-                failure.Success ? failure.Groups["seed"].Value : null,
-                double.Parse(seconds, CultureInfo.InvariantCulture));
-        }
+        Assert.True(ordered.Seed is not null || inTime.Seed is null, row);
     }
 
-    [GeneratedRegex(@"^seed (?<seed>\d+) broke", RegexOptions.Multiline, 1_000)]
-    private static partial Regex Failure();
-
-    [GeneratedRegex(@"wall=(?<seconds>[\d.]+)s", RegexOptions.None, 1_000)]
-    private static partial Regex Wall();
+    /// <summary>Runs all seeds in one process, so that other load on the machine does not count.</summary>
+    private static async Task<(string? Seed, double Seconds)> Search(
+        MutatedProgram program, PlantedBug bug, string orders)
+    {
+        string[] mode = bug.Mode is { } told ? ["--mode", told.ToString().ToLowerInvariant()] : [];
+        var command = program.Command(["sim", "run", "--seed", "1..100000", "--orders", orders, .. mode]);
+        command.Environment["DOTNET_TieredCompilation"] = "0";
+        using var process = Process.Start(command)!;
+        try
+        {
+            while (process.TotalProcessorTime < ProcessorTimeMax)
+            {
+                var line = await process.StandardOutput.ReadLineAsync();
+                Assert.NotNull(line);
+                if (line.Split(' ') is ["seed", var seed, "FAILED", ..])
+                {
+                    return (seed, process.TotalProcessorTime.TotalSeconds);
+                }
+            }
+            return (null, ProcessorTimeMax.TotalSeconds);
+        }
+        finally
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+        }
+    }
 }
