@@ -122,9 +122,9 @@ internal static class PlantedGroupBugs
                 "Group.Find(wish.MemberId)!.Renew(_host.Now);",
                 "Group.Find(wish.MemberId)?.Renew(_host.Now);"),
             new(
-                "engine/Node/Groups/Classic/ClassicMembership.cs",
-                "group.Find(memberId)!.Renew(host.Now);",
-                "group.Find(memberId)?.Renew(host.Now);"),
+                ClassicMembers,
+                "Group.Find(memberId)!.Renew(_host.Now);",
+                "Group.Find(memberId)?.Renew(_host.Now);"),
         ]),
 
         // Groups go on while their log is being closed: the next start does not take it.

@@ -100,7 +100,7 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
             }
             if (deleted.Count + changed.Count > 0)
             {
-                partition.Groups.Consumer.OnTopicsChanged(changed);
+                partition.Groups.OnTopicsChanged(changed);
             }
         }
     }

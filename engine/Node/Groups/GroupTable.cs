@@ -23,7 +23,6 @@ public sealed class GroupTable
         _protocols = new ProtocolChange(terms, host);
         Replay = new GroupReplay(this, terms, host);
         Classic = new ClassicRequests(this, _protocols, terms);
-        Consumer = new ConsumerRequests(this, _protocols);
         Offsets = new OffsetRequests(this, host);
     }
 
@@ -35,11 +34,43 @@ public sealed class GroupTable
 
     public ClassicRequests Classic { get; }
 
-    public ConsumerRequests Consumer { get; }
-
     public OffsetRequests Offsets { get; }
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
+
+    public void ConsumerHeartbeat(string groupId, ConsumerWish wish, Action<ConsumerAnswer> reply)
+    {
+        var isJoining = wish.MemberEpoch == ConsumerWish.Joins;
+        var group = isJoining ? FindOrAdd(groupId) : Find(groupId);
+        var refusal = group is null || (!isJoining && group.Members is not ConsumerMembers)
+            ? new ConsumerAnswer(ErrorCode.GroupIdNotFound, $"there is no consumer group '{groupId}'")
+            : _protocols.BeginConsumers(group, wish);
+        if (refusal is not null)
+        {
+            reply(refusal);
+        }
+        else
+        {
+            ((ConsumerMembers)group!.Members).Heartbeat(wish, reply);
+        }
+        if (group is not null)
+        {
+            Settle(group);
+        }
+    }
+
+    /// <summary>Topics are new, have changed, or some have gone.</summary>
+    public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed)
+    {
+        foreach (var group in All.ToList())
+        {
+            if (group.Members is ConsumerMembers consumers)
+            {
+                consumers.OnTopicsChanged(changed);
+                Settle(group);
+            }
+        }
+    }
 
     /// <summary>All records are there.</summary>
     public void OnLoaded()

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire;
 
@@ -15,7 +16,6 @@ public sealed class ClassicMembers : IGroupMembers
     private readonly int _membersMax;
     private readonly Rebalance _rebalance;
     private readonly ClassicJoins _joins;
-    private readonly ClassicMembership _membership;
 
     public ClassicMembers(ClassicGroup group, GroupTerms terms, IGroupHost host)
     {
@@ -23,7 +23,6 @@ public sealed class ClassicMembers : IGroupMembers
         Group = group;
         _rebalance = new Rebalance(group, terms, host);
         _joins = new ClassicJoins(group, _rebalance, terms, host);
-        _membership = new ClassicMembership(group, _rebalance, host);
     }
 
     public ClassicGroup Group { get; }
@@ -90,13 +89,92 @@ public sealed class ClassicMembers : IGroupMembers
 
     public void Join(JoinWish wish, Action<JoinAnswer> reply) => _joins.Join(wish, reply);
 
-    public void Sync(SyncWish wish, Action<SyncAnswer> reply) => _membership.Sync(wish, reply);
+    public void Sync(SyncWish wish, Action<SyncAnswer> reply)
+    {
+        var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
+        if (error == ErrorCode.None && !HasProtocol(wish))
+        {
+            error = ErrorCode.InconsistentGroupProtocol;
+        }
+        if (error == ErrorCode.None)
+        {
+            error = Group.State switch
+            {
+                ClassicState.Empty => ErrorCode.UnknownMemberId,
+                ClassicState.PreparingRebalance => ErrorCode.RebalanceInProgress,
+                _ => ErrorCode.None,
+            };
+        }
+        if (error != ErrorCode.None)
+        {
+            reply(new SyncAnswer(error));
+            return;
+        }
+        var member = Group.Find(wish.MemberId)!;
+        _rebalance.OnSynced(member);
+        if (Group.State == ClassicState.Stable)
+        {
+            member.Renew(_host.Now);
+            reply(AnswerTo(member));
+            return;
+        }
+        member.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));    // asked again: the newer counts
+        member.Syncing = reply;
+        if (member.Id == Group.Leader)
+        {
+            Assign(wish.Assignments);
+        }
+    }
 
-    public ErrorCode Heartbeat(string memberId, string? instanceId, int generation) =>
-        _membership.Heartbeat(memberId, instanceId, generation);
+    public ErrorCode Heartbeat(string memberId, string? instanceId, int generation)
+    {
+        var error = Group.Check(memberId, instanceId, generation);
+        if (error != ErrorCode.None)
+        {
+            return error;
+        }
+        Group.Find(memberId)!.Renew(_host.Now);
+        return Group.State == ClassicState.PreparingRebalance
+            ? ErrorCode.RebalanceInProgress
+            : ErrorCode.None;
+    }
 
-    public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving) =>
-        _membership.Leave(leaving);
+    /// <summary>
+    /// Takes members out at their own wish, or an administrator's, who names instances (KIP-345).
+    /// </summary>
+    /// <returns>What came of each, in their order.</returns>
+    public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
+    {
+        var errors = new List<ErrorCode>();
+        var gone = new List<ClassicMember>();
+        var isForgotten = false;
+        foreach (var (memberId, instanceId) in leaving)
+        {
+            var id = memberId.Length == 0 && instanceId is not null
+                ? Group.MemberOf(instanceId) ?? ""
+                : memberId;
+            if (instanceId is null && _rebalance.Welcome(id))
+            {
+                errors.Add(ErrorCode.None);
+                isForgotten = true;
+                continue;
+            }
+            var member = Group.Find(id);
+            errors.Add(member is not null && gone.Contains(member)
+                ? ErrorCode.UnknownMemberId
+                : Group.Check(id, instanceId));
+            if (errors[^1] == ErrorCode.None)
+            {
+                gone.Add(member!);
+            }
+        }
+        _rebalance.Remove(gone);
+        if (isForgotten && Group.State == ClassicState.PreparingRebalance)
+        {
+            _rebalance.Continue();
+        }
+        return errors;
+    }
 
     public ErrorCode CheckCommit(CommitWish wish)
     {
@@ -129,4 +207,43 @@ public sealed class ClassicMembers : IGroupMembers
     }
 
     public IReadOnlyList<GroupRecord> Delete() => [ClassicRecords.Delete(Group.Id)];
+
+    private bool HasProtocol(SyncWish wish) =>
+        (wish.ProtocolType ?? Group.ProtocolType) == Group.ProtocolType
+        && (wish.Protocol ?? Group.Protocol) == Group.Protocol;
+
+    /// <summary>
+    /// The assignment counts once it is committed: the next coordinator must know what members were told.
+    /// </summary>
+    private void Assign(IReadOnlyDictionary<string, ReadOnlyMemory<byte>> assignments)
+    {
+        var generation = Group.Generation;
+        foreach (var member in Group.Members)
+        {
+            member.Assignment = assignments.GetValueOrDefault(member.Id).ToArray();
+        }
+        _host.Write([ClassicRecords.Write(Group)], error =>
+        {
+            if (Group.Generation != generation || Group.State != ClassicState.CompletingRebalance)
+            {
+                return;    // who waited has been told to join anew
+            }
+            if (error == ErrorCode.None)
+            {
+                Group.State = ClassicState.Stable;
+            }
+            foreach (var member in Group.Members.Where(static member => member.Syncing is not null).ToList())
+            {
+                member.Renew(_host.Now);
+                member.Answer(error == ErrorCode.None ? AnswerTo(member) : new SyncAnswer(error));
+            }
+        });
+    }
+
+    private SyncAnswer AnswerTo(ClassicMember member) => new(ErrorCode.None)
+    {
+        ProtocolType = Group.ProtocolType,
+        Protocol = Group.Protocol,
+        Assignment = member.Assignment,
+    };
 }

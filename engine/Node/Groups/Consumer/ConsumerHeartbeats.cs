@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Wire;
 
@@ -8,10 +9,6 @@ namespace Testbed.Node.Groups;
 internal sealed class ConsumerHeartbeats(
     ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
 {
-    private readonly ConsumerMembership _membership = new(group, terms);
-
-    public ConsumerAnswer? Refusal(ConsumerWish wish) => _membership.Refusal(wish);
-
     public void Heartbeat(ConsumerWish wish, Action<ConsumerAnswer> reply)
     {
         if (Refusal(wish) is { } refusal)
@@ -27,11 +24,35 @@ internal sealed class ConsumerHeartbeats(
             : new ConsumerAnswer(error, "another broker coordinates the group now")));
     }
 
+    /// <summary>Why the wish cannot be met; null when it can.</summary>
+    public ConsumerAnswer? Refusal(ConsumerWish wish)
+    {
+        if (group.Find(wish.MemberId) is null && wish.MemberEpoch == ConsumerWish.Joins)
+        {
+            var isReplacing = wish.InstanceId is { } name && group.MemberOf(name) is not null;
+            if (!isReplacing && group.Members.Count >= terms.ConsumersMax)
+            {
+                return new ConsumerAnswer(
+                    ErrorCode.GroupMaxSizeReached,
+                    $"the group has {terms.ConsumersMax} members, as many as group.consumer.max.size allows");
+            }
+        }
+        if (wish.InstanceId is { } instance)
+        {
+            return RefusalOfInstance(wish, instance);
+        }
+        if (wish.MemberEpoch == ConsumerWish.Joins)
+        {
+            return null;
+        }
+        return group.Find(wish.MemberId) is null ? Unknown(wish.MemberId) : RefusalOfEpoch(wish);
+    }
+
     private ConsumerAnswer Stay(ConsumerWish wish, GroupChanges changes)
     {
         var before = group.AssignmentOf(wish.MemberId).Assigned;
         var replaced = wish.InstanceId is { } instance ? group.MemberOf(instance) : null;
-        var hasChanged = _membership.Admit(wish, changes);
+        var hasChanged = Admit(wish, changes);
         if (replaced is not null && replaced != wish.MemberId)
         {
             progress.Sessions.Forget(replaced);
@@ -53,7 +74,7 @@ internal sealed class ConsumerHeartbeats(
     {
         if (wish.MemberEpoch == ConsumerWish.LeavesForAWhile)
         {
-            _membership.SendAway(wish.MemberId, changes);
+            SendAway(wish.MemberId, changes);
             progress.Renew(wish.MemberId);
             progress.Sessions.OnDone(wish.MemberId);    // it has stopped to read
         }
@@ -67,4 +88,118 @@ internal sealed class ConsumerHeartbeats(
             MemberEpoch = wish.MemberEpoch,
         };
     }
+
+    /// <summary>Takes up what the wish says. True when the group has to share anew.</summary>
+    private bool Admit(ConsumerWish wish, GroupChanges changes)
+    {
+        var known = group.Find(wish.MemberId);
+        if (wish is { MemberEpoch: ConsumerWish.Joins, InstanceId: { } instance }
+            && group.MemberOf(instance) is { } former
+            && former != wish.MemberId)
+        {
+            known = Replace(group.Find(former)!, wish.MemberId, changes);
+        }
+        var member = Updated(known ?? new ConsumerMember(wish.MemberId), wish);
+        if (known is null || !member.IsSameAs(known))
+        {
+            changes.Add(ConsumerRecords.Member(group.Id, member));
+        }
+        return known is null || !member.HasSameSubscription(known);
+    }
+
+    /// <summary>An instance that is away keeps what it has until its session ends.</summary>
+    private void SendAway(string memberId, GroupChanges changes)
+    {
+        var assignment = group.AssignmentOf(memberId) with
+        {
+            Epoch = MemberAssignment.AwayEpoch,
+            PreviousEpoch = group.AssignmentOf(memberId).Epoch,
+            State = MemberState.Stable,
+            Revoking = MemberAssignment.None.Revoking,
+        };
+        changes.Add(ConsumerRecords.Assignment(group.Id, memberId, assignment));
+    }
+
+    /// <summary>The member that a leave is from; null when it is nobody's.</summary>
+    private static ConsumerAnswer Unknown(string memberId) => new(
+        ErrorCode.UnknownMemberId,
+        $"'{memberId}' is not a member of the group: its session may have ended; join again");
+
+    private ConsumerAnswer? RefusalOfInstance(ConsumerWish wish, string instance)
+    {
+        var known = group.MemberOf(instance);
+        if (wish.MemberEpoch == ConsumerWish.Joins)
+        {
+            // The same process that comes again holds its own place. One of the classic protocol does not say
+            // that it stops: it is upgraded by being started anew.
+            return known is null
+                || known == wish.MemberId
+                || group.Find(known)!.Classic is not null
+                || group.AssignmentOf(known).Epoch == MemberAssignment.AwayEpoch
+                ? null
+                : new ConsumerAnswer(
+                    ErrorCode.UnreleasedInstanceId,
+                    $"the instance '{instance}' is in the group as '{known}': end that consumer first, or "
+                    + "give this one a group.instance.id of its own");
+        }
+        if (known is null)
+        {
+            return new ConsumerAnswer(
+                ErrorCode.UnknownMemberId, $"the instance '{instance}' is not in the group; join again");
+        }
+        if (known != wish.MemberId)
+        {
+            return new ConsumerAnswer(
+                ErrorCode.FencedInstanceId, $"another consumer is the instance '{instance}' now: '{known}'");
+        }
+        return wish.MemberEpoch < 0 ? null : RefusalOfEpoch(wish);
+    }
+
+    /// <summary>
+    /// The epoch before counts while the member has nothing that it should not: it missed the answer.
+    /// </summary>
+    private ConsumerAnswer? RefusalOfEpoch(ConsumerWish wish)
+    {
+        var assignment = group.AssignmentOf(wish.MemberId);
+        if (wish.MemberEpoch < 0
+            || wish.MemberEpoch == assignment.Epoch
+            || (wish.MemberEpoch == assignment.PreviousEpoch
+                && wish.MemberEpoch < assignment.Epoch
+                && wish.Owned is { } owned
+                && owned.All(assignment.Assigned.ContainsKey)))
+        {
+            return null;
+        }
+        return new ConsumerAnswer(
+            ErrorCode.FencedMemberEpoch,
+            $"the member is in epoch {assignment.Epoch}, not {wish.MemberEpoch}: it has to give up all "
+            + "partitions and join again");
+    }
+
+    private ConsumerMember Replace(ConsumerMember former, string memberId, GroupChanges changes)
+    {
+        var target = group.TargetOf(former.Id);
+        var assignment = group.AssignmentOf(former.Id) with { Epoch = 0, PreviousEpoch = 0 };
+        changes.Add(ConsumerRecords.DeleteMember(group.Id, former.Id));
+        var member = former with { Id = memberId };
+        changes.Add(ConsumerRecords.Member(group.Id, member));
+        changes.Add(ConsumerRecords.Target(group.Id, memberId, target));
+        changes.Add(ConsumerRecords.Assignment(group.Id, memberId, assignment));
+        return member;
+    }
+
+    private static ConsumerMember Updated(ConsumerMember member, ConsumerWish wish) => member with
+    {
+        InstanceId = wish.InstanceId ?? member.InstanceId,
+        RackId = wish.RackId ?? member.RackId,
+        ClientId = wish.ClientId,
+        ClientHost = wish.ClientHost,
+        RebalanceTimeoutMs = wish.RebalanceTimeoutMs ?? member.RebalanceTimeoutMs,
+        Topics = wish.Topics is { } topics
+            ? [.. new SortedSet<string>(topics, StringComparer.Ordinal)]
+            : member.Topics,
+        Pattern = wish.Pattern ?? member.Pattern,
+        Assignor = wish.Assignor ?? member.Assignor,
+        Classic = null,
+    };
 }

@@ -37,7 +37,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         }
         else
         {
-            found.Groups.Consumer.Heartbeat(
+            found.Groups.ConsumerHeartbeat(
                 request.GroupId, Read(exchange, request), answer => Answer(later, answer));
         }
     }

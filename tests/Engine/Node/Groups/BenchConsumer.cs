@@ -98,7 +98,7 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
     private ConsumerAnswer Send(ConsumerWish wish)
     {
         var heard = new Heard<ConsumerAnswer>();
-        bench.Groups.Consumer.Heartbeat(GroupBench.Id, wish, heard.Hear);
+        bench.Groups.ConsumerHeartbeat(GroupBench.Id, wish, heard.Hear);
         return heard.Answer!;
     }
 }

@@ -171,12 +171,12 @@ public sealed class ConsumerGroupPropertyTests
             if (_bench.Topics.Find(name) is { } known && _random.Chance(1, 3))
             {
                 _bench.Topics.Delete(known.Name);
-                _bench.Groups.Consumer.OnTopicsChanged([]);
+                _bench.Groups.OnTopicsChanged([]);
             }
             else
             {
                 var partitions = 1 + _random.Below(3) + (_bench.Topics.Find(name)?.Partitions ?? 0);
-                _bench.Groups.Consumer.OnTopicsChanged([_bench.Topics.Put(name, partitions)]);
+                _bench.Groups.OnTopicsChanged([_bench.Topics.Put(name, partitions)]);
             }
         }
     }

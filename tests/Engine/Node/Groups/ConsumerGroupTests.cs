@@ -67,7 +67,7 @@ public sealed class ConsumerGroupTests
     {
         _bench.IsHeld = true;
         var heard = new Heard<ConsumerAnswer>();
-        _bench.Groups.Consumer.Heartbeat(
+        _bench.Groups.ConsumerHeartbeat(
             GroupBench.Id,
             new ConsumerWish { MemberId = "a", MemberEpoch = 0, Topics = ["t"], RebalanceTimeoutMs = 1 },
             heard.Hear);
@@ -178,7 +178,7 @@ public sealed class ConsumerGroupTests
 
     private void Change(params GroupTopic[] topics)
     {
-        _bench.Groups.Consumer.OnTopicsChanged(topics);
+        _bench.Groups.OnTopicsChanged(topics);
         _bench.PassMs(1_000);
         _first.Beat();
         _first.Beat();
