@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// <summary>
 /// One partition's log: gives batches their offsets, brings them to the disk and finds them again. Owns the
 /// segments, the leader epochs and the producers' state; who leads, who waits and how far readers may read is
-/// its caller's.
+/// its caller's. StartOffset, RecoveryPoint and SyncedEnd are at most WrittenEnd, which is at most EndOffset.
 /// </summary>
 public sealed class PartitionLog
 {
@@ -15,12 +15,12 @@ public sealed class PartitionLog
     private readonly LogStore _store;
     private readonly SegmentLoader _loader;
     private readonly EpochFile _epochFile;
-    private readonly LogMilestones _milestones;
     private readonly LogWriter _writer;
     private readonly LogReader _reader;
     private readonly LogUpkeep _upkeep;
-    private readonly LogProgress _progress;
-    private AppendPlan _plan;
+    private readonly FlushTimer _flushTimer;
+    private ILogListener? _listener;
+    private SegmentRoller _roller;
 
     internal PartitionLog(
         IShard shard, TopicPartition partition, LogStore store, LogSettings settings, LogState state)
@@ -32,16 +32,19 @@ public sealed class PartitionLog
         LacksRecords = state.LacksRecords;
         Epochs = state.Epochs;
         Producers = state.Producers;
-        _progress = new LogProgress(shard, this, state);
+        (StartOffset, WrittenEnd, EndOffset) = (state.StartOffset, state.EndOffset, state.EndOffset);
+        SyncedEnd = state.IsSynced ? state.EndOffset : state.RecoveryPoint;
+        RecoveryPoint = state.RecoveryPoint;
+        OfflineReason = state.OfflineReason;
+        _flushTimer = new FlushTimer(shard, this);
         _loader = new SegmentLoader(shard, this, store);
         _epochFile = new EpochFile(store, Epochs, state.SavedEpochs);
-        _milestones = new LogMilestones(shard, store, _epochFile);
-        _writer = new LogWriter(shard, store, _milestones, settings, _progress);
+        _writer = new LogWriter(shard, this, store, _epochFile, settings);
         _reader = new LogReader(shard, this, store, _loader);
-        _plan = new AppendPlan(shard, Producers);
+        _roller = new SegmentRoller(shard, Producers);
         if (store.HasActive && !IsOffline)
         {
-            _plan.Resume(store.Active, state.FirstTimestampMs, settings);
+            _roller.Resume(store.Active, state.FirstTimestampMs, settings);
             store.Active.HasSpareSpace = settings.IsPreallocated;
         }
         _upkeep = new LogUpkeep(shard, this, _writer);
@@ -60,19 +63,22 @@ public sealed class PartitionLog
     public LogSettings Settings { get; private set; }
 
     /// <summary>Records below are deleted, whether or not their bytes are still there.</summary>
-    public Offset StartOffset => _progress.StartOffset;
+    public Offset StartOffset { get; private set; }
 
     /// <summary>Kafka's log end offset: the next record's offset.</summary>
-    public Offset EndOffset => _progress.EndOffset;
+    public Offset EndOffset { get; private set; }
 
     /// <summary>Records below are in the file, and synced where the topic asks for that.</summary>
-    public Offset WrittenEnd => _progress.WrittenEnd;
+    public Offset WrittenEnd { get; private set; }
+
+    /// <summary>All records below this offset are known to be synced.</summary>
+    internal Offset SyncedEnd { get; private set; }
 
     /// <summary>A power cut may take some of the written records.</summary>
-    internal bool HasUnsynced => _progress.SyncedEnd < WrittenEnd;
+    internal bool HasUnsynced => SyncedEnd < WrittenEnd;
 
     /// <summary>After a crash, nothing below has to be examined.</summary>
-    public Offset RecoveryPoint => _progress.RecoveryPoint;
+    public Offset RecoveryPoint { get; private set; }
 
     /// <summary>It ended below its recovery point when it was opened.</summary>
     public bool LacksRecords { get; }
@@ -82,7 +88,7 @@ public sealed class PartitionLog
     public ProducerStates Producers { get; private set; }
 
     /// <summary>Why the log is offline, for people; null while it works.</summary>
-    public string? OfflineReason => _progress.OfflineReason;
+    public string? OfflineReason { get; private set; }
 
     public bool IsOffline => OfflineReason is not null;
 
@@ -109,7 +115,7 @@ public sealed class PartitionLog
     /// <summary>The copy that is being made of this log, to go on elsewhere; usually null.</summary>
     internal LogCopy? Copy { get; set; }
 
-    public void Listen(ILogListener listener) => _progress.Listener = listener;
+    public void Listen(ILogListener listener) => _listener = listener;
 
     /// <summary>Limits on unsynced records also hold for those that are written already.</summary>
     public void Apply(LogSettings settings)
@@ -161,22 +167,18 @@ public sealed class PartitionLog
     private AppendedBatch Add(in StoredBatch stored, Memory<byte> batch, Lease? owner)
     {
         Invariant.Assert(stored.SizeBytes == batch.Length);
-        var milestone = _plan.Before(EndOffset, stored.Span, Settings);
+        var checkpoint = _roller.Before(EndOffset, stored.Span, Settings);
         Epochs.Assign(stored.Epoch, stored.BaseOffset);
         var ended = Producers.OnAppended(stored, batch.Span, _shard.Now);
-        _progress.OnAppended(stored.EndOffset);
+        EndOffset = stored.EndOffset;
         _writer.Add(new PendingBatch(
             stored.Span,
             batch,
             owner?.Retain(),
-            milestone,
+            checkpoint,
             ended is { IsAborted: true } ? ended.Value.ToAborted() : null));
 
-        if (_shard.Trace.IsListening)
-        {
-            _shard.Trace.Emit(new BatchAppended(
-                Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
-        }
+        Emit(new BatchAppended(Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
         return new AppendedBatch(stored.BaseOffset, stored.EndOffset);
     }
 
@@ -215,15 +217,14 @@ public sealed class PartitionLog
     /// </summary>
     public void AdvanceStart(Offset start)
     {
-        if (!_progress.AdvanceStart(start))
+        Invariant.Assert(start <= WrittenEnd);
+        if (start <= StartOffset)
         {
             return;
         }
+        StartOffset = start;
         Epochs.TruncateFromStart(start);
-        if (_shard.Trace.IsListening)
-        {
-            _shard.Trace.Emit(new LogStartMoved(Partition, start));
-        }
+        Emit(new LogStartMoved(Partition, start));
     }
 
     /// <summary>
@@ -243,14 +244,14 @@ public sealed class PartitionLog
     /// be appended meanwhile. A target at or below the log's first batch leaves it empty, ending there.
     /// </summary>
     public EngineTask<IoStatus> TruncateTo(Offset target) =>
-        new LogTruncation(_shard, this, _milestones).To(target);
+        new LogTruncation(_shard, this, _writer).To(target);
 
     /// <summary>
     /// Empties the log, durably; the next record gets the offset <paramref name="start"/>, and the log goes
     /// on with the producers that were known there.
     /// </summary>
     public EngineTask<IoStatus> TruncateFully(Offset start, ProducerStates producers) =>
-        new LogTruncation(_shard, this, _milestones).Fully(start, producers);
+        new LogTruncation(_shard, this, _writer).Fully(start, producers);
 
     /// <summary>Gives its directory another name, durably. Nobody may use the log yet.</summary>
     public async EngineTask<bool> Rename(string directory)
@@ -281,16 +282,17 @@ public sealed class PartitionLog
     internal bool MayHaveGap(Offset offset) =>
         Settings.IsCompacted || offset <= Place.GapsEnd(Partition);
 
-    internal void OnRetired() => _progress.OnRetired();
-
-    internal void OnFailure(IoStatus status) => _progress.OnWriteFailed(status);
+    internal void OnRetired() => _flushTimer.End();
 
     internal void GoOffline(string reason)
     {
         if (!IsOffline)
         {
             _writer.GiveUp();
-            _progress.OnOffline(reason);
+            _flushTimer.End();
+            OfflineReason = reason;
+            Emit(new LogWentOffline(Partition, reason));
+            _listener?.OnOffline(this);
         }
     }
 
@@ -298,13 +300,16 @@ public sealed class PartitionLog
     internal void OnTruncated(Offset start, Offset end, ProducerStates producers, long firstTimestampMs)
     {
         Producers = producers;
-        _plan = new AppendPlan(_shard, producers);
-        _plan.Resume(_store.Active, firstTimestampMs, Settings);
-        _progress.OnTruncated(start, end);
+        _roller = new SegmentRoller(_shard, producers);
+        _roller.Resume(_store.Active, firstTimestampMs, Settings);
+        (StartOffset, WrittenEnd, EndOffset) = (start, end, end);
+        BecomeSynced();    // a truncation ends with a sync
+        LowerRecoveryPoint(end);
+        Emit(new LogTruncated(Partition, start, end));
         Copy?.OnTruncated(start == end ? Offset.Zero : _store.Active.BaseOffset);
     }
 
-    internal void LowerRecoveryPoint(Offset target) => _progress.LowerRecoveryPoint(target);
+    internal void LowerRecoveryPoint(Offset target) => RecoveryPoint = Offset.Min(RecoveryPoint, target);
 
     internal EngineTask<IoStatus> SaveEpochs() => _epochFile.Write();
 
@@ -314,7 +319,60 @@ public sealed class PartitionLog
     /// </summary>
     internal EngineOp<bool> Roll()
     {
-        _plan.Begin(EndOffset, Settings);
+        _roller.Begin(EndOffset, Settings);
         return _upkeep.Reach(beginsSegment: true);
+    }
+
+    internal void OnGroupWritten(Offset end, long sizeBytes, bool isSynced)
+    {
+        Invariant.Assert(end > WrittenEnd);
+        Invariant.Assert(end <= EndOffset);
+        WrittenEnd = end;
+        if (isSynced)
+        {
+            BecomeSynced();
+        }
+        else
+        {
+            _flushTimer.Begin();
+        }
+        Emit(new LogWritten(Partition, end, isSynced));
+        _listener?.OnWritten(this, sizeBytes);
+    }
+
+    internal void OnSynced()
+    {
+        BecomeSynced();
+        Emit(new LogSynced(Partition, SyncedEnd));
+    }
+
+    internal void OnCheckpoint(Offset at)
+    {
+        BecomeSynced();
+        RecoveryPoint = Offset.Max(RecoveryPoint, at);
+    }
+
+    /// <summary>A disk that fails takes its whole directory along.</summary>
+    internal void OnFailure(IoStatus status)
+    {
+        var name = Disk.Name;
+        Place.Fail(status == IoStatus.NoSpace
+            ? $"log directory {name} is full; free space and start the node again"
+            : $"writing to log directory {name} failed");
+    }
+
+    private void BecomeSynced()
+    {
+        SyncedEnd = WrittenEnd;
+        _flushTimer.End();
+    }
+
+    private void Emit<T>(in T happened)
+        where T : struct, ITraceEvent
+    {
+        if (_shard.Trace.IsListening)
+        {
+            _shard.Trace.Emit(happened);
+        }
     }
 }

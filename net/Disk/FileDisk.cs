@@ -82,7 +82,7 @@ public sealed class FileDisk : IDisk, IWork
     public EngineOp<IoResult> Write(IFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces)
     {
         var log = Own(file);
-        var size = DiskFile.SizeOf(pieces);
+        var size = LogFile.DiskFile.SizeOf(pieces);
         Invariant.Assert(offset >= 0 && offset <= log.LengthAsked);
         log.Ask(Math.Max(log.LengthAsked, offset + size));
         if (size > NetLimits.InlineWriteMaxBytes || !MayRunInline(log))
@@ -299,7 +299,7 @@ public sealed class FileDisk : IDisk, IWork
         {
             var handle = reserveBytes > 0 ? TryReserve(name, how, reserveBytes) : null;
             handle ??= File.OpenHandle(name, how, FileAccess.ReadWrite, Anyone);
-            var contents = new DiskFile(this, handle, path, _portable);
+            var contents = new LogFile.DiskFile(this, handle, path, _portable);
             return new OpenedFile(IoStatus.Ok, new LogFile(this, path, contents));
         }
         catch (Exception error) when (DiskFailures.IsForEngine(error))

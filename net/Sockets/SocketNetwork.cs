@@ -15,7 +15,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
 
     public IPoller Poller => poller;
 
-    public SocketWriter Writer { get; } = new(portable);
+    public SendQueue.SocketWriter Writer { get; } = new(portable);
 
     public bool HasDirty => _dirty.Count > 0;
 

@@ -49,8 +49,8 @@ internal static class PlantedBugs
         // The recovery point passes records whose leader epochs are in memory only.
         new("epochs-after-recovery-point", ["S12"], [
             new(
-                "engine/Log/Writing/LogMilestones.cs",
-                "return status == IoStatus.Ok ? await epochs.Save(milestone.At) : status;",
+                "engine/Log/Writing/LogWriter.cs",
+                "return status == IoStatus.Ok ? await epochs.Save(checkpoint.At) : status;",
                 "_ = epochs;\n        return status;"),
         ]),
 
@@ -82,14 +82,14 @@ internal static class PlantedBugs
         new("producer-state-before-append", ["T2", "duplicate"], [
             new(
                 "engine/Log/PartitionLog.cs",
-                "var milestone = _plan.Before(EndOffset, stored.Span, Settings);",
+                "var checkpoint = _roller.Before(EndOffset, stored.Span, Settings);",
                 "var ended = Producers.OnAppended(stored, batch.Span, _shard.Now);\n"
-                    + "        var milestone = _plan.Before(EndOffset, stored.Span, Settings);"),
+                    + "        var checkpoint = _roller.Before(EndOffset, stored.Span, Settings);"),
             new(
                 "engine/Log/PartitionLog.cs",
                 "        var ended = Producers.OnAppended(stored, batch.Span, _shard.Now);\n"
-                    + "        _progress.OnAppended",
-                "        _progress.OnAppended"),
+                    + "        EndOffset =",
+                "        EndOffset ="),
         ]),
 
         // An index entry is taken for the place of a batch without a look at what stands there.
@@ -108,7 +108,7 @@ internal static class PlantedBugs
 
         // An index entry is taken for the end of a batch: part of one is read, or taken for damage.
         new("index-trusted-for-ends", ["V2"], [
-            new("engine/Log/Reading/SliceEnds.cs", "if (end == written ||", "if (end > 0 ||"),
+            new("engine/Log/Reading/LogReader.cs", "if (end == written ||", "if (end > 0 ||"),
         ]),
 
         // Producers are told that their batch is stored when it is on its way to the disk.
@@ -188,7 +188,7 @@ internal static class PlantedBugs
         // A segment goes as soon as the log with it has retention.bytes, not the log without it.
         new("retention-of-one-segment-more", ["R1"], [
             new(
-                "engine/Log/Cleaning/Retention.cs",
+                "engine/Log/Deleting/Retention.cs",
                 "remainingBytes - segment.SizeBytes >= rule.RetentionBytes",
                 "remainingBytes >= rule.RetentionBytes"),
         ]),
@@ -212,17 +212,17 @@ internal static class PlantedBugs
         // A fetch session loses another partition than the one its client has no more use for.
         new("session-loses-partition", ["V2"], [
             new(
-                "engine/Node/Requests/Fetching/FetchSession.cs",
-                "node.Value.IsForgotten = true;\n            _order.Remove(node);",
-                "node.Value.IsForgotten = true;\n            _order.RemoveFirst();"),
+                "engine/Node/Requests/Fetching/FetchSessions.cs",
+                "node.Value.IsForgotten = true;\n                _order.Remove(node);",
+                "node.Value.IsForgotten = true;\n                _order.RemoveFirst();"),
         ]),
 
         // Whoever asks with an epoch that is not the leader's is answered all the same (KAFKA-7395).
         new("epoch-not-fenced", ["F4"], [
             new(
-                "engine/Node/Replication/PartitionChecks.cs",
-                "if (clientEpoch < 0 || clientEpoch == partition.Epoch.Value)",
-                "if (clientEpoch <= int.MaxValue)"),
+                "engine/Node/Replication/PartitionTable.cs",
+                "clientEpoch < 0 || clientEpoch == partition.Epoch.Value",
+                "clientEpoch <= int.MaxValue"),
         ]),
 
         // A node does not know its own directory again.

@@ -149,7 +149,7 @@ internal static class PlantedReplicationBugs
         // A log agrees with the leader's when that has as many records, of whatever epochs (KIP-279).
         new("end-without-epoch", ["I5", "L5", "I1", "V3"], [
             new(
-                "engine/Node/Requests/Fetching/FetchDivergence.cs",
+                "engine/Node/Requests/Fetching/FetchReading.cs",
                 "if (end.Epoch.Value < lastFetched || end.Start.Value < part.Wish.FetchOffset)",
                 "if (end.Start.Value < part.Wish.FetchOffset)"),
         ]) { Replicas = Most },

@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// is lowered, then segments go from the newest on, each durably before the next, then the last one is cut
 /// and synced. Nothing is appended meanwhile.
 /// </summary>
-internal sealed class LogTruncation(IShard shard, PartitionLog log, LogMilestones milestones)
+internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter writer)
 {
     private readonly LogStore _store = log.Store;
     private readonly SegmentFiles _files = new(log.Store);
@@ -247,7 +247,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogMilestone
         }
         if (status == IoStatus.Ok)
         {
-            status = await milestones.Begin(start, log.Settings);
+            status = await writer.BeginSegment(start, log.Settings);
         }
         if (status != IoStatus.Ok)
         {

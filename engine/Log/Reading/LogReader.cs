@@ -9,8 +9,12 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, SegmentLoader loader)
 {
+    /// <summary>
+    /// Below this limit answers are cut at the exact batch, above it at the index entry before the limit.
+    /// </summary>
+    private const int ExactCutBytes = 16 * 1024;
+
     private readonly SliceCheck _check = new(shard, log);
-    private readonly SliceEnds _ends = new(shard, store);
 
     /// <summary>
     /// The batches from the one that holds <paramref name="from"/> on, as many whole ones as fit into
@@ -33,7 +37,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                     hold.Release();
                     return Damaged(segment, damage);
                 }
-                await _ends.Remember(segment, found.End);
+                await Remember(segment, found.End);
                 return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), hold)
                 {
                     IsCut = found.IsCut,
@@ -83,7 +87,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             ? new OffsetPosition(segment.BaseOffset, exact)
             : segment.Indexes!.Offsets.FloorByOffset(wish.From);
         var mayCut = exact >= 0 && exact < written && wish.Bound >= segment.EndOffset;
-        var found = mayCut && SliceEnds.TryCut(segment, exact, written, wish.MaxBytes, out var end)
+        var found = mayCut && TryCut(segment, exact, written, wish.MaxBytes, out var end)
             ? await CutAt(segment, exact, end, written)
             : await Walk(segment, near, isEntry: exact < 0 && near.Position > 0, written, wish);
         if (found.Kind != FindingKind.IndexWrong)
@@ -99,7 +103,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     /// <summary>An index entry has cut the slice: it is wrong if no batch begins there.</summary>
     private async EngineTask<Finding> CutAt(Segment segment, int start, int end, int written)
     {
-        var (status, isBatch) = await _ends.Prove(segment, end, written);
+        var (status, isBatch) = await Prove(segment, end, written);
         return status != IoStatus.Ok ? Finding.Failed(status)
             : isBatch ? Finding.Of(start, end) with { IsCut = end < written }
             : Finding.IndexWrong;
@@ -146,8 +150,8 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                     break;
                 }
                 end = walker.Position + batch.SizeBytes;
-                if (end - start >= SliceEnds.ExactCutBytes
-                    && SliceEnds.TryCut(segment, start, written, wish.MaxBytes, out var far)
+                if (end - start >= ExactCutBytes
+                    && TryCut(segment, start, written, wish.MaxBytes, out var far)
                     && far > end
                     && wish.Bound >= segment.EndOffset)
                 {
@@ -165,6 +169,62 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         return isAtEntry
             ? await CutAt(segment, start, end, written)
             : Finding.Of(start, end) with { IsCut = isCut };
+    }
+
+    /// <summary>Ends the slice without reading, where the limit leaves room for coarse cuts.</summary>
+    private static bool TryCut(Segment segment, int start, int written, int maxBytes, out int end)
+    {
+        end = written;
+        if (written - start <= maxBytes)
+        {
+            return true;
+        }
+        end = segment.Indexes!.Offsets.FloorByPosition(start + maxBytes).Position;
+        return maxBytes >= ExactCutBytes && end > start;
+    }
+
+    /// <summary>
+    /// Whether a batch begins where an index entry has cut a slice. Not asked of a segment that is known to
+    /// be damaged: no new index would be better.
+    /// </summary>
+    private async EngineTask<(IoStatus Status, bool IsBatch)> Prove(Segment segment, int end, int written)
+    {
+        if (end == written || segment.Knows(end) || segment.Damage is not null)
+        {
+            return (IoStatus.Ok, true);
+        }
+        var entry = segment.Indexes!.Offsets.FloorByPosition(end);
+        var ends = segment.ReadEnds;
+        var (status, next) = await Peek(segment, end);
+        if (next is not { } batch || batch.EndOffset != entry.Offset + 1)
+        {
+            return (status, false);
+        }
+        ends.Add(batch.BaseOffset, end);
+        return (status, true);
+    }
+
+    /// <summary>A reader that goes on behind the slice finds its batch without the index.</summary>
+    private async EngineTask Remember(Segment segment, int end)
+    {
+        if (end == segment.SizeBytes || segment.Knows(end))
+        {
+            return;
+        }
+        var ends = segment.ReadEnds;
+        if (await Peek(segment, end) is { Batch: { } next })
+        {
+            ends.Add(next.BaseOffset, end);
+        }
+    }
+
+    private async EngineTask<(IoStatus Status, StoredBatch? Batch)> Peek(Segment segment, int position)
+    {
+        var walker = new BatchWalker(shard, store.Disk, segment.File!, position, StoredBatch.HeaderBytes);
+        var batch = await walker.Peek(segment.SizeBytes);
+        var status = walker.HasRead ? IoStatus.Ok : walker.Status;    // what can be no batch is read, too
+        walker.Release();
+        return (status, batch);
     }
 
     private static FileRange Range(Segment segment, in Finding found) =>
@@ -213,4 +273,36 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 
         public static Finding Failed(IoStatus status) => new(FindingKind.Nothing, status, 0, 0);
     }
+}
+
+/// <summary>
+/// Whole batches in one segment's file, ready to be sent; empty when there is nothing to read. The file stays
+/// open until <see cref="Release"/>: at the latest a connection has taken the range over by then.
+/// </summary>
+/// <param name="Status">Ok, or why the file could not be read.</param>
+/// <param name="Range">The bytes; a Count of 0 is nothing.</param>
+/// <param name="UpperBound">All records in it have offsets below; it may be more than their end.</param>
+/// <param name="Hold">Keeps the file open; null for an empty slice.</param>
+public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset UpperBound, SegmentHold? Hold)
+{
+    /// <summary>
+    /// Why the batches that were asked for cannot be served, for people; null when the disk has kept them.
+    /// </summary>
+    public string? Damage { get; init; }
+
+    /// <summary>A batch below the reader's bound follows in the segment, but did not fit.</summary>
+    public bool IsCut { get; init; }
+
+    /// <summary>
+    /// A later segment has records below the reader's bound. A read ends with its segment, so waiting brings
+    /// no more records.
+    /// </summary>
+    public bool IsInOlderSegment { get; init; }
+
+    public static LogSlice Nothing => default;
+
+    public int SizeBytes => Range.Count;
+
+    /// <summary>The bytes are with the connection, or of no use any more. Once.</summary>
+    public void Release() => Hold?.Release();
 }

@@ -229,7 +229,7 @@ internal sealed class LogRecovery
             return $"ends at offset {scan.Expected}, but the segment after it begins at {next}";
         }
         segment.Seal(next);
-        // The next milestone lets recovery believe them, and syncs only those of the active segment.
+        // The next checkpoint lets recovery believe them, and syncs only those of the active segment.
         if (await _files.Save(segment, isSynced: true) != IoStatus.Ok)
         {
             return "has indexes that cannot be written";

@@ -60,8 +60,8 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
     {
         var reached = new EngineOp<bool>(shard);
         var snapshot = ProducerSnapshot.Format(log.Producers);
-        var milestone = new LogMilestone(log.EndOffset, snapshot, beginsSegment) { EndsSegment = true };
-        writer.Add(new PendingBatch(default, default, null, milestone, null, reached));
+        var checkpoint = new RecoveryCheckpoint(log.EndOffset, snapshot, beginsSegment) { EndsSegment = true };
+        writer.Add(new PendingBatch(default, default, null, checkpoint, null, reached));
         return reached;
     }
 }

@@ -6,16 +6,17 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Brings appended batches to the disk: all batches of one loop turn share one write, and one sync where the
-/// settings ask for it. Owns the pending batches; stops at milestones. After a failed write or sync it writes
+/// settings ask for it. Owns the pending batches; stops at checkpoints. After a failed write or sync it writes
 /// nothing more (a sync that fails is never tried over).
 /// </summary>
 internal sealed class LogWriter(
-    IShard shard, LogStore store, LogMilestones milestones, LogSettings settings, ILogWriterOwner owner)
+    IShard shard, PartitionLog log, LogStore store, EpochFile epochs, LogSettings settings)
     : IWork
 {
     private const int GroupPiecesMax = 512;
     private const int GroupBytesMax = 8 * 1024 * 1024;
 
+    private readonly SegmentFiles _files = new(store);
     private readonly Queue<PendingBatch> _pending = new();
     private readonly List<PendingBatch> _group = [];                 // being written now
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];        // the bytes of _group
@@ -71,6 +72,32 @@ internal sealed class LogWriter(
         }
     }
 
+    /// <summary>Opens an empty segment and makes it the active one.</summary>
+    public async EngineTask<IoStatus> BeginSegment(Offset baseOffset, LogSettings settings)
+    {
+        var path = store.PathOf(LogFileNames.Segment(baseOffset));
+        var reserve = settings.IsPreallocated ? settings.SegmentBytes : 0;
+        var opened = await store.Disk.Open(path, OpenMode.CreateEmpty, reserve);
+        if (opened.File is null)
+        {
+            return opened.Status;
+        }
+        var synced = await store.Disk.SyncDirectory(store.Directory);
+        if (!synced.IsOk)
+        {
+            store.Disk.Close(opened.File);
+            return synced.Status;
+        }
+        var segment = new Segment(baseOffset, baseOffset, 0);
+        var indexes = new SegmentIndexes(baseOffset, settings.IndexIntervalBytes);
+        segment.Load(opened.File, indexes, new AbortedTransactionIndex());
+        segment.MarkAbortedProven();
+        segment.ModifiedMs = shard.WallMs;
+        segment.HasSpareSpace = reserve > 0;
+        store.Add(segment);
+        return IoStatus.Ok;
+    }
+
     public void Run(long token) => _ = WriteAll();
 
     private async EngineTask WriteAll()
@@ -78,8 +105,8 @@ internal sealed class LogWriter(
         while (_pending.Count > 0)
         {
             var first = _pending.Peek();
-            var status = first.Milestone is null ? IoStatus.Ok : await Reach(first.Milestone);
-            if (first is { Reached: not null, Milestone: null })
+            var status = first.Checkpoint is null ? IoStatus.Ok : await Reach(first.Checkpoint);
+            if (first is { Reached: not null, Checkpoint: null })
             {
                 status = await SyncWritten();
             }
@@ -114,14 +141,70 @@ internal sealed class LogWriter(
         _whenIdle.Clear();
     }
 
-    private async EngineTask<IoStatus> Reach(LogMilestone milestone)
+    /// <summary>
+    /// Syncs everything below the checkpoint and begins the next segment, before any later batch is written.
+    /// Recovery relies on this order: a segment with a successor is synced, and a producer snapshot covers
+    /// only synced batches. A missing index is rebuilt.
+    /// </summary>
+    private async EngineTask<IoStatus> Reach(RecoveryCheckpoint checkpoint)
     {
-        var status = await milestones.Reach(milestone, _settings);
+        var current = _settings;
+        var status = store.HasActive ? await Secure(checkpoint) : IoStatus.Ok;
+        if (status == IoStatus.Ok && checkpoint.BeginsSegment)
+        {
+            status = await BeginSegment(checkpoint.At, current);
+            status = status == IoStatus.Ok ? await DropSnapshots() : status;
+        }
         if (status == IoStatus.Ok)
         {
-            owner.OnMilestone(milestone.At);
+            log.OnCheckpoint(checkpoint.At);
         }
         return status;
+    }
+
+    /// <summary>
+    /// Those within the segment before the one that has just ended. The recovery point's file may be behind
+    /// and still speak of an offset of the latter.
+    /// </summary>
+    private async EngineTask<IoStatus> DropSnapshots()
+    {
+        var count = store.Segments.Count;
+        return count < 3
+            ? IoStatus.Ok
+            : await store.DeleteStraySnapshots(
+                store.Segments[count - 3].BaseOffset, store.Segments[count - 2].BaseOffset);
+    }
+
+    private async EngineTask<IoStatus> Secure(RecoveryCheckpoint checkpoint)
+    {
+        var active = store.Active;
+        active.Date(shard.WallMs);
+        var done = new IoResult(IoStatus.Ok);
+        if (checkpoint.EndsSegment && active.HasSpareSpace)
+        {
+            // Its length stays: what was set aside behind it goes.
+            done = await store.Disk.Truncate(active.File!, active.SizeBytes);
+            active.HasSpareSpace = false;
+        }
+        done = done.IsOk ? await store.Disk.Sync(active.File!) : done;
+        if (!done.IsOk)
+        {
+            return done.Status;
+        }
+        if (checkpoint.BeginsSegment)
+        {
+            active.Seal(checkpoint.At);
+        }
+        else
+        {
+            active.Indexes!.Seal();
+        }
+        var status = await _files.Save(active, isSynced: true);
+        if (status == IoStatus.Ok && checkpoint.Snapshot is { } snapshot)
+        {
+            status = await store.Snapshots.Write(checkpoint.At, snapshot);
+        }
+        return status == IoStatus.Ok ? await epochs.Save(checkpoint.At) : status;
     }
 
     private async EngineTask<IoStatus> SyncWritten()
@@ -129,12 +212,12 @@ internal sealed class LogWriter(
         var done = await store.Disk.Sync(store.Active.File!);
         if (done.IsOk)
         {
-            owner.OnSynced();
+            log.OnSynced();
         }
         return done.Status;
     }
 
-    /// <summary>Up to the next milestone or sync.</summary>
+    /// <summary>Up to the next checkpoint or sync.</summary>
     private void TakeGroup()
     {
         var groupBytes = 0L;
@@ -142,7 +225,7 @@ internal sealed class LogWriter(
         {
             var isFirst = _group.Count == 0;
             if (!isFirst
-                && (next.Milestone is not null
+                && (next.Checkpoint is not null
                     || next.Reached is not null
                     || groupBytes + next.Span.SizeBytes > GroupBytesMax))
             {
@@ -160,7 +243,7 @@ internal sealed class LogWriter(
         var file = store.Active.File!;
         var written = await store.Disk.Write(file, store.Active.SizeBytes, _pieces);
         _isGroupSynced = _settings.SyncBeforeAcknowledge
-            || _group[^1].Span.EndOffset - owner.SyncedEnd >= _settings.FlushMessages;
+            || _group[^1].Span.EndOffset - log.SyncedEnd >= _settings.FlushMessages;
         if (!written.IsOk || !_isGroupSynced)
         {
             return written.Status;
@@ -186,7 +269,7 @@ internal sealed class LogWriter(
         var end = _group[^1].Span.EndOffset;
         _group.Clear();
         _pieces.Clear();
-        owner.OnGroupWritten(end, sizeBytes, _isGroupSynced);
+        log.OnGroupWritten(end, sizeBytes, _isGroupSynced);
     }
 
     private void Fail(IoStatus status)
@@ -200,7 +283,7 @@ internal sealed class LogWriter(
         _pending.Clear();
         if (isNew)
         {
-            owner.OnWriteFailed(status);
+            log.OnFailure(status);
         }
     }
 
@@ -213,3 +296,23 @@ internal sealed class LogWriter(
         }
     }
 }
+
+/// <summary>
+/// A batch with its offsets, on the way to the disk. The owner's lease is held until it is there.
+/// </summary>
+/// <param name="Span">What the log remembers of it.</param>
+/// <param name="Bytes">The batch.</param>
+/// <param name="Owner">Keeps the bytes alive; null when the log need not.</param>
+/// <param name="Checkpoint">What has to be done before it is written; usually nothing.</param>
+/// <param name="Reached">
+/// Completed when the checkpoint is reached, or without a checkpoint when all before is synced; there is no
+/// batch then.
+/// </param>
+/// <param name="Aborted">The transaction that this marker aborts.</param>
+internal readonly record struct PendingBatch(
+    BatchSpan Span,
+    ReadOnlyMemory<byte> Bytes,
+    Lease? Owner,
+    RecoveryCheckpoint? Checkpoint,
+    AbortedTransaction? Aborted,
+    EngineOp<bool>? Reached = null);

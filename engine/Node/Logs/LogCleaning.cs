@@ -34,7 +34,7 @@ internal sealed class LogCleaning(NodeContext node)
             var log = partition.Log;
             _running = log;
             var outcome = await log.Compaction.Run(
-                range, SettingsOf(log), partition.CompactedByAll, node.Shard.WallMs);
+                range, SettingsOf(log), partition.AdvanceCompactedByAll(), node.Shard.WallMs);
             _running = null;
             if (outcome.Status is CleanStatus.Damaged or CleanStatus.Uncleanable)
             {

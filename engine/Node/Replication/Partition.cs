@@ -76,13 +76,6 @@ public sealed class Partition : ILogListener
     /// </summary>
     public Offset LastStableOffset => Log.Producers.LastStableOffset(HighWatermark);
 
-    /// <summary>
-    /// Every replica has compacted its log up to here, at least: tombstones and markers below may go. They
-    /// would come back to life, or records that they hide, if one replica still had those.
-    /// </summary>
-    public Offset CompactedByAll => _compactedByAll = Offset.Max(
-        _compactedByAll, Leading?.CompactedByAll(CompactedEnd) ?? Offset.Zero);
-
     /// <summary>How far this replica has compacted its log.</summary>
     public Offset CompactedEnd => Log.Place.CleanerPoints.Find(Name) ?? Offset.Zero;
 
@@ -180,6 +173,13 @@ public sealed class Partition : ILogListener
 
     /// <summary>A follower has compacted its log up to here.</summary>
     public void OnCompacted(int broker, Offset end) => Leading?.OnCompacted(broker, end);
+
+    /// <summary>
+    /// Every replica has compacted its log up to here, at least: tombstones and markers below may go. They
+    /// would come back to life, or records that they hide, if one replica still had those.
+    /// </summary>
+    public Offset AdvanceCompactedByAll() => _compactedByAll = Offset.Max(
+        _compactedByAll, Leading?.CompactedByAll(CompactedEnd) ?? Offset.Zero);
 
     /// <summary>
     /// The leader says what all replicas have compacted. Should this one lead before it has all of that,

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -10,8 +11,8 @@ namespace Testbed.Node.Replication;
 /// </summary>
 public sealed class PartitionWaits(Partition partition, IShard shard)
 {
-    private readonly AppendWaits _written = new();
-    private readonly AppendWaits _committed = new();
+    private readonly AppendWaits _written = new(isCommitted: false);
+    private readonly AppendWaits _committed = new(isCommitted: true);
     private readonly WaitList _deletions = new(shard);
     private readonly List<IPartitionWatcher> _readers = [];
     private readonly List<IPartitionWatcher> _followers = [];
@@ -23,12 +24,13 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// </summary>
     public void For(Offset end, bool isCommitted, IAppendWaiter waiter, int tag)
     {
+        var waits = isCommitted ? _committed : _written;
         if ((isCommitted ? partition.HighWatermark : partition.Log.WrittenEnd) < end)
         {
-            (isCommitted ? _committed : _written).Add(end, waiter, tag);
+            waits.Add(end, waiter, tag);
             return;
         }
-        waiter.OnCommitted(tag, ErrorCode.None);
+        waits.Complete(waiter, tag, ErrorCode.None);
         if (isCommitted)
         {
             partition.Tell(new AppendAcknowledged(partition.Name, partition.Epoch, end));
@@ -42,7 +44,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     /// </summary>
     public async EngineTask<Offset?> ForDeletion(Offset start, Instant deadline)
     {
-        Tell(_followers, -1);    // they hear at once that the log begins later
+        Wake(_followers);    // they hear at once that the log begins later
         while (partition.Leading?.LowWatermark(partition.Log.StartOffset) is { } lowWatermark)
         {
             if (lowWatermark >= start)
@@ -87,21 +89,96 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         _written.Fail(error);
         _committed.Fail(error);
         _deletions.WakeAll();
-        Tell(_followers, -1);
-        Tell(_readers, -1);
+        Wake(_followers);
+        Wake(_readers);
     }
 
     private List<IPartitionWatcher> Watchers(bool isFollower) => isFollower ? _followers : _readers;
 
-    private void Tell(List<IPartitionWatcher> watchers, long addedBytes)
+    private static void Tell(List<IPartitionWatcher> watchers, long addedBytes) =>
+        ForEach(watchers, addedBytes, static (watcher, bytes) => watcher.OnProgress(bytes));
+
+    private static void Wake(List<IPartitionWatcher> watchers) =>
+        ForEach(watchers, 0, static (watcher, _) => watcher.OnStateChanged());
+
+    private static void ForEach(
+        List<IPartitionWatcher> watchers, long bytes, Action<IPartitionWatcher, long> call)
     {
-        // A watcher that is told may take itself away.
+        // A watcher may remove itself during the call.
         for (var i = watchers.Count - 1; i >= 0; i--)
         {
             if (i < watchers.Count)
             {
-                watchers[i].OnProgress(partition, addedBytes);
+                call(watchers[i], bytes);
             }
         }
     }
+
+    /// <summary>Who waits until the log has come to an offset, in the order of the offsets.</summary>
+    private sealed class AppendWaits(bool isCommitted)
+    {
+        private readonly Queue<(Offset End, IAppendWaiter Waiter, int Tag)> _rows = new();
+
+        public void Add(Offset end, IAppendWaiter waiter, int tag) => _rows.Enqueue((end, waiter, tag));
+
+        /// <summary>
+        /// Tells all who waited for less, and returns what the last of them waited for; None for nobody.
+        /// </summary>
+        public Offset Reach(Offset end)
+        {
+            var reached = Offset.None;
+            while (_rows.TryPeek(out var row) && row.End <= end)
+            {
+                _rows.Dequeue();
+                Complete(row.Waiter, row.Tag, ErrorCode.None);
+                reached = row.End;
+            }
+            return reached;
+        }
+
+        public void Fail(ErrorCode error)
+        {
+            while (_rows.TryDequeue(out var row))
+            {
+                Complete(row.Waiter, row.Tag, error);
+            }
+        }
+
+        public void Complete(IAppendWaiter waiter, int tag, ErrorCode error)
+        {
+            if (isCommitted)
+            {
+                waiter.OnCommitted(tag, error);
+            }
+            else
+            {
+                waiter.OnWritten(tag, error);
+            }
+        }
+    }
+}
+
+/// <summary>Waits until appended records are committed.</summary>
+public interface IAppendWaiter
+{
+    /// <summary>Called once for each wait for the local write, with None or the error that ended it.</summary>
+    void OnWritten(int tag, ErrorCode error)
+    {
+    }
+
+    /// <summary>
+    /// The append under <paramref name="tag"/> is committed (None), or will never be known to be. Called once
+    /// a tag.
+    /// </summary>
+    void OnCommitted(int tag, ErrorCode error);
+}
+
+/// <summary>Waits for something to happen to a partition.</summary>
+public interface IPartitionWatcher
+{
+    /// <summary>Called when more bytes can be read. The watcher stays registered.</summary>
+    void OnProgress(long addedBytes);
+
+    /// <summary>Called when the partition can no longer be read, or its log start offset has moved.</summary>
+    void OnStateChanged();
 }

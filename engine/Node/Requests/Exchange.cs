@@ -1,5 +1,4 @@
 using Testbed.Foundation;
-using Testbed.Node.Requests.Producing;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -45,13 +44,12 @@ public sealed class Exchange
     /// <summary>Where the request came from.</summary>
     public NetworkAddress Remote => _connection.Remote;
 
+    internal RequestServer Server => _connection.Server;
+
     internal WireWriter Writer => _writer;
 
     /// <summary>Bytes of the request, header included.</summary>
     internal int RequestBytes => _frame.SizeBytes;
-
-    /// <summary>The shard's produces on their way to the disk.</summary>
-    internal ProduceBacklog Backlog => _connection.Backlog;
 
     /// <summary>The body's bytes.</summary>
     internal System.ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
@@ -113,4 +111,11 @@ public sealed class Exchange
         ForgetRequest();
         _connection.OnAnswered();
     }
+}
+
+/// <summary>Something that waits on behalf of a request.</summary>
+public interface IAbandonable
+{
+    /// <summary>The connection is gone: stop waiting and finish the exchange.</summary>
+    void OnAbandoned();
 }

@@ -1,10 +1,12 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Reading;
 using Testbed.Node.Settings;
 using Testbed.Wire;
 
@@ -104,6 +106,20 @@ public sealed class NodeContext
     public Partition? Find(string topic, int index) =>
         Image.Topic(topic) is { } known ? Partitions.Find(known.Id, index) : null;
 
+    /// <summary>
+    /// Finds a partition by topic id, or by name when the id is null. Returns null and the error for the
+    /// response when this node has no such replica.
+    /// </summary>
+    public Partition? Find(string topic, Uuid? topicId, int index, out ErrorCode error)
+    {
+        var partition = topicId is null ? Find(topic, index) : Partitions.Find(topicId.Value, index);
+        error = partition is not null ? ErrorCode.None
+            : topicId is not { } id ? ErrorOfMissing(VisibleTopic(topic), index)
+            : Image.Topic(id) is null ? ErrorCode.UnknownTopicId
+            : ErrorOfMissing(VisibleTopic(id), index);
+        return partition;
+    }
+
     /// <summary>What to say of a partition that this node does not have.</summary>
     public static ErrorCode ErrorOfMissing(TopicImage? topic, int index) =>
         topic?.Has(index) == true
@@ -114,4 +130,32 @@ public sealed class NodeContext
         Image.Broker(new NodeId(broker)) is { IsActive: true } known && (epoch < 0 || known.Epoch == epoch);
 
     internal void ForgetSettingsOf(string topic) => _topicSettings.Remove(topic);
+}
+
+/// <summary>
+/// Tells a client that has come to the wrong broker who leads, and where that one is, so that it need not ask
+/// for metadata (KIP-951).
+/// </summary>
+internal sealed class LeaderHints(NodeContext node, int listenerIndex)
+{
+    private readonly SortedSet<int> _named = [];
+
+    public static bool AreWanted(ErrorCode error) =>
+        error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
+
+    /// <summary>Leaders that were told, with the addresses of the client's listener.</summary>
+    public IEnumerable<(BrokerImage Broker, NetworkAddress Address)> Named =>
+        BrokerAddresses.For(node, listenerIndex).Where(one => _named.Contains(one.Broker.Id.Value));
+
+    /// <summary>The leader's node id and its epoch; -1 twice where this node knows of none.</summary>
+    public (int Leader, int Epoch) Of(Uuid topicId, string topicName, int partition)
+    {
+        var topic = topicId.IsZero ? node.Image.Topic(topicName) : node.Image.Topic(topicId);
+        if (topic?.Partitions.ElementAtOrDefault(partition) is not { } known || known.Leader == NodeId.None)
+        {
+            return (-1, -1);
+        }
+        _named.Add(known.Leader.Value);
+        return (known.Leader.Value, known.LeaderEpoch.Value);
+    }
 }

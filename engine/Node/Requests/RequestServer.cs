@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
-using Testbed.Node.Requests.Producing;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -10,16 +9,25 @@ namespace Testbed.Node.Requests;
 /// All clients' connections of a node: takes them from the listeners, closes the idle ones, and keeps what
 /// they share. Requests wait until the node is ready.
 /// </summary>
+/// <remarks>
+/// The backlog is the size of all Produce requests with unwritten batches, answered or not. While it is full,
+/// no Produce starts. When half of it is written, the connections continue, the longest waiting first.
+/// </remarks>
 public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
 {
     private const int WritersKept = 256;
+    private const int ProduceOverheadBytes = 4096;    // response rows and the unused part of a buffer
 
     private readonly Stack<WireWriter> _writers = new();
     private readonly Queue<ServerConnection> _toStart = new();
     private readonly SortedDictionary<long, ServerConnection> _connections = [];
+    private readonly SortedDictionary<long, ServerConnection> _heldBack = [];    // by produce turn
     private readonly DeadlineQueue<ServerConnection> _idle;
     private readonly long _idleMaxMs;
     private long _accepted;
+    private long _produceTurns;
+    private long _backlogBytes;
+    private bool _isBacklogFull;
     private bool _isPosted;
     private bool _isStopped;
 
@@ -30,7 +38,6 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
         RequestMaxBytes = requestMaxBytes;
         _idleMaxMs = idleMaxMs;
         _idle = new DeadlineQueue<ServerConnection>(shard, this);
-        Backlog = new ProduceBacklog(this);
     }
 
     public bool IsReady { get; private set; }
@@ -42,8 +49,6 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
     internal ServedApis Served { get; }
 
     internal int RequestMaxBytes { get; }
-
-    internal ProduceBacklog Backlog { get; }
 
     /// <summary>Takes connections of one listener.</summary>
     public IConnectionHost Host(int listenerIndex) => new ListenerHost(this, listenerIndex);
@@ -134,6 +139,46 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
         }
     }
 
+    /// <summary>Returns false while the backlog is full, and starts the connection again later.</summary>
+    internal bool TryAdmitProduce(ServerConnection connection)
+    {
+        if (!_isBacklogFull)
+        {
+            connection.ProduceTurn = 0;
+            return true;
+        }
+        if (connection.ProduceTurn == 0)
+        {
+            connection.ProduceTurn = ++_produceTurns;
+        }
+        _heldBack[connection.ProduceTurn] = connection;
+        Shard.Trace.Mark("produce-held-back");
+        return false;
+    }
+
+    /// <summary>Counts a Produce request whose batches are appended but not yet written.</summary>
+    internal void AddToBacklog(int requestBytes)
+    {
+        _backlogBytes += requestBytes + ProduceOverheadBytes;
+        _isBacklogFull |= _backlogBytes > Limits.UnwrittenProduceMaxBytes;
+    }
+
+    /// <summary>Called when all batches of a Produce request are written or have failed.</summary>
+    internal void RemoveFromBacklog(int requestBytes)
+    {
+        _backlogBytes -= requestBytes + ProduceOverheadBytes;
+        Invariant.Assert(_backlogBytes >= 0);
+        if (_isBacklogFull && _backlogBytes <= Limits.UnwrittenProduceMaxBytes / 2)
+        {
+            _isBacklogFull = false;
+            foreach (var connection in _heldBack.Values)
+            {
+                StartLater(connection);
+            }
+            _heldBack.Clear();
+        }
+    }
+
     internal WireWriter RentWriter() =>
         _writers.TryPop(out var writer) ? writer : new WireWriter(Shard.Buffers);
 
@@ -150,7 +195,7 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
     {
         _idle.Remove(connection.IdleDeadline);
         _connections.Remove(connection.Number);
-        Backlog.Forget(connection);
+        _heldBack.Remove(connection.ProduceTurn);
     }
 
     internal void OnMalformed(ServerConnection connection, MalformedMessageException malformed)

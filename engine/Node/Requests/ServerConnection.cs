@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Node.Requests.Producing;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -65,7 +64,7 @@ public sealed class ServerConnection : IConnectionSink
     /// </summary>
     internal long ProduceTurn { get; set; }
 
-    internal ProduceBacklog Backlog => _server.Backlog;
+    internal RequestServer Server => _server;
 
     public Memory<byte> ReceiveBuffer() => _frames.Room();
 
@@ -123,8 +122,8 @@ public sealed class ServerConnection : IConnectionSink
                     _server.StartLater(this);
                     break;
                 }
-                var head = RequestHead.Read(frame.Memory, _server.Served);
-                if (!CanStart(head.Api.Key))
+                var head = _server.Served.ReadHead(frame.Memory);
+                if (!TryAdmit(head.Api.Key))
                 {
                     break;
                 }
@@ -195,7 +194,7 @@ public sealed class ServerConnection : IConnectionSink
         }
     }
 
-    private bool CanStart(ApiKey next)
+    private bool TryAdmit(ApiKey next)
     {
         _waitsForDrain = _connection.UnsentBytes > Limits.UnsentMaxBytes;
         if (_waitsForDrain)
@@ -208,20 +207,11 @@ public sealed class ServerConnection : IConnectionSink
         {
             return false;
         }
-        if (next == ApiKey.Produce && Backlog.IsFull)
-        {
-            Backlog.HoldBack(this);
-            return false;
-        }
-        return true;
+        return next != ApiKey.Produce || _server.TryAdmitProduce(this);
     }
 
     private void Start(in Frame frame, in RequestHead head)
     {
-        if (head.Api.Key == ApiKey.Produce)
-        {
-            ProduceTurn = 0;
-        }
         var exchange = new Exchange(this, _server.RentWriter(), frame, head);
         _started.Enqueue(exchange);
         try

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Compression;
 using Testbed.Foundation;
 
@@ -16,6 +17,8 @@ namespace Testbed.Wire.Records;
 /// </remarks>
 public static class BatchValidator
 {
+    private const short ZstdVersionMin = 7;    // of Produce (KIP-110)
+
     /// <summary>
     /// While a batch is unpacked piece by piece, records above this part of the memory allowed are not read
     /// as a whole.
@@ -33,12 +36,12 @@ public static class BatchValidator
     public static BatchVerdict Validate(
         ReadOnlySpan<byte> records, ProduceRules rules, short apiVersion, long nowMs, ByteBuffer scratch)
     {
-        if (OutlineRules.Refusal(records, rules, apiVersion) is { } badOutline)
+        if (RefusalOfOutline(records, rules, apiVersion) is { } badOutline)
         {
             return new BatchVerdict(badOutline);
         }
         var batch = new RecordBatch(records);
-        if (HeaderRules.Refusal(batch) is { } badHeader)
+        if (RefusalOfHeader(batch) is { } badHeader)
         {
             return new BatchVerdict(badHeader);
         }
@@ -53,7 +56,7 @@ public static class BatchValidator
             return new BatchVerdict(RefusalOf(status, batch, rules));
         }
         var reader = new RecordReader(body, batch.RecordsCount);
-        return RecordRules.Judge(batch, ref reader, rules, nowMs);
+        return CheckRecords(batch, ref reader, rules, nowMs);
     }
 
     /// <summary>
@@ -67,7 +70,7 @@ public static class BatchValidator
             batch, window, rules.UnpackedMaxBytes, rules.UnpackedAtOnceMaxBytes / LargeRecordPart);
         try
         {
-            var verdict = RecordRules.Judge(batch, ref reader, rules, nowMs);
+            var verdict = CheckRecords(batch, ref reader, rules, nowMs);
             var status = reader.Finish();
             if (status != DecompressStatus.Ok)
             {
@@ -96,4 +99,236 @@ public static class BatchValidator
                 $"Codec {batch.Attributes.CodecId} is not supported here"),
             _ => throw new InvariantException($"{status} is no reason to refuse a batch"),
         };
+
+    /// <summary>Requires exactly one whole batch of format 2, with a legal size and checksum.</summary>
+    private static BatchRefusal? RefusalOfOutline(
+        ReadOnlySpan<byte> records, ProduceRules rules, short apiVersion)
+    {
+        var frame = BatchFrame.Of(records);
+        if (frame.Framing != BatchFraming.Whole)
+        {
+            return RefusalOf(frame.Framing, records);
+        }
+        var batch = new RecordBatch(records[..(int)frame.SizeBytes]);
+        var rest = records[batch.SizeInBytes..];
+        return RefusalOfCodec(batch, apiVersion)
+            ?? RefusalOfSecond(rest)
+            ?? RefusalAtAppend(batch, rules)
+            ?? (rest.IsEmpty ? null : Invalid($"{rest.Length} bytes follow the record batch"));
+    }
+
+    private static BatchRefusal RefusalOf(BatchFraming framing, ReadOnlySpan<byte> records) => framing switch
+    {
+        BatchFraming.Partial when records.IsEmpty => Invalid("There is no record batch"),
+        BatchFraming.Partial => Invalid("The record batch is cut short"),
+        BatchFraming.Legacy =>
+            Invalid($"Message format {records[BatchLayout.Magic]} is not supported, only format 2 is"),
+        BatchFraming.LengthTooSmall => Corrupt("The batch length is less than a batch can have"),
+        BatchFraming.MagicUnknown =>
+            Corrupt($"Invalid magic {unchecked((sbyte)records[BatchLayout.Magic])} in the record batch"),
+        _ => throw new InvariantException($"{framing} is no reason to refuse a batch"),
+    };
+
+    private static BatchRefusal? RefusalOfCodec(RecordBatch batch, short apiVersion) =>
+        apiVersion < ZstdVersionMin && batch.Attributes.CodecId == (int)CompressionCodec.Zstd
+            ? BatchRefusal.OfOutline(
+                ErrorCode.UnsupportedCompressionType,
+                $"Produce requests of version {apiVersion} may not use zstd")
+            : null;
+
+    /// <summary>
+    /// A part of a batch behind the first may be damage to the first, whose checksum is yet to come.
+    /// </summary>
+    private static BatchRefusal? RefusalOfSecond(ReadOnlySpan<byte> rest) =>
+        BatchFrame.Of(rest).Framing switch
+        {
+            BatchFraming.Partial => null,
+            BatchFraming.Whole or BatchFraming.Legacy => Invalid("There is more than one record batch"),
+            _ => Corrupt("What follows the record batch is none"),
+        };
+
+    private static BatchRefusal? RefusalAtAppend(RecordBatch batch, ProduceRules rules)
+    {
+        if (batch.BaseOffset != 0)
+        {
+            return BatchRefusal.OfContent(
+                ErrorCode.InvalidRecord, $"The base offset of a produced batch is 0, not {batch.BaseOffset}");
+        }
+        if (batch.SizeInBytes > rules.MaxMessageBytes)
+        {
+            return BatchRefusal.OfOutline(
+                ErrorCode.MessageTooLarge,
+                $"The record batch has {batch.SizeInBytes} bytes, more than {rules.MaxMessageBytes}");
+        }
+        return batch.IsCrcValid ? null : Corrupt("The checksum of the record batch is wrong");
+    }
+
+    private static BatchRefusal Invalid(string message) =>
+        BatchRefusal.OfOutline(ErrorCode.InvalidRecord, message);
+
+    private static BatchRefusal Corrupt(string message) =>
+        BatchRefusal.OfOutline(ErrorCode.CorruptMessage, message);
+
+    /// <summary>Checks the header fields that do not depend on the records.</summary>
+    private static BatchRefusal? RefusalOfHeader(RecordBatch batch)
+    {
+        var flaw = FlawOfOffsets(batch) ?? FlawOfAttributes(batch) ?? FlawOfProducer(batch);
+        return flaw is null ? null : BatchRefusal.OfContent(ErrorCode.InvalidRecord, flaw);
+    }
+
+    private static string? FlawOfOffsets(RecordBatch batch)
+    {
+        if (batch.LastOffsetDelta < 0)
+        {
+            return $"The last offset delta {batch.LastOffsetDelta} is negative";
+        }
+        if (batch.RecordsCount <= 0)
+        {
+            return $"Invalid count of records {batch.RecordsCount}";
+        }
+        return batch.LastOffsetDelta != batch.RecordsCount - 1
+            ? $"The last offset delta {batch.LastOffsetDelta} does not fit {batch.RecordsCount} records"
+            : null;
+    }
+
+    private static string? FlawOfAttributes(RecordBatch batch)
+    {
+        var attributes = batch.Attributes;
+        if (attributes.IsControl)
+        {
+            return "Clients are not allowed to write control records";
+        }
+        if (attributes.HasDeleteHorizon)
+        {
+            return "Clients are not allowed to set a delete horizon";
+        }
+        return attributes.HasUnassignedBits
+            ? $"Attributes {attributes.Bits:x4} have bits that are not assigned"
+            : null;
+    }
+
+    /// <summary>
+    /// A producer id needs epoch and sequence; without one they mean nothing, and clients fill in what they
+    /// like.
+    /// </summary>
+    private static string? FlawOfProducer(RecordBatch batch)
+    {
+        if (!batch.HasProducerId)
+        {
+            return batch.Attributes.IsTransactional ? "A transactional batch needs a producer id" : null;
+        }
+        if (batch.BaseSequence < 0)
+        {
+            return $"Invalid sequence number {batch.BaseSequence} of producer id {batch.ProducerId}";
+        }
+        return batch.ProducerEpoch < 0
+            ? $"Invalid producer epoch {batch.ProducerEpoch} of producer id {batch.ProducerId}"
+            : null;
+    }
+
+    private static BatchVerdict CheckRecords<TSource>(
+        RecordBatch batch, scoped ref TSource reader, ProduceRules rules, long nowMs)
+        where TSource : IRecordSource, allows ref struct
+    {
+        var latest = new LatestTimestamp();
+        var window = TimestampWindow.Of(rules, nowMs);
+        List<RecordError>? errors = null;
+        var hasTimestampError = false;
+        while (reader.TryRead(out var record))
+        {
+            var index = reader.ReadCount - 1;
+            if (FlawOfForm(record, index) is { } flaw)
+            {
+                return Malformed(flaw);
+            }
+            // Whether the broker's clock counts is for the topic to say, not for the batch.
+            var timestampMs = unchecked(batch.BaseTimestamp + record.TimestampDelta);
+            latest.See(timestampMs, index);
+            var error = FlawOf(record, timestampMs, batch, rules, window);
+            if (error != RecordFlaw.None)
+            {
+                hasTimestampError |= error != RecordFlaw.NullKey;
+                errors ??= [];
+                if (errors.Count < Limits.RecordErrorsMax)
+                {
+                    errors.Add(new RecordError(index, TextOf(error, timestampMs, index, window)));
+                }
+            }
+        }
+        if (reader.Fault != RecordFault.None)
+        {
+            return Malformed($"Record {reader.ReadCount} is malformed: {reader.Fault}");
+        }
+        return errors is null
+            ? new BatchVerdict(FactsOf(batch, latest, rules, nowMs))
+            : RefusalOf(errors, hasTimestampError);
+    }
+
+    private static string? FlawOfForm(in RecordView record, int index)
+    {
+        if (record.Attributes != 0)
+        {
+            return $"Record {index} has attributes {record.Attributes:x2}, none are assigned";
+        }
+        return record.OffsetDelta != index ? $"Record {index} has offset delta {record.OffsetDelta}" : null;
+    }
+
+    private static RecordFlaw FlawOf(
+        in RecordView record, long timestampMs, RecordBatch batch, ProduceRules rules, TimestampWindow window)
+    {
+        if (rules.IsCompacted && record.Key.IsNull)
+        {
+            return RecordFlaw.NullKey;
+        }
+        if (rules.TimestampType == TimestampType.CreateTime && timestampMs != RecordBatch.NoTimestamp)
+        {
+            return window.Contains(timestampMs) ? RecordFlaw.None : RecordFlaw.TimestampOutOfRange;
+        }
+        return batch.Attributes.TimestampType == TimestampType.LogAppendTime
+            ? RecordFlaw.TimestampTypeSet
+            : RecordFlaw.None;
+    }
+
+    private static string TextOf(RecordFlaw flaw, long timestampMs, int index, TimestampWindow window) =>
+        flaw switch
+        {
+            RecordFlaw.NullKey => "Compacted topic cannot accept message without key",
+            RecordFlaw.TimestampOutOfRange =>
+                $"Timestamp {timestampMs} of message with offset {index} is out of range. "
+                + $"The timestamp should be within [{window.EarliestMs}, {window.LatestMs}]",
+            RecordFlaw.TimestampTypeSet => "Producer should not set timestamp type to LogAppendTime",
+            _ => throw new InvariantException($"{flaw} is not a flaw"),
+        };
+
+    private static BatchVerdict Malformed(string flaw) =>
+        new(BatchRefusal.OfContent(ErrorCode.InvalidRecord, flaw));
+
+    private static BatchVerdict RefusalOf(List<RecordError> errors, bool hasTimestampError)
+    {
+        var error = hasTimestampError ? ErrorCode.InvalidTimestamp : ErrorCode.InvalidRecord;
+        var message = hasTimestampError
+            ? "One or more records have been rejected due to invalid timestamp"
+            : $"One or more records have been rejected, the first because: {errors[0].Message}";
+        return new BatchVerdict(BatchRefusal.OfContent(error, message) with { RecordErrors = errors });
+    }
+
+    private static BatchFacts FactsOf(
+        RecordBatch batch, in LatestTimestamp latest, ProduceRules rules, long nowMs)
+    {
+        var isAppendTime = rules.TimestampType == TimestampType.LogAppendTime;
+        var codec = (CompressionCodec)batch.Attributes.CodecId;
+        var maxTimestampMs = isAppendTime ? nowMs : latest.TimestampMs;
+        return new BatchFacts
+        {
+            SizeBytes = batch.SizeInBytes,
+            RecordsCount = batch.RecordsCount,
+            TimestampType = rules.TimestampType,
+            MaxTimestampMs = maxTimestampMs,
+            MaxTimestampOffsetDelta = isAppendTime ? 0 : latest.OffsetDelta,
+            Codec = codec,
+            StoredCodec = rules.Codec ?? codec,
+            NeedsStamp =
+                batch.Attributes.TimestampType != rules.TimestampType || batch.MaxTimestamp != maxTimestampMs,
+        };
+    }
 }

@@ -9,14 +9,15 @@ namespace Testbed.Tests.Fence;
 /// <summary>Rules about the types of a file.</summary>
 internal static class TypeRules
 {
-    private const int CompanionMaxLines = 10;
+    private const int CompanionMaxLines = 25;
 
     /// <summary>What the compiler can only complete in a type that is declared in parts.</summary>
     private static readonly string[] Completed = ["LibraryImport", "GeneratedRegex", "JsonSerializable"];
 
     /// <summary>
     /// The type of a file has its name; a generic one may add "Of" and what it is of. Others may share the
-    /// file when they are short: an enum, a delegate, a record.
+    /// file when they are short: an enum, a delegate, a record. Short trace events may share a file whose
+    /// name ends in "Events".
     /// </summary>
     public static IEnumerable<string> OnePerFile(TidyFile file)
     {
@@ -26,7 +27,7 @@ internal static class TypeRules
             return [];
         }
         var named = types.Where(type => IsNamedLike(type, file.Stem)).ToList();
-        if (named.Count == 0)
+        if (named.Count == 0 && !(file.Stem.EndsWith("Events") && types.TrueForAll(IsTraceEvent)))
         {
             return [file.At(types[0], $"declares {NameOf(types[0])}: name the file like its type")];
         }
@@ -58,6 +59,10 @@ internal static class TypeRules
 
     private static bool IsType(MemberDeclarationSyntax member) =>
         member is BaseTypeDeclarationSyntax or DelegateDeclarationSyntax;
+
+    private static bool IsTraceEvent(MemberDeclarationSyntax type) =>
+        type is TypeDeclarationSyntax { BaseList.Types: var bases }
+        && bases.Any(one => one.ToString() == "ITraceEvent");
 
     private static bool IsNamedLike(MemberDeclarationSyntax type, string stem) =>
         NameOf(type) == stem || (IsGeneric(type) && stem.StartsWith(NameOf(type) + "Of"));

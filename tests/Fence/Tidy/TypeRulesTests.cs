@@ -6,8 +6,9 @@ namespace Testbed.Tests.Fence;
 public class TypeRulesTests
 {
     [Theory]
+    [InlineData("net/SocketEvents.cs", "struct Opened : ITraceEvent; class Socket;")]
     [InlineData("net/Other.cs", "class Socket;")]
-    [InlineData("net/Socket.cs", "class Socket; class Second\n{\n\n\n\n\n\n\n\n\n}")]
+    [InlineData("net/Socket.cs", "class Socket; class B\n{\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n\n}")]
     [InlineData("net/SocketOfBytes.cs", "class Socket;")]
     [InlineData("net/Socket.cs", "namespace A { enum Kind { One } }")]
     public void A_second_type_or_another_name_is_found(string path, string text) =>
@@ -17,6 +18,7 @@ public class TypeRulesTests
     [InlineData("net/Socket.cs", "class Socket; delegate void Closed(); enum Kind { One, Two }")]
     [InlineData("net/SocketOfBytes.cs", "class Socket<T>;")]
     [InlineData("net/Socket.cs", "class Socket { class Inner\n{\n\n\n\n\n\n\n\n\n\n\n} }")]
+    [InlineData("net/SocketEvents.cs", "struct Opened : ITraceEvent; struct Closed : ITraceEvent;")]
     [InlineData("net/Assembly.cs", "[assembly: System.CLSCompliant(false)]")]
     public void One_type_and_its_companions_are_let_pass(string path, string text) =>
         Assert.Empty(TypeRules.OnePerFile(new TidyFile(path, text)));

@@ -21,7 +21,7 @@ public sealed class CutBackCompactionTests
         var (old, next, away) = (_bench.Others[0], _bench.Others[1], _bench.Others[2]);
         var topic = new CompactedTopic(_bench, [old.Value], isUnclean: true);
         topic.LetClean();
-        Assert.InRange(topic.Copy(old).CompactedByAll.Value, 3, 12);
+        Assert.InRange(topic.Copy(old).AdvanceCompactedByAll().Value, 3, 12);
 
         // The others have nothing of it when one of them is elected.
         _bench.Separate(old);

@@ -1,5 +1,7 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
@@ -8,10 +10,13 @@ namespace Testbed.Node.Requests.Fetching;
 /// </summary>
 public sealed class FetchContext
 {
-    private readonly FetchSession? _session;
+    private const short FirstVersionWithStorageError = 6;
+    private const short FirstVersionWithLeaders = 16;
+
+    private readonly FetchSessions.Session? _session;
     private readonly bool _isFull;
 
-    private FetchContext(ErrorCode error, FetchSession? session, bool isFull, List<FetchPart> parts)
+    private FetchContext(ErrorCode error, FetchSessions.Session? session, bool isFull, List<FetchPart> parts)
     {
         Error = error;
         _session = session;
@@ -32,12 +37,12 @@ public sealed class FetchContext
     public static FetchContext WithoutSession(List<FetchPart> parts) =>
         new(ErrorCode.None, null, true, parts);
 
-    public static FetchContext Of(FetchSession session, bool isFull)
+    internal static FetchContext Of(FetchSessions.Session session, bool isFull)
     {
         var parts = new List<FetchPart>(session.Count);
         foreach (var part in session.InOrder)
         {
-            parts.Add(new FetchPart(part.Key, part.Wish, part));
+            parts.Add(new FetchPart(part.Key, part.Wish) { Remembered = part });
         }
         return new FetchContext(ErrorCode.None, session, isFull, parts);
     }
@@ -74,5 +79,71 @@ public sealed class FetchContext
             }
         }
         return answered;
+    }
+
+    /// <summary>Builds the response after all parts have been read.</summary>
+    internal FetchResponse ToResponse(NodeContext node, Exchange exchange, FetchRequest request)
+    {
+        var version = exchange.Version;
+        var needsHints = version >= FirstVersionWithLeaders
+            && Parts.Exists(static part => LeaderHints.AreWanted(part.Error));
+        var hints = needsHints ? new LeaderHints(node, exchange.ListenerIndex) : null;
+        var response = new FetchResponse { SessionId = SessionId };
+        FetchKey? last = null;
+        foreach (var part in PartsToAnswer())
+        {
+            if (last is not { } known || !known.IsSameTopic(part.Key))
+            {
+                response.Responses.Add(new FetchResponseFetchableTopicResponse
+                {
+                    Topic = part.Key.Topic,
+                    TopicId = part.Key.TopicId,
+                });
+            }
+            last = part.Key;
+            var answer = RowOf(part, request.IsolationLevel, hints);
+            answer.ErrorCode = StorageErrors.FitVersion(
+                answer.ErrorCode, version, FirstVersionWithStorageError);
+            response.Responses[^1].Partitions.Add(answer);
+        }
+        if (hints is not null)
+        {
+            response.NodeEndpoints =
+            [
+                .. hints.Named.Select(static one => new FetchResponseNodeEndpoint
+                {
+                    NodeId = one.Broker.Id.Value,
+                    Host = one.Address.Host,
+                    Port = one.Address.Port,
+                    Rack = one.Broker.Rack,
+                }),
+            ];
+        }
+        return response;
+    }
+
+    /// <summary>
+    /// A list of aborted transactions is owed to those who read committed records only, and goes with errors
+    /// about unknown partitions.
+    /// </summary>
+    private static FetchResponsePartitionData RowOf(FetchPart part, sbyte isolation, LeaderHints? hints)
+    {
+        var answer = part.ToAnswer();
+        var isCommitted = isolation == IsolationLevels.ReadCommitted;
+        var hasList = !part.WasKnown || (isCommitted && part.Error == ErrorCode.None);
+        answer.AbortedTransactions = hasList
+            ? part.Aborted.Select(static aborted => new FetchResponseAbortedTransaction
+            {
+                ProducerId = aborted.ProducerId.Value,
+                FirstOffset = aborted.First.Value,
+            }).ToList()
+            : null;
+        if (hints is not null && LeaderHints.AreWanted(part.Error))
+        {
+            var (leader, epoch) = hints.Of(part.Key.TopicId, part.Key.Topic, part.Key.Partition);
+            answer.CurrentLeader =
+                new FetchResponseLeaderIdAndEpoch { LeaderId = leader, LeaderEpoch = epoch };
+        }
+        return answer;
     }
 }

@@ -1,4 +1,4 @@
-using System.Linq;
+using System;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -6,11 +6,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
-/// <summary>Fetch, versions 4 to 18, for consumers.</summary>
-public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<FetchRun>
+/// <summary>Fetch, versions 4 to 18, for consumers and followers.</summary>
+public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<FetchHandler.FetchRun>
 {
-    private const short FirstVersionWithLeaders = 16;
-
     private readonly NodeContext _node;
     private readonly FetchSessions _sessions;
     private readonly DeadlineQueue<FetchRun> _waiting;
@@ -22,58 +20,13 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         _waiting = new DeadlineQueue<FetchRun>(node.Shard, this);
     }
 
-    public void OnDeadline(FetchRun row) => row.OnDeadline();
-
-    /// <summary>The partition a part names, or null and the error for it.</summary>
-    internal Partition? Find(FetchKey key, out ErrorCode error)
-    {
-        error = ErrorCode.None;
-        var partition = key.TopicId.IsZero
-            ? _node.Find(key.Topic, key.Partition)
-            : _node.Partitions.Find(key.TopicId, key.Partition);
-        if (partition is null)
-        {
-            error = !key.TopicId.IsZero && _node.Image.Topic(key.TopicId) is null
-                ? ErrorCode.UnknownTopicId
-                : NodeContext.ErrorOfMissing(
-                    key.TopicId.IsZero ? _node.VisibleTopic(key.Topic) : _node.VisibleTopic(key.TopicId),
-                    key.Partition);
-        }
-        return partition;
-    }
-
-    /// <summary>Whether the broker has registered anew since it had this epoch; -1 is no epoch.</summary>
-    internal bool IsOfEarlierLife(int broker, long epoch) =>
-        epoch >= 0 && _node.Image.Broker(new NodeId(broker)) is { } known && known.Epoch > epoch;
-
-    /// <summary>What bounds the copying for this follower; null for nothing.</summary>
-    internal ReplicationThrottle? Throttle(Partition partition, int replica) =>
-        partition.Settings.ThrottledLeaders.Contains(partition.Name.Partition, _node.Settings.NodeId)
-        && partition.Leading?.Assignment.Isr.Contains(replica) == false
-            ? _node.LeaderThrottle
-            : null;
-
-    /// <summary>Where the consumer reads this partition better; -1 for here.</summary>
-    internal int PreferredReplica(Partition partition, string rack, Offset from) =>
-        NearestReplica.Of(_node, partition, rack, from);
-
-    /// <summary>Null where nobody came to the wrong broker, and for clients that understand none.</summary>
-    internal LeaderHints? HintsFor(Exchange exchange, FetchContext context) =>
-        exchange.Version >= FirstVersionWithLeaders
-        && context.Parts.Exists(static part => LeaderHints.AreWanted(part.Error))
-        ? new LeaderHints(_node, exchange.ListenerIndex)
-        : null;
-
-    internal HeapHandle WaitUntil(int waitMs, FetchRun run) =>
-        _waiting.Add(_node.Shard.Now.PlusMs(waitMs), run);
-
-    internal void StopWaiting(HeapHandle deadline) => _waiting.Remove(deadline);
+    void IDeadlineSink<FetchRun>.OnDeadline(FetchRun row) => row.OnDeadline();
 
     protected override void Handle(Exchange exchange, FetchRequest request)
     {
         if (!IsolationLevels.Has(request.IsolationLevel))
         {
-            exchange.Respond(FetchAnswer.Refusal(request, ErrorCode.InvalidRequest));
+            exchange.Respond(Refusal(request, ErrorCode.InvalidRequest));
             return;
         }
         var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now);
@@ -82,6 +35,171 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             exchange.Respond(new FetchResponse { ErrorCode = context.Error });
             return;
         }
-        new FetchRun(this, exchange, request, context, _node.Settings.FetchMaxBytes).Start();
+        new FetchRun(_node, _waiting, exchange, request, context).Start();
+    }
+
+    /// <summary>The response to a fetch that is wrong as a whole.</summary>
+    private static FetchResponse Refusal(FetchRequest request, ErrorCode error) => new()
+    {
+        ErrorCode = error,
+        Responses = request.Topics.ConvertAll(topic => new FetchResponseFetchableTopicResponse
+        {
+            Topic = topic.Topic,
+            TopicId = topic.TopicId,
+            Partitions = topic.Partitions.ConvertAll(part => new FetchResponsePartitionData
+            {
+                PartitionIndex = part.Partition,
+                ErrorCode = error,
+                HighWatermark = -1,
+            }),
+        }),
+    };
+
+    /// <summary>
+    /// One fetch from request to answer: reads what is there, and when that is less than the client wants, waits
+    /// for more until its time is up. It waits as a watcher of its partitions, not as a suspended call.
+    /// </summary>
+    internal sealed class FetchRun : IPartitionWatcher, IAbandonable
+    {
+        private readonly NodeContext _node;
+        private readonly DeadlineQueue<FetchRun> _deadlines;
+        private readonly Exchange _exchange;
+        private readonly FetchRequest _request;
+        private readonly FetchContext _context;
+        private readonly FetchReading _reading;
+        private readonly int _minBytes;    // no more than the response may have
+        private HeapHandle _deadline;
+        private long _bytes;            // found by the last reading, and arrived since
+        private bool _isWaiting;
+        private bool _isWoken;
+
+        internal FetchRun(
+            NodeContext node,
+            DeadlineQueue<FetchRun> deadlines,
+            Exchange exchange,
+            FetchRequest request,
+            FetchContext context)
+        {
+            _node = node;
+            _deadlines = deadlines;
+            _exchange = exchange;
+            _request = request;
+            _context = context;
+            var limit = Math.Min(node.Settings.FetchMaxBytes, request.MaxBytes);
+            _reading = new FetchReading(node, request, exchange.Version, context, limit);
+            _minBytes = Math.Min(request.MinBytes, limit);
+        }
+
+        public void Start() => _ = ReadThenWait();
+
+        public void OnProgress(long addedBytes)
+        {
+            _bytes += addedBytes;
+            if (_bytes >= _minBytes)
+            {
+                Wake();
+            }
+        }
+
+        public void OnStateChanged() => Wake();
+
+        public void OnAbandoned()
+        {
+            if (_isWaiting)
+            {
+                StopWaiting();
+                _context.LetGo();
+                _exchange.RespondNothing();
+            }
+        }
+
+        /// <summary>The time is up: answer with what there is.</summary>
+        internal void OnDeadline() => Wake();
+
+        private void Wake()
+        {
+            if (!_isWaiting || _isWoken)
+            {
+                return;
+            }
+            _isWoken = true;
+            StopWaiting();
+            _ = ReadThenAnswer();
+        }
+
+        private async EngineTask ReadThenWait()
+        {
+            do
+            {
+                _bytes = await _reading.Run();
+            }
+            while (!IsEnough() && _reading.HasMoved());
+            if (IsEnough() || _exchange.IsAbandoned || HasGone())
+            {
+                Answer();
+            }
+            else
+            {
+                Wait();
+            }
+        }
+
+        private async EngineTask ReadThenAnswer()
+        {
+            _bytes = await _reading.Run();
+            Answer();
+        }
+
+        private bool IsEnough()
+        {
+            if (_bytes >= _minBytes
+                || _reading.HasOlderSegment
+                || _request.MaxWaitMs <= 0
+                || !_context.Parts.Exists(static part => part.Partition is not null))
+            {
+                return true;
+            }
+            foreach (var part in _context.Parts)
+            {
+                // A replica of a new topic may ask before its leader knows of it, and is to try again soon.
+                if (part.IsUrgent || (_reading.IsReplica && part.Error != ErrorCode.None))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /// <summary>A partition went away while it was read: nobody would wake a wait for it.</summary>
+        private bool HasGone() =>
+            _context.Parts.Exists(static part => part.Partition is { IsGone: true });
+
+        private void Wait()
+        {
+            _isWaiting = true;
+            _exchange.WaitBy(this);
+            foreach (var part in _context.Parts)
+            {
+                part.Partition?.Waits.Watch(this, _reading.IsReplica);
+            }
+            _deadline = _deadlines.Add(_node.Shard.Now.PlusMs(_request.MaxWaitMs), this);
+        }
+
+        private void StopWaiting()
+        {
+            _isWaiting = false;
+            _deadlines.Remove(_deadline);
+            foreach (var part in _context.Parts)
+            {
+                part.Partition?.Waits.Unwatch(this, _reading.IsReplica);
+            }
+        }
+
+        private void Answer()
+        {
+            _context.Parts.ForEach(static part => part.DropWhatMayBeCut());
+            _exchange.Respond(_context.ToResponse(_node, _exchange, _request));
+            _context.LetGo();
+        }
     }
 }

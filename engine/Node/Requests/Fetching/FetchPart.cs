@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
@@ -8,14 +9,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>One partition of a fetch while it is worked on, and the answer that becomes of it.</summary>
-public sealed class FetchPart(FetchKey key, FetchWish wish, FetchSessionPart? remembered = null)
+public sealed class FetchPart(FetchKey key, FetchWish wish)
 {
     private LogSlice _slice;
 
     public FetchKey Key { get; } = key;
 
     /// <summary>What the session remembers of it; null without a session.</summary>
-    public FetchSessionPart? Remembered { get; } = remembered;
+    internal FetchSessions.SessionPart? Remembered { get; init; }
 
     public FetchWish Wish { get; } = wish;
 
@@ -111,6 +112,9 @@ public sealed class FetchPart(FetchKey key, FetchWish wish, FetchSessionPart? re
         Diverging = null;
     }
 
+    public bool HasRecordsToRead =>
+        Diverging is null && PreferredReplica < 0 && Wish.FetchOffset < Bound.Value;
+
     /// <summary>
     /// A part that does not wait for data: an error the client must act on, or a divergence.
     /// </summary>
@@ -132,3 +136,36 @@ public sealed class FetchPart(FetchKey key, FetchWish wish, FetchSessionPart? re
         Records = Records,
     };
 }
+
+/// <summary>A partition as a fetch names it: by topic id from version 13 on, by name before.</summary>
+public readonly record struct FetchKey(string Topic, Uuid TopicId, int Partition) : IComparable<FetchKey>
+{
+    public bool IsSameTopic(FetchKey other) => Topic == other.Topic && TopicId == other.TopicId;
+
+    public int CompareTo(FetchKey other)
+    {
+        var byName = string.CompareOrdinal(Topic, other.Topic);
+        var byTopic = byName != 0 ? byName : TopicId.CompareTo(other.TopicId);
+        return byTopic != 0 ? byTopic : Partition.CompareTo(other.Partition);
+    }
+
+    public static bool operator <(FetchKey left, FetchKey right) => left.CompareTo(right) < 0;
+    public static bool operator >(FetchKey left, FetchKey right) => left.CompareTo(right) > 0;
+    public static bool operator <=(FetchKey left, FetchKey right) => left.CompareTo(right) <= 0;
+    public static bool operator >=(FetchKey left, FetchKey right) => left.CompareTo(right) >= 0;
+}
+
+/// <summary>What a fetch asks of one partition.</summary>
+/// <param name="FetchOffset">First offset wanted.</param>
+/// <param name="MaxBytes">Most bytes wanted, but for the first batch of the answer.</param>
+/// <param name="CurrentLeaderEpoch">Leader epoch the client knows; -1 for none (KIP-320).</param>
+/// <param name="LastFetchedEpoch">Epoch of the last record the client has; -1 for none (KIP-595).</param>
+/// <param name="CompactedEnd">How far a broker that copies has compacted; -1 for clients.</param>
+/// <param name="LogStartOffset">Where the log of a broker that copies begins; -1 for clients.</param>
+public readonly record struct FetchWish(
+    long FetchOffset,
+    int MaxBytes,
+    int CurrentLeaderEpoch,
+    int LastFetchedEpoch,
+    long LogStartOffset = -1,
+    long CompactedEnd = -1);

@@ -3,19 +3,20 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>What a fetch finds in its partitions: records, how far they go, or why there are none.</summary>
-/// <param name="handler">Finds the partitions.</param>
+/// <param name="node">Finds the partitions.</param>
 /// <param name="request">The fetch.</param>
 /// <param name="version">The fetch's.</param>
 /// <param name="context">What it is about.</param>
 /// <param name="bytesMax">Of records, in all.</param>
 internal sealed class FetchReading(
-    FetchHandler handler, FetchRequest request, short version, FetchContext context, long bytesMax)
+    NodeContext node, FetchRequest request, short version, FetchContext context, long bytesMax)
 {
     private const short FirstVersionOfFollowers = 11;    // from then on clients may read there (KIP-392)
 
@@ -44,11 +45,20 @@ internal sealed class FetchReading(
         var isChecked = Report();
         foreach (var part in context.Parts)
         {
-            if (!(isChecked ? part.Error == ErrorCode.None : Check(part)) || !Describe(part))
+            if (!isChecked)
+            {
+                Resolve(part);
+            }
+            if (part.Error != ErrorCode.None)
             {
                 continue;
             }
-            var throttle = IsReplica ? handler.Throttle(part.Partition!, _replica) : null;
+            Describe(part);
+            if (!part.HasRecordsToRead)
+            {
+                continue;
+            }
+            var throttle = IsReplica ? Throttle(part.Partition!, _replica) : null;
             if (throttle is { IsExceeded: true })
             {
                 continue;
@@ -120,7 +130,8 @@ internal sealed class FetchReading(
         _hasReported = true;
         foreach (var part in context.Parts)
         {
-            if (Check(part) && part.Diverging is null)
+            Resolve(part);
+            if (part is { Error: ErrorCode.None, Diverging: null })
             {
                 var (from, start) = (new Offset(part.Wish.FetchOffset), new Offset(part.Wish.LogStartOffset));
                 part.Partition!.OnFetched(_replica, request.ReplicaState.ReplicaEpoch, from, start);
@@ -130,21 +141,18 @@ internal sealed class FetchReading(
         return true;
     }
 
-    /// <summary>Whether this node may answer for the partition, and the client's log agrees.</summary>
-    private bool Check(FetchPart part)
+    /// <summary>Finds the partition again, and sets the error or the diverging epoch of the part.</summary>
+    private void Resolve(FetchPart part)
     {
         part.Reset();
-        part.Partition = handler.Find(part.Key, out var error);
+        var (topic, topicId, index) = part.Key;
+        part.Partition = node.Find(topic, topicId.IsZero ? null : topicId, index, out var error);
         if (part.Partition is { } partition)
         {
-            error = IsReplica && !IsFollower(partition)
-                ? ErrorCode.NotLeaderOrFollower
-                : version >= FirstVersionOfFollowers && !IsReplica
-                    ? partition.CheckReplica(part.Wish.CurrentLeaderEpoch)
-                    : partition.CheckLeader(part.Wish.CurrentLeaderEpoch);
+            error = CheckRole(partition, part.Wish.CurrentLeaderEpoch);
             if (error == ErrorCode.None)
             {
-                error = FetchDivergence.Find(part, partition.Log);
+                error = FindDivergence(part, partition.Log);
             }
             if (error == ErrorCode.None && part.Diverging is null && !IsInRange(partition, part.Wish))
             {
@@ -155,22 +163,54 @@ internal sealed class FetchReading(
         {
             part.Fail(error);
         }
-        return error == ErrorCode.None;
     }
 
-    /// <summary>Everything about a part but its records. False when there is nothing to read.</summary>
-    private bool Describe(FetchPart part)
+    private ErrorCode CheckRole(Partition partition, int clientEpoch) =>
+        IsReplica && !IsFollower(partition) ? ErrorCode.NotLeaderOrFollower
+        : !IsReplica && version >= FirstVersionOfFollowers ? partition.CheckReplica(clientEpoch)
+        : partition.CheckLeader(clientEpoch);
+
+    /// <summary>
+    /// Sets <see cref="FetchPart.Diverging"/> to where the client has to cut back (KIP-595): the end of the largest
+    /// epoch both may know. Leaves it null when what the client has is a prefix of our log, or when it does
+    /// not say which epoch it has fetched last. OffsetOutOfRange when that epoch is one this log has never
+    /// seen.
+    /// </summary>
+    private static ErrorCode FindDivergence(FetchPart part, PartitionLog log)
+    {
+        var lastFetched = part.Wish.LastFetchedEpoch;
+        if (lastFetched < 0)
+        {
+            return ErrorCode.None;
+        }
+        var end = log.Epochs.EndOffsetForEpoch(new LeaderEpoch(lastFetched), log.EndOffset);
+        if (end.Epoch == LeaderEpoch.None)
+        {
+            return ErrorCode.OffsetOutOfRange;
+        }
+        if (end.Epoch.Value < lastFetched || end.Start.Value < part.Wish.FetchOffset)
+        {
+            part.Diverging = new FetchResponseEpochEndOffset
+            {
+                Epoch = end.Epoch.Value,
+                EndOffset = end.Start.Value,
+            };
+        }
+        return ErrorCode.None;
+    }
+
+    /// <summary>Everything about a part but its records.</summary>
+    private void Describe(FetchPart part)
     {
         var partition = part.Partition!;
         part.HighWatermark = partition.HighWatermark.Value;
         part.LastStableOffset = partition.LastStableOffset.Value;
         part.LogStartOffset = partition.Log.StartOffset.Value;
-        part.CompactedByAll = IsReplica ? partition.CompactedByAll.Value : -1;
+        part.CompactedByAll = IsReplica ? partition.AdvanceCompactedByAll().Value : -1;
         part.Bound = Bound(partition);
         part.PreferredReplica = IsReplica
             ? -1
-            : handler.PreferredReplica(partition, request.RackId, new Offset(part.Wish.FetchOffset));
-        return part is { Diverging: null, PreferredReplica: < 0 } && part.Wish.FetchOffset < part.Bound.Value;
+            : NearestReplica(partition, request.RackId, new Offset(part.Wish.FetchOffset));
     }
 
     /// <summary>
@@ -178,7 +218,7 @@ internal sealed class FetchReading(
     /// </summary>
     private bool IsFollower(Partition partition) =>
         partition.Leading?.Assignment.Replicas.Contains(_replica) == true
-        && !handler.IsOfEarlierLife(_replica, request.ReplicaState.ReplicaEpoch);
+        && !IsOfEarlierLife(_replica, request.ReplicaState.ReplicaEpoch);
 
     private static bool IsInRange(Partition partition, in FetchWish wish) =>
         wish.FetchOffset >= partition.Log.StartOffset.Value
@@ -188,4 +228,38 @@ internal sealed class FetchReading(
         IsReplica ? partition.Log.WrittenEnd
         : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition.LastStableOffset
         : partition.HighWatermark;
+
+    /// <summary>Whether the broker has registered anew since it had this epoch; -1 is no epoch.</summary>
+    private bool IsOfEarlierLife(int broker, long epoch) =>
+        epoch >= 0 && node.Image.Broker(new NodeId(broker)) is { } known && known.Epoch > epoch;
+
+    /// <summary>What bounds the copying for this follower; null for nothing.</summary>
+    private ReplicationThrottle? Throttle(Partition partition, int replica) =>
+        partition.Settings.ThrottledLeaders.Contains(partition.Name.Partition, node.Settings.NodeId)
+        && partition.Leading?.Assignment.Isr.Contains(replica) == false
+            ? node.LeaderThrottle
+            : null;
+
+    /// <summary>
+    /// Chooses a replica in the consumer's rack (KIP-392), as RackAwareReplicaSelector does: the in-sync
+    /// replica with the longest log that has the offset. Returns -1 when the leader is as near as any.
+    /// </summary>
+    private int NearestReplica(Partition partition, string rack, Offset from)
+    {
+        if (rack.Length == 0
+            || rack == node.Settings.Rack
+            || partition.Leading is not { } leading
+            || node.Settings.Values.Text(ReplicaSelector.Setting) != ReplicaSelector.NearestRack)
+        {
+            return -1;
+        }
+        var nearest = leading.Followers
+            .Where(follower => leading.Assignment.Isr.Contains(follower.Broker)
+                && follower.LogStart <= from
+                && follower.End >= from
+                && node.Image.Broker(new NodeId(follower.Broker)) is { IsActive: true } broker
+                && broker.Rack == rack)
+            .MaxBy(static follower => follower.End.Value);
+        return nearest?.Broker ?? -1;
+    }
 }

@@ -16,7 +16,7 @@ public sealed class FetchSessions(int slots, Prng random)
     private const int NoSession = -1;
     private const short FirstVersionWithTopicIds = 13;
 
-    private readonly SortedDictionary<int, FetchSession> _byId = [];
+    private readonly SortedDictionary<int, Session> _byId = [];
 
     public int Count => _byId.Count;
 
@@ -60,7 +60,7 @@ public sealed class FetchSessions(int slots, Prng random)
         }
         if (request.SessionEpoch == NewSession && request.Topics.Count > 0 && MakeRoom(now))
         {
-            var session = new FetchSession(FreeId(), version >= FirstVersionWithTopicIds) { LastUsed = now };
+            var session = new Session(FreeId(), version >= FirstVersionWithTopicIds) { LastUsed = now };
             _byId.Add(session.Id, session);
             Put(session, request);
             return FetchContext.Of(session, isFull: true);
@@ -76,7 +76,7 @@ public sealed class FetchSessions(int slots, Prng random)
         return FetchContext.WithoutSession(parts);
     }
 
-    private static void Put(FetchSession session, FetchRequest request)
+    private static void Put(Session session, FetchRequest request)
     {
         foreach (var topic in request.Topics)
         {
@@ -104,7 +104,7 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             return true;
         }
-        FetchSession? oldest = null;
+        Session? oldest = null;
         foreach (var session in _byId.Values)
         {
             oldest = oldest is null || session.LastUsed < oldest.LastUsed ? session : oldest;
@@ -126,5 +126,105 @@ public sealed class FetchSessions(int slots, Prng random)
         }
         while (_byId.ContainsKey(id));
         return id;
+    }
+
+    /// <summary>
+    /// The partitions one client keeps asking for, so that it need not name them each time (KIP-227). They are
+    /// served in order; those that were given data go to the end, so that none starves (KAFKA-12330).
+    /// </summary>
+    internal sealed class Session(int id, bool usesTopicIds)
+    {
+        private readonly LinkedList<SessionPart> _order = new();
+        private readonly Dictionary<FetchKey, LinkedListNode<SessionPart>> _byKey = [];
+
+        public int Id { get; } = id;
+
+        /// <summary>Names and ids cannot be mixed in one session (KIP-516).</summary>
+        public bool UsesTopicIds { get; } = usesTopicIds;
+
+        /// <summary>The epoch the next fetch must carry.</summary>
+        public int NextEpoch { get; private set; } = 1;
+
+        public Instant LastUsed { get; set; }
+
+        public int Count => _byKey.Count;
+
+        public IEnumerable<SessionPart> InOrder => _order;
+
+        /// <summary>Adds a partition or changes what is asked of it.</summary>
+        public SessionPart Put(FetchKey key, FetchWish wish)
+        {
+            if (!_byKey.TryGetValue(key, out var node))
+            {
+                node = _order.AddLast(new SessionPart(key));
+                _byKey.Add(key, node);
+            }
+            node.Value.Wish = wish;
+            return node.Value;
+        }
+
+        public void Forget(FetchKey key)
+        {
+            if (_byKey.Remove(key, out var node))
+            {
+                node.Value.IsForgotten = true;
+                _order.Remove(node);
+            }
+        }
+
+        /// <summary>Serves a part that is in the session after all others.</summary>
+        public void MoveToEnd(SessionPart part)
+        {
+            Invariant.Assert(!part.IsForgotten);
+            var node = _byKey[part.Key];
+            _order.Remove(node);
+            _order.AddLast(node);
+        }
+
+        /// <summary>
+        /// After the largest number the epoch goes on at 1; 0 and -1 have meanings of their own.
+        /// </summary>
+        public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+    }
+
+    /// <summary>A partition of a fetch session: what is asked of it, and what the client was told last.</summary>
+    internal sealed class SessionPart(FetchKey key)
+    {
+        private long _toldCompacted = -1;
+
+        public FetchKey Key { get; } = key;
+
+        public FetchWish Wish { get; set; }
+
+        /// <summary>
+        /// True once the client has taken it out of the session; a fetch that began before may still hold it.
+        /// </summary>
+        public bool IsForgotten { get; set; }
+
+        /// <summary>High watermark the client knows; -1 makes the next answer name the partition again.</summary>
+        public long ToldHighWatermark { get; set; } = -1;
+
+        public long ToldLogStartOffset { get; set; } = -1;
+
+        /// <summary>
+        /// Whether an incremental answer must name the partition (KIP-227); remembers what is told then.
+        /// </summary>
+        public bool Tell(FetchPart part, bool isFull)
+        {
+            var hasNews = part.Records.SizeBytes > 0
+                || part.Diverging is not null
+                || part.PreferredReplica >= 0
+                || part.HighWatermark != ToldHighWatermark
+                || part.LogStartOffset != ToldLogStartOffset
+                || part.CompactedByAll != _toldCompacted
+                || part.Error != Wire.ErrorCode.None;
+            // Who has to cut its log takes nothing else from an answer.
+            ToldHighWatermark = part.Error == Wire.ErrorCode.None && part.Diverging is null
+                ? part.HighWatermark
+                : -1;
+            ToldLogStartOffset = part.LogStartOffset;
+            _toldCompacted = part.CompactedByAll;
+            return hasNews || isFull;
+        }
     }
 }

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -11,96 +13,90 @@ namespace Testbed.Node.Requests.Producing;
 /// commit. It answers when none is missing, or when its time is up; with acks=0 it waits too, for as long as
 /// it takes, and answers nothing: the client is held back by what is not written yet.
 /// </summary>
-internal sealed class PendingProduce(Exchange exchange, ProduceHandler handler, short acks)
+internal sealed class PendingProduce(
+    NodeContext node, Exchange exchange, DeadlineQueue<PendingProduce> deadlines, short acks)
     : IAppendWaiter, IAbandonable
 {
     private const short FirstVersionWithStorageError = 4;
-    private const int Written = -1;    // the tag under which an append tells that it is on the disk
+    private const short FirstVersionWithLeaders = 10;
 
+    /// <summary>
+    /// A client's timeout bounds how long followers may take. The leader's own write does not count against
+    /// it in Kafka, so it gets at least this long, also from clients that would not wait at all.
+    /// </summary>
+    private const int WriteMs = 1_000;
+
+    private readonly ProduceResponse _response = new();
     private readonly List<ProduceResponsePartitionProduceResponse> _answers = [];    // by tag
     private readonly List<bool> _isWaiting = [];    // by tag: not committed yet
     private int _missing;                 // appends whose fate is not known
     private int _unwritten;
     private bool _isComplete;             // all partitions have been looked at
     private bool _isAnswered;
+    private bool _hasError;
     private HeapHandle _deadline;
 
-    public Exchange Exchange { get; } = exchange;
+    public void AddTopic(string name, Uuid id) =>
+        _response.Responses.Add(new ProduceResponseTopicProduceResponse { Name = name, TopicId = id });
 
-    /// <summary>0: no answer; 1 and -1: when the leader has it, when all in-sync replicas have it.</summary>
-    public short Acks => acks;
-
-    public ProduceResponse Response { get; } = new();
-
-    /// <summary>True when some partition failed: with acks=0 only closing the connection tells.</summary>
-    public bool HasError { get; private set; }
-
-    public int Add(ProduceResponsePartitionProduceResponse answer)
+    /// <summary>Adds a row to the last topic. The partition may be null only for a refused batch.</summary>
+    public void AddPartition(int index, Partition? partition, in AppendOutcome outcome)
     {
-        _answers.Add(answer);
-        _isWaiting.Add(false);
-        return _answers.Count - 1;
-    }
-
-    /// <summary>
-    /// The answer under this tag waits until the partition has committed up to <paramref name="end"/>, or
-    /// written where the client wants no more.
-    /// </summary>
-    public void WaitFor(Partition partition, Offset end, int tag)
-    {
-        if (_unwritten == 0)
+        var answer = new ProduceResponsePartitionProduceResponse
         {
-            Exchange.Backlog.Add(Exchange.RequestBytes);
-        }
-        _unwritten++;
-        partition.Waits.For(end, isCommitted: false, this, Written);
-        _missing++;
-        _isWaiting[tag] = true;
-        partition.Waits.For(end, isCommitted: acks == -1, this, tag);
-    }
-
-    public void Fail(ProduceResponsePartitionProduceResponse answer, ErrorCode error, string? message)
-    {
-        HasError = true;
-        answer.ErrorCode = StorageErrors.FitVersion(error, Exchange.Version, FirstVersionWithStorageError);
-        answer.ErrorMessage = message;
-        answer.BaseOffset = -1;
-        answer.LogAppendTimeMs = -1;
-    }
-
-    public void OnCommitted(int tag, ErrorCode error)
-    {
-        if (tag == Written)
+            Index = index,
+            BaseOffset = outcome.BaseOffset.Value,
+            LogAppendTimeMs = outcome.LogAppendTimeMs,
+            LogStartOffset = outcome.LogStartOffset.Value,
+        };
+        _response.Responses[^1].PartitionResponses.Add(answer);
+        if (outcome.Error == ErrorCode.None)
         {
-            OnWritten();
+            _answers.Add(answer);
+            _isWaiting.Add(true);
+            WaitFor(partition!, outcome.EndOffset, _answers.Count - 1);
             return;
         }
-        _missing--;
-        if (_isAnswered)
+        Fail(answer, outcome.Error, outcome.Message);
+        foreach (var flaw in outcome.RecordErrors)
         {
-            return;
+            answer.RecordErrors.Add(new ProduceResponseBatchIndexAndErrorMessage
+            {
+                BatchIndex = flaw.BatchIndex,
+                BatchIndexErrorMessage = flaw.Message,
+            });
         }
-        _isWaiting[tag] = false;
-        if (error != ErrorCode.None)
-        {
-            Fail(_answers[tag], error, null);
-            _answers[tag].LogStartOffset = -1;
-        }
-        AnswerIfDone();
     }
 
     /// <summary>Every partition of the request has been looked at.</summary>
     public void Complete(int timeoutMs)
     {
         _isComplete = true;
-        Exchange.ForgetRequest();
+        exchange.ForgetRequest();
         AnswerIfDone();
         if (!_isAnswered)
         {
-            Exchange.WaitBy(this);
-            _deadline = acks == 0 ? default : handler.WaitUntil(timeoutMs, this);
+            exchange.WaitBy(this);
+            var due = node.Shard.Now.PlusMs(Math.Max(WriteMs, timeoutMs));
+            _deadline = acks == 0 ? default : deadlines.Add(due, this);
         }
     }
+
+    /// <summary>A written request leaves the backlog, so that slow followers delay no other client.</summary>
+    public void OnWritten(int tag, ErrorCode error)
+    {
+        _unwritten--;
+        if (_unwritten == 0)
+        {
+            exchange.Server.RemoveFromBacklog(exchange.RequestBytes);
+        }
+        if (acks != -1)
+        {
+            Finish(tag, error);
+        }
+    }
+
+    public void OnCommitted(int tag, ErrorCode error) => Finish(tag, error);
 
     /// <summary>
     /// The client's timeout is over. What has not committed by now may still do so: its fate is unknown.
@@ -124,33 +120,112 @@ internal sealed class PendingProduce(Exchange exchange, ProduceHandler handler, 
         if (!_isAnswered)
         {
             _isAnswered = true;
-            handler.StopWaiting(_deadline);
-            Exchange.RespondNothing();
+            deadlines.Remove(_deadline);
+            exchange.RespondNothing();
         }
     }
 
-    /// <summary>However long the other replicas take, nobody else is held back for them.</summary>
-    private void OnWritten()
+    /// <summary>
+    /// The answer under this tag waits until the partition has committed up to <paramref name="end"/>, or
+    /// written where the client wants no more.
+    /// </summary>
+    private void WaitFor(Partition partition, Offset end, int tag)
     {
-        _unwritten--;
         if (_unwritten == 0)
         {
-            Exchange.Backlog.Remove(Exchange.RequestBytes);
+            exchange.Server.AddToBacklog(exchange.RequestBytes);
         }
+        _unwritten++;
+        _missing++;
+        partition.Waits.For(end, isCommitted: false, this, tag);
+        if (acks == -1)
+        {
+            partition.Waits.For(end, isCommitted: true, this, tag);
+        }
+    }
+
+    private void Finish(int tag, ErrorCode error)
+    {
+        _missing--;
+        if (_isAnswered)
+        {
+            return;
+        }
+        _isWaiting[tag] = false;
+        if (error != ErrorCode.None)
+        {
+            Fail(_answers[tag], error, null);
+            _answers[tag].LogStartOffset = -1;
+        }
+        AnswerIfDone();
+    }
+
+    private void Fail(ProduceResponsePartitionProduceResponse answer, ErrorCode error, string? message)
+    {
+        _hasError = true;
+        answer.ErrorCode = StorageErrors.FitVersion(error, exchange.Version, FirstVersionWithStorageError);
+        answer.ErrorMessage = message;
+        answer.BaseOffset = -1;
+        answer.LogAppendTimeMs = -1;
     }
 
     private void AnswerIfDone()
     {
         if (_isComplete && _missing == 0 && !_isAnswered)
         {
-            handler.StopWaiting(_deadline);
+            deadlines.Remove(_deadline);
             Answer();
         }
     }
 
+    /// <summary>With acks=0 there is no response, so only a closed connection can report an error.</summary>
     private void Answer()
     {
         _isAnswered = true;
-        handler.Answer(this);
+        if (acks != 0)
+        {
+            if (_hasError && exchange.Version >= FirstVersionWithLeaders)
+            {
+                TellLeaders(_response, new LeaderHints(node, exchange.ListenerIndex));
+            }
+            exchange.Respond(_response);
+        }
+        else if (_hasError)
+        {
+            exchange.Disconnect();
+        }
+        else
+        {
+            exchange.RespondNothing();
+        }
+    }
+
+    private static void TellLeaders(ProduceResponse response, LeaderHints hints)
+    {
+        foreach (var topic in response.Responses)
+        {
+            foreach (var answer in topic.PartitionResponses)
+            {
+                if (LeaderHints.AreWanted(answer.ErrorCode))
+                {
+                    var (leader, epoch) = hints.Of(topic.TopicId, topic.Name, answer.Index);
+                    answer.CurrentLeader = new ProduceResponseLeaderIdAndEpoch
+                    {
+                        LeaderId = leader,
+                        LeaderEpoch = epoch,
+                    };
+                }
+            }
+        }
+        response.NodeEndpoints =
+        [
+            .. hints.Named.Select(static one => new ProduceResponseNodeEndpoint
+            {
+                NodeId = one.Broker.Id.Value,
+                Host = one.Address.Host,
+                Port = one.Address.Port,
+                Rack = one.Broker.Rack,
+            }),
+        ];
     }
 }

@@ -1,7 +1,9 @@
 using System;
-using System.Linq;
+using System.Collections.Generic;
 using System.Runtime.InteropServices;
+using Testbed.Compression;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Replication;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -14,167 +16,44 @@ namespace Testbed.Node.Requests.Producing;
 /// </summary>
 internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadlineSink<PendingProduce>
 {
-    private const short FirstVersionWithLeaders = 10;
     private const short FirstVersionWithTopicIds = 13;
 
-    /// <summary>
-    /// A client's timeout bounds how long followers may take. The leader's own write does not count against
-    /// it in Kafka, so it gets at least this long, also from clients that would not wait at all.
-    /// </summary>
-    private const int WriteMs = 1_000;
-
     private readonly NodeContext _node;
-    private readonly BatchAppender _appender;
+    private readonly ByteBuffer _unpacked;
+    private readonly ByteBuffer _packed;
     private readonly DeadlineQueue<PendingProduce> _waiting;
 
     public ProduceHandler(NodeContext node)
     {
         _node = node;
-        _appender = new BatchAppender(node.Shard);
+        _unpacked = new ByteBuffer(node.Shard.Buffers);
+        _packed = new ByteBuffer(node.Shard.Buffers);
         _waiting = new DeadlineQueue<PendingProduce>(node.Shard, this);
     }
 
     public void OnDeadline(PendingProduce row) => row.OnDeadline();
 
-    internal HeapHandle WaitUntil(int timeoutMs, PendingProduce pending) =>
-        _waiting.Add(_node.Shard.Now.PlusMs(Math.Max(WriteMs, timeoutMs)), pending);
-
-    internal void StopWaiting(HeapHandle deadline) => _waiting.Remove(deadline);
-
-    /// <summary>
-    /// Sends what the client asked to hear: everything, or with acks=0 nothing but a closed connection.
-    /// </summary>
-    internal void Answer(PendingProduce pending)
-    {
-        if (pending.Acks != 0)
-        {
-            if (pending.HasError && pending.Exchange.Version >= FirstVersionWithLeaders)
-            {
-                TellLeaders(pending.Response, new LeaderHints(_node, pending.Exchange.ListenerIndex));
-            }
-            pending.Exchange.Respond(pending.Response);
-        }
-        else if (pending.HasError)
-        {
-            pending.Exchange.Disconnect();
-        }
-        else
-        {
-            pending.Exchange.RespondNothing();
-        }
-    }
-
     protected override void Handle(Exchange exchange, ProduceRequest request)
     {
-        var pending = new PendingProduce(exchange, this, request.Acks);
+        var pending = new PendingProduce(_node, exchange, _waiting, request.Acks);
         var refusal = RequestRefusal(request);
         foreach (var topic in request.TopicData)
         {
-            var answers = new ProduceResponseTopicProduceResponse
-            {
-                Name = topic.Name,
-                TopicId = topic.TopicId,
-            };
-            pending.Response.Responses.Add(answers);
+            pending.AddTopic(topic.Name, topic.TopicId);
+            Uuid? topicId = exchange.Version >= FirstVersionWithTopicIds ? topic.TopicId : null;
             foreach (var part in topic.PartitionData)
             {
-                var answer = new ProduceResponsePartitionProduceResponse
-                {
-                    Index = part.Index,
-                    BaseOffset = -1,
-                    LogStartOffset = -1,
-                };
-                answers.PartitionResponses.Add(answer);
-                if (refusal == ErrorCode.None)
-                {
-                    Append(pending, topic, part, answer);
-                }
-                else
-                {
-                    pending.Fail(answer, refusal, null);
-                }
+                var error = refusal;
+                var partition = error == ErrorCode.None
+                    ? _node.Find(topic.Name, topicId, part.Index, out error)
+                    : null;
+                var outcome = partition is null
+                    ? AppendOutcome.Refused(error, null, Offset.None)
+                    : Append(exchange, partition, MemoryMarshal.AsMemory(part.Records.Memory), request.Acks);
+                pending.AddPartition(part.Index, partition, outcome);
             }
         }
         pending.Complete(request.TimeoutMs);
-    }
-
-    private static void TellLeaders(ProduceResponse response, LeaderHints hints)
-    {
-        foreach (var topic in response.Responses)
-        {
-            foreach (var answer in topic.PartitionResponses)
-            {
-                if (LeaderHints.AreWanted(answer.ErrorCode))
-                {
-                    var (leader, epoch) = hints.Of(topic.TopicId, topic.Name, answer.Index);
-                    answer.CurrentLeader = new ProduceResponseLeaderIdAndEpoch
-                    {
-                        LeaderId = leader,
-                        LeaderEpoch = epoch,
-                    };
-                }
-            }
-        }
-        response.NodeEndpoints =
-        [
-            .. hints.Named.Select(static one => new ProduceResponseNodeEndpoint
-            {
-                NodeId = one.Broker.Id.Value,
-                Host = one.Address.Host,
-                Port = one.Address.Port,
-                Rack = one.Broker.Rack,
-            }),
-        ];
-    }
-
-    private void Append(
-        PendingProduce pending,
-        ProduceRequestTopicProduceData topic,
-        ProduceRequestPartitionProduceData part,
-        ProduceResponsePartitionProduceResponse answer)
-    {
-        var tag = pending.Add(answer);
-        var partition = Find(pending.Exchange.Version, topic, part.Index, out var error);
-        if (partition is null || Refusal(partition, pending.Acks, out error))
-        {
-            pending.Fail(answer, error, null);
-            answer.LogStartOffset = error == ErrorCode.NotEnoughReplicas
-                ? partition!.Log.StartOffset.Value
-                : -1;
-            return;
-        }
-        var records = MemoryMarshal.AsMemory(part.Records.Memory);
-        var outcome = _appender.Append(
-            partition, records, pending.Exchange.RequestBuffer, pending.Exchange.Version);
-        if (outcome.Error != ErrorCode.None)
-        {
-            pending.Fail(answer, outcome.Error, outcome.Message);
-            answer.LogStartOffset = outcome.LogStartOffset.Value;
-            foreach (var flaw in outcome.RecordErrors)
-            {
-                answer.RecordErrors.Add(new ProduceResponseBatchIndexAndErrorMessage
-                {
-                    BatchIndex = flaw.BatchIndex,
-                    BatchIndexErrorMessage = flaw.Message,
-                });
-            }
-            return;
-        }
-        answer.BaseOffset = outcome.BaseOffset.Value;
-        answer.LogAppendTimeMs = outcome.LogAppendTimeMs;
-        answer.LogStartOffset = outcome.LogStartOffset.Value;
-        pending.WaitFor(partition, outcome.EndOffset, tag);
-    }
-
-    private Partition? Find(
-        short version, ProduceRequestTopicProduceData topic, int index, out ErrorCode error)
-    {
-        var byId = version >= FirstVersionWithTopicIds;
-        error = byId && _node.Image.Topic(topic.TopicId) is null
-            ? ErrorCode.UnknownTopicId
-            : NodeContext.ErrorOfMissing(
-                byId ? _node.VisibleTopic(topic.TopicId) : _node.VisibleTopic(topic.Name), index);
-        return byId ? _node.Partitions.Find(topic.TopicId, index) : _node.Find(topic.Name, index);
     }
 
     /// <summary>
@@ -210,16 +89,134 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         return false;
     }
 
-    /// <summary>What speaks against any append to this partition.</summary>
-    private static bool Refusal(Partition partition, short acks, out ErrorCode error)
+    private AppendOutcome Append(Exchange exchange, Partition partition, Memory<byte> records, short acks)
     {
-        error = Controller.TopicNames.IsInternal(partition.Name.Topic)
+        var error = Controller.TopicNames.IsInternal(partition.Name.Topic)
             ? ErrorCode.InvalidTopicException
             : partition.CheckAppend();
-        if (error == ErrorCode.None && acks == -1 && !partition.HasEnoughInSync)
+        if (error != ErrorCode.None)
         {
-            error = ErrorCode.NotEnoughReplicas;
+            return AppendOutcome.Refused(error, null, Offset.None);
         }
-        return error != ErrorCode.None;
+        return acks == -1 && !partition.HasEnoughInSync
+            ? AppendOutcome.Refused(ErrorCode.NotEnoughReplicas, null, partition.Log.StartOffset)
+            : AppendBatch(partition, records, exchange.RequestBuffer, exchange.Version);
     }
+
+    /// <summary>Validates and appends a batch. Most batches are patched in place and never copied.</summary>
+    private AppendOutcome AppendBatch(Partition partition, Memory<byte> records, Lease owner, short version)
+    {
+        var rules = partition.Settings.Produce;
+        var verdict = BatchValidator.Validate(records.Span, rules, version, _node.Shard.WallMs, _unpacked);
+        var outcome = verdict.IsOk ? AppendChecked(partition, records, owner, verdict.Facts)
+            : IsStored(partition, records, verdict, out var stored) ? stored
+            : AppendOutcome.Refused(
+                verdict.Error,
+                verdict.Message,
+                verdict.IsContentRefused ? partition.Log.StartOffset : Offset.None,
+                verdict.RecordErrors);
+        _unpacked.Release();
+        return outcome;
+    }
+
+    /// <summary>
+    /// Whether a batch that is too large now was stored when the limit was higher. Its producer has not heard
+    /// of that. If it were refused, the producer would split it, and send parts that nobody knows again.
+    /// </summary>
+    private static bool IsStored(
+        Partition partition, Memory<byte> records, in BatchVerdict refusal, out AppendOutcome stored)
+    {
+        stored = default;
+        if (refusal.Error != ErrorCode.MessageTooLarge)
+        {
+            return false;
+        }
+        var batch = new RecordBatch(records.Span);
+        var verdict = partition.Log.CanAppend(Sequence(batch));
+        stored = Known(partition, verdict);
+        return verdict.Kind == SequenceVerdictKind.Duplicate && batch.IsCrcValid;
+    }
+
+    private static SequencedBatch Sequence(RecordBatch batch) => new(
+        new ProducerId(batch.ProducerId), batch.ProducerEpoch, batch.BaseSequence, batch.LastSequence);
+
+    private static AppendOutcome Known(Partition partition, in SequenceVerdict verdict) =>
+        new(verdict.Known.BaseOffset, verdict.Known.EndOffset)
+        {
+            LogStartOffset = partition.Log.StartOffset,
+            LogAppendTimeMs = verdict.Known.TimestampMs,
+        };
+
+    private AppendOutcome AppendChecked(
+        Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
+    {
+        var batch = new RecordBatch(records.Span);
+        if (batch.Attributes.IsTransactional)
+        {
+            // Nobody can have begun a transaction here: there is no coordinator yet.
+            return AppendOutcome.Refused(ErrorCode.InvalidTxnState, "no transaction is open", Offset.None);
+        }
+        var verdict = partition.Log.CanAppend(Sequence(batch));
+        return verdict.Kind switch
+        {
+            SequenceVerdictKind.Append => Write(partition, records, owner, facts),
+            SequenceVerdictKind.Duplicate => Known(partition, verdict),
+            SequenceVerdictKind.OutOfOrder => AppendOutcome.Refused(
+                ErrorCode.OutOfOrderSequenceNumber, null, partition.Log.StartOffset),
+            _ => AppendOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
+        };
+    }
+
+    private AppendOutcome Write(Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
+    {
+        AppendedBatch appended;
+        if (facts.NeedsReencode)
+        {
+            var error = BatchReencoder.Reencode(
+                records.Span, facts, partition.Settings.Produce, _unpacked, _packed);
+            if (error != ErrorCode.None)
+            {
+                _packed.Release();
+                return AppendOutcome.Refused(error, null, partition.Log.StartOffset);
+            }
+            var packed = _packed.Detach();
+            appended = partition.Append(packed.Memory, packed.Lease);
+            packed.Release();
+        }
+        else
+        {
+            RecordBatchPatch.Stamp(records.Span, facts);
+            appended = partition.Append(records, owner);
+        }
+        return new AppendOutcome(appended.BaseOffset, appended.EndOffset)
+        {
+            LogStartOffset = partition.Log.StartOffset,
+            LogAppendTimeMs = facts.TimestampType == TimestampType.LogAppendTime ? facts.MaxTimestampMs : -1,
+        };
+    }
+}
+
+/// <summary>What became of one produced batch: its offsets [BaseOffset, EndOffset), or an error.</summary>
+internal readonly record struct AppendOutcome(Offset BaseOffset, Offset EndOffset)
+{
+    public ErrorCode Error { get; private init; }
+
+    public string? Message { get; private init; }
+
+    public IReadOnlyList<RecordError> RecordErrors { get; private init; } = Array.Empty<RecordError>();
+
+    public Offset LogStartOffset { get; init; } = Offset.None;
+
+    /// <summary>The broker's time, where the topic stores that; else -1.</summary>
+    public long LogAppendTimeMs { get; init; } = -1;
+
+    public static AppendOutcome Refused(
+        ErrorCode error, string? message, Offset logStart, IReadOnlyList<RecordError>? recordErrors = null) =>
+        new(Offset.None, Offset.None)
+        {
+            Error = error,
+            Message = message,
+            LogStartOffset = logStart,
+            RecordErrors = recordErrors ?? Array.Empty<RecordError>(),
+        };
 }

@@ -35,10 +35,10 @@ public sealed class CompactedByAllTests
     {
         Hear(5);
         _log.AppendAndWait("d", "e", "f");
-        Assert.Equal(3, _partition.CompactedByAll.Value);
+        Assert.Equal(3, _partition.AdvanceCompactedByAll().Value);
 
         Hear(5);
-        Assert.Equal(5, _partition.CompactedByAll.Value);
+        Assert.Equal(5, _partition.AdvanceCompactedByAll().Value);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class CompactedByAllTests
     {
         Hear(3);
         _partition.OnCutting(new Offset(1));
-        Assert.Equal(1, _partition.CompactedByAll.Value);
+        Assert.Equal(1, _partition.AdvanceCompactedByAll().Value);
     }
 
     private void Hear(long end) => _partition.OnCompactedByAll(new Offset(end));
