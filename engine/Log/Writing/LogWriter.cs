@@ -148,16 +148,21 @@ internal sealed class LogWriter(
     /// </summary>
     private async EngineTask<IoStatus> Reach(RecoveryCheckpoint checkpoint)
     {
-        var current = _settings;
+        var status = await SyncAndRoll(checkpoint, _settings);
+        if (status == IoStatus.Ok)
+        {
+            log.OnCheckpoint(checkpoint.At);
+        }
+        return status;
+    }
+
+    private async EngineTask<IoStatus> SyncAndRoll(RecoveryCheckpoint checkpoint, LogSettings current)
+    {
         var status = store.HasActive ? await Secure(checkpoint) : IoStatus.Ok;
         if (status == IoStatus.Ok && checkpoint.BeginsSegment)
         {
             status = await BeginSegment(checkpoint.At, current);
             status = status == IoStatus.Ok ? await DropSnapshots() : status;
-        }
-        if (status == IoStatus.Ok)
-        {
-            log.OnCheckpoint(checkpoint.At);
         }
         return status;
     }
