@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Globalization;
 using System.IO;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
@@ -14,7 +15,8 @@ namespace Testbed.Tests.Planted;
 /// </summary>
 public sealed class OrderGainTests
 {
-    private static readonly TimeSpan ProcessorTimeMax = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan ProcessorTimeMax = TimeSpan.FromMinutes(double.Parse(
+        Environment.GetEnvironmentVariable("TESTBED_SWEEP_MINUTES") ?? "10", CultureInfo.InvariantCulture));
 
     [LongTheory]
     [MemberData(nameof(PlantedBugs.Names), MemberType = typeof(PlantedBugs))]
