@@ -2,15 +2,13 @@ using System.Collections.Generic;
 
 namespace Testbed.Models.Checking;
 
-/// <summary>
-/// What a checker has found, so far or in the end.
-/// </summary>
-/// <param name="States">Different states that were reached.</param>
-/// <param name="Steps">Steps that were taken, most of them to states that were known.</param>
-/// <param name="Depth">Steps from the start to the farthest state.</param>
-/// <param name="IsComplete">Nothing is left to visit.</param>
-/// <param name="Violation">What went wrong, or null.</param>
-/// <param name="Trace">The shortest way there, a sentence a step.</param>
+/// <summary>The intermediate or final result of a model checker run.</summary>
+/// <param name="States">The number of distinct states reached.</param>
+/// <param name="Steps">The number of steps taken, including steps to states that were already known.</param>
+/// <param name="Depth">The number of steps from the initial state to the farthest state.</param>
+/// <param name="IsComplete">True if all reachable states were visited.</param>
+/// <param name="Violation">A description of the violated invariant, or null if none was violated.</param>
+/// <param name="Trace">The shortest path to the violation, with one sentence per step.</param>
 public sealed record CheckReport(
     int States, long Steps, int Depth, bool IsComplete, string? Violation, IReadOnlyList<string> Trace)
 {

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Checking;
 
 /// <summary>
-/// 128 bits that stand for a state. Among n states, two have the same with a chance of n * n / 2^129: for a
-/// hundred million states, one in 10^22. A state that is lost in this way would be taken for visited.
+/// A 128-bit hash of a state. On a collision the model checker would skip a state that it has not visited.
+/// Among n states the chance of a collision is n * n / 2^129, or one in 10^22 for a hundred million states.
 /// </summary>
 internal readonly record struct Fingerprint(ulong High, ulong Low)
 {

@@ -3,18 +3,19 @@ using Testbed.Foundation;
 namespace Testbed.Models.Checking;
 
 /// <summary>
-/// Fingerprints in an open table, 16 bytes a place: ten million states take 256 MB, and half as much again
-/// for the moment in which the table grows. It has no order, and nobody walks it.
+/// A hash set of state fingerprints, with open addressing and 16 bytes per slot. Ten million states take 256
+/// MB, and 50% more while the table is being resized. The set cannot be enumerated.
 /// </summary>
 internal sealed class FingerprintSet
 {
     private const int StartBits = 10;
 
-    private Fingerprint[] _places = new Fingerprint[1 << StartBits];    // a power of two; default is empty
+    // The length is a power of two. An empty slot has the default value.
+    private Fingerprint[] _places = new Fingerprint[1 << StartBits];
 
     public int Count { get; private set; }
 
-    /// <summary>False when it has been there.</summary>
+    /// <summary>Returns false if the set already contains the fingerprint.</summary>
     public bool Add(Fingerprint one)
     {
         Invariant.Assert(one != default);
@@ -45,7 +46,7 @@ internal sealed class FingerprintSet
         }
     }
 
-    /// <summary>Where it is, or where it would be.</summary>
+    /// <summary>Returns the slot that contains the fingerprint, or else the free slot to put it in.</summary>
     private int PlaceOf(Fingerprint one)
     {
         var last = _places.Length - 1;

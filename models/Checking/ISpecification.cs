@@ -4,9 +4,9 @@ using System.Collections.Generic;
 namespace Testbed.Models.Checking;
 
 /// <summary>
-/// A small world: where it starts, what may happen in each state, and what must never be. States are values
-/// that do not change. Steps say in words what happened, and the same state always has the same steps in the
-/// same order.
+/// A finite state machine for the model checker: an initial state, the possible steps and the invariants.
+/// States must be immutable, and a step's ToString must describe the step. The same state must always yield
+/// the same steps in the same order.
 /// </summary>
 public interface ISpecification<TState, TStep>
 {
@@ -14,15 +14,17 @@ public interface ISpecification<TState, TStep>
 
     void AddSteps(TState state, List<Transition<TState, TStep>> steps);
 
-    /// <summary>What is wrong with a state, in words, or null.</summary>
+    /// <summary>
+    /// Called for each new state. Describes the invariant that it violates, or returns null.
+    /// </summary>
     string? Judge(TState state);
 
-    /// <summary>What is wrong with a step, in words, or null.</summary>
+    /// <summary>Called for each step. Describes the invariant that it violates, or returns null.</summary>
     string? Judge(TState before, TStep step, TState after);
 
     /// <summary>
-    /// Writes a state and returns the number of bytes, at most 1024. States with the same bytes count as one:
-    /// that is how a specification says that the names of its nodes mean nothing.
+    /// Serializes a state and returns the number of bytes, at most 1024. The checker treats states with equal
+    /// bytes as one state, so a specification can merge states that differ only in node numbers.
     /// </summary>
     int Encode(TState state, Span<byte> bytes);
 }

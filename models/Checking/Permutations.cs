@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace Testbed.Models.Checking;
 
 /// <summary>
-/// Every order of a few things. A specification that writes its state in each order of its nodes, and takes
-/// the smallest, visits one state instead of all those that differ by names alone.
+/// Lists all permutations of 0 to count - 1, for symmetry reduction. A specification encodes its state in
+/// each node order and takes the smallest encoding. States that differ only in node numbers are then visited
+/// once.
 /// </summary>
 public static class Permutations
 {

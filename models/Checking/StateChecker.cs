@@ -5,29 +5,29 @@ using Testbed.Foundation;
 namespace Testbed.Models.Checking;
 
 /// <summary>
-/// Visits every state of a small world, nearest first, so that the first thing that goes wrong comes with the
-/// shortest way there. Of visited states it keeps the fingerprint and how they were reached, 32 to 64 bytes;
-/// whole states only while they wait to be visited.
+/// A model checker. It visits every reachable state of a specification breadth first, so the first violation
+/// comes with a shortest path to it. Only states that wait to be visited are kept whole. A visited state
+/// takes 32 to 64 bytes, for its fingerprint and the step that reached it.
 /// </summary>
 public sealed class StateChecker<TState, TStep>(ISpecification<TState, TStep> specification)
 {
     private const int EncodedMax = 1024;
 
     private readonly FingerprintSet _seen = new();
-    private readonly List<(int From, int Choice)> _origins = [];    // by number, in the order of discovery
+    private readonly List<(int From, int Choice)> _origins = [];    // per state, in order of discovery
     private readonly List<Transition<TState, TStep>> _steps = [];
     private readonly byte[] _bytes = new byte[EncodedMax];
 
-    private List<TState> _layer = [];      // all as far from the start as the one that is visited
-    private List<TState> _next = [];       // one step farther
+    private List<TState> _layer = [];      // the states at the current depth
+    private List<TState> _next = [];       // the states at the next depth
     private long _stepCount;
     private int _depth;
 
     public int StatesBetweenReports { get; init; } = 1 << 18;
 
     /// <summary>
-    /// Goes on until something is wrong, everything is visited, or <paramref name="goesOn"/>, asked now and
-    /// then, says no.
+    /// Runs until an invariant is violated, all states are visited, or <paramref name="goesOn"/> returns
+    /// false. The callback is called every <see cref="StatesBetweenReports"/> states.
     /// </summary>
     public CheckReport Run(Func<CheckReport, bool>? goesOn = null)
     {
@@ -93,7 +93,9 @@ public sealed class StateChecker<TState, TStep>(ISpecification<TState, TStep> sp
         return true;
     }
 
-    /// <summary>Which steps were chosen is known; taking them again tells what they were.</summary>
+    /// <summary>
+    /// Describes the path to a state. Only the indexes of the steps are stored, so this replays the steps.
+    /// </summary>
     private List<string> TraceTo(int number, int lastChoice)
     {
         var choices = new List<int> { lastChoice };

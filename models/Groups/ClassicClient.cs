@@ -1,6 +1,6 @@
 namespace Testbed.Models.Groups;
 
-/// <summary>A process that may be in the group, and may not have heard that it is not any more.</summary>
-/// <param name="Generation">Which it believes to be in; 0 for none.</param>
-/// <param name="Holds">Partitions that it reads.</param>
+/// <summary>A consumer's own view of its membership. It may not know yet that it was removed.</summary>
+/// <param name="Generation">The generation that the consumer believes it is in, or 0 for none.</param>
+/// <param name="Holds">The partitions that the consumer reads.</param>
 public readonly record struct ClassicClient(int Generation, NumberSet Holds);

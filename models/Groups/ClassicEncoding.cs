@@ -3,10 +3,13 @@ using System.Collections.Immutable;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>States that differ by the numbers of members or partitions alone are the same bytes.</summary>
+/// <summary>
+/// Serializes a state of the classic group model. States that differ only in how members or partitions are
+/// numbered get the same bytes, so the model checker visits only one of them.
+/// </summary>
 internal sealed class ClassicEncoding(GroupBounds bounds)
 {
-    private const int Bits = 3;    // for generations, commits and places
+    private const int Bits = 3;    // width of a generation, commit number or member position
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 

@@ -4,7 +4,8 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// From one generation to the next: each method is one kind of step, with its conditions first.
+/// Generates the rebalance steps of the classic group model. Each step method checks its preconditions, then
+/// adds the resulting states.
 /// </summary>
 internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules, ClassicLog log)
 {
@@ -26,7 +27,9 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
     }
 
-    /// <summary>Whoever joins has to be given something, so all others join anew as well.</summary>
+    /// <summary>
+    /// JoinGroup. The joining member needs an assignment, so all other members must rejoin.
+    /// </summary>
     private void Join(ClassicState state, int member, Steps steps)
     {
         if (state.Joined.Has(member))
@@ -35,7 +38,8 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
         if (!state.Members.Has(member) && state.Sent?.Member == member)
         {
-            state = state with { Sent = state.Sent.Value with { Member = Sharing.Nobody } };    // another id
+            // The consumer gets a new member id, so its in-flight commit no longer comes from a member.
+            state = state with { Sent = state.Sent.Value with { Member = Sharing.Nobody } };
         }
         var former = bounds.FormerOf(member);
         if (state.Members.Has(former))
@@ -48,8 +52,8 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     }
 
     /// <summary>
-    /// Another process of the same instance takes its place, and in a stable group its partitions: nothing
-    /// has to be shared anew.
+    /// A static member replaces the process with the same group.instance.id. In a stable group it inherits
+    /// the assignment without a rebalance.
     /// </summary>
     private void Replace(ClassicState state, int former, int member, Steps steps)
     {
@@ -71,7 +75,10 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
     }
 
-    /// <summary>The process may go on as if nothing had happened. Who leaves does less.</summary>
+    /// <summary>
+    /// Removes a member, whose process may keep running unaware. This also covers LeaveGroup, because a
+    /// member that leaves takes only a subset of those steps.
+    /// </summary>
     private static void Drop(ClassicState state, int member, Steps steps)
     {
         if (state.Members.Has(member))
@@ -84,7 +91,10 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     private static ClassicState Rejoin(ClassicState state, NumberSet joined) =>
         state with { Phase = ClassicPhase.Joining, Joined = joined };
 
-    /// <summary>Who has not joined by now is out; instances may be given time to come back.</summary>
+    /// <summary>
+    /// Starts the next generation without the members that have not rejoined. Absent static members may be
+    /// kept, so that they have time to return.
+    /// </summary>
     private void Begin(ClassicState state, Steps steps)
     {
         if (state.Phase != ClassicPhase.Joining || state.Generation == bounds.Generations)
@@ -115,7 +125,9 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         steps.Add(ClassicStepKind.Begin, begun);
     }
 
-    /// <summary>Nobody has to be asked who gets what in a generation without members.</summary>
+    /// <summary>
+    /// Writes an assignment to the log. An empty generation takes this step too, without a leader.
+    /// </summary>
     private void Assign(ClassicState state, Steps steps)
     {
         var isAssigned = state.Newest.Generation == state.Generation;
@@ -135,7 +147,9 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
     }
 
-    /// <summary>A member hears what it has when that cannot be lost any more.</summary>
+    /// <summary>
+    /// The SyncGroup response. A member receives its assignment only after it is committed.
+    /// </summary>
     private void Sync(ClassicState state, int member, Steps steps)
     {
         var told = rules.AnswersLoaded ? state.Newest : log.Told(state);

@@ -5,8 +5,8 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// The log that a coordinator writes, and the next one begins with. What is not committed may be lost with
-/// the node, from any record on.
+/// Models the log that a group coordinator writes and its successor loads. Any suffix of the uncommitted
+/// records may be lost when the coordinator moves to another node.
 /// </summary>
 internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
 {
@@ -18,7 +18,9 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
         return Answer(state with { Log = state.Log.Add(next) });
     }
 
-    /// <summary>What anybody may hear of.</summary>
+    /// <summary>
+    /// Returns the group state that responses may reveal, which is normally the committed state.
+    /// </summary>
     public ClassicContent Told(ClassicState state) => rules.AnswersUncommitted ? state.Newest : state.Log[0];
 
     public void AddSteps(ClassicState state, Steps steps)
@@ -53,7 +55,7 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
         }
     }
 
-    /// <summary>Whoever waits for what is written hears of it.</summary>
+    /// <summary>Completes the requests that were waiting for their records to be committed.</summary>
     private ClassicState Answer(ClassicState state)
     {
         var told = Told(state);

@@ -3,7 +3,10 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 
 namespace Testbed.Models.Groups;
 
-/// <summary>How far partitions are read: a method for each kind of step, with its conditions first.</summary>
+/// <summary>
+/// Generates the steps of the classic group model that commit, fetch and expire offsets. Each step method
+/// checks its preconditions, then adds the resulting states.
+/// </summary>
 internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, ClassicLog log)
 {
     public void AddSteps(ClassicState state, Steps steps)
@@ -31,7 +34,10 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
         }
     }
 
-    /// <summary>Nobody is refused while the log is read: whoever hears that it is asks again.</summary>
+    /// <summary>
+    /// An offset commit reaches the coordinator. While the coordinator is loading, the commit stays in
+    /// flight, because a real client would retry it.
+    /// </summary>
     private void Arrive(ClassicState state, Steps steps)
     {
         if (state.Sent is not { } sent || state.Phase == ClassicPhase.Loading)
@@ -73,7 +79,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
         }
     }
 
-    /// <summary>Offsets are kept while anybody is in the group.</summary>
+    /// <summary>An offset can expire only while the group is empty.</summary>
     private void Expire(ClassicState state, int partition, Steps steps)
     {
         var isUsed = state.Members.Count > 0 && !rules.ExpiresWhileRead;

@@ -1,16 +1,19 @@
 namespace Testbed.Models.Groups;
 
+/// <summary>The coordinator's phase in the classic group model.</summary>
 public enum ClassicPhase
 {
-    /// <summary>The coordinator reads the log.</summary>
+    /// <summary>The coordinator is loading its log.</summary>
     Loading,
 
-    /// <summary>Members are asked to join anew.</summary>
+    /// <summary>Members must rejoin (PreparingRebalance in Kafka).</summary>
     Joining,
 
-    /// <summary>A generation is there, and its leader assigns.</summary>
+    /// <summary>
+    /// The new generation waits for its leader's assignment (CompletingRebalance in Kafka).
+    /// </summary>
     Assigning,
 
-    /// <summary>Everybody can hear what it has; also when there is nobody.</summary>
+    /// <summary>Members can receive their assignments. An empty group is also in this phase.</summary>
     Stable,
 }

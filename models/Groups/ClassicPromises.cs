@@ -2,11 +2,14 @@ using System.Linq;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>What the classic protocol promises, as questions about one state and one step.</summary>
+/// <summary>
+/// The invariants of the classic group protocol. Each method describes a violation, or returns null.
+/// </summary>
 public static class ClassicPromises
 {
     /// <summary>
-    /// In a generation each partition is one member's. A process that was replaced may not have heard of it.
+    /// Checks that no two members own a partition in the same generation. A static member and its replacement
+    /// are exempt, because the old process may not know yet that it was replaced.
     /// </summary>
     public static string? Judge(ClassicState state, GroupBounds bounds)
     {

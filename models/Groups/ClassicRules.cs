@@ -1,31 +1,34 @@
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// Mistakes that the specification of the classic protocol can be told to make. The default makes none.
+/// Bugs that tests can enable in the classic group model, to show that the model checker finds them. All are
+/// off by default.
 /// </summary>
 public sealed record ClassicRules
 {
-    /// <summary>Members and offsets are answered before the log has them for good (KAFKA-5600).</summary>
+    /// <summary>
+    /// The coordinator responds with assignments and offsets before their records are committed (KAFKA-5600).
+    /// </summary>
     public bool AnswersUncommitted { get; init; }
 
     /// <summary>
-    /// A coordinator that has read the log tells members what they have, though the end of the log could
-    /// still be lost with it.
+    /// After loading its log, the coordinator sends assignments from uncommitted records that could still be
+    /// lost.
     /// </summary>
     public bool AnswersLoaded { get; init; }
 
-    /// <summary>A coordinator answers while it still reads the log: there seem to be no offsets.</summary>
+    /// <summary>The coordinator serves OffsetFetch while it is loading, and so reports no offsets.</summary>
     public bool AnswersWhileLoading { get; init; }
 
-    /// <summary>A commit counts whatever generation its sender was in.</summary>
+    /// <summary>The coordinator accepts offset commits from any generation.</summary>
     public bool AcceptsOldGenerations { get; init; }
 
-    /// <summary>Who was replaced by another process of its instance is still a member (KIP-345).</summary>
+    /// <summary>The coordinator accepts offset commits from a replaced static member (KIP-345).</summary>
     public bool AcceptsReplaced { get; init; }
 
-    /// <summary>Once everybody has left, generations are counted from the beginning.</summary>
+    /// <summary>The generation id is reset to 0 when the group becomes empty.</summary>
     public bool CountsAnew { get; init; }
 
-    /// <summary>Offsets expire though somebody reads the partition (KIP-211).</summary>
+    /// <summary>Offsets expire while a member still reads the partition (KIP-211).</summary>
     public bool ExpiresWhileRead { get; init; }
 }

@@ -7,14 +7,14 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// How consumers share partitions by the classic protocol: all join, one of them assigns, and each hears
-/// what it has (JoinGroup, SyncGroup; KIP-211, 345). Time is not there: a session or a rebalance may end
-/// whenever it could.
+/// A model of the classic consumer group protocol (JoinGroup, SyncGroup; KIP-211, 345). All members join, the
+/// leader assigns the partitions, and each member receives its assignment. The model has no clock, so a
+/// session or a rebalance may time out at any step.
 /// <list type="bullet">
-/// <item>A heartbeat tells a member to join anew. Members may do so at any time, so it is no step.</item>
-/// <item>Who hears an answer late is as good as somebody who has heard it and is slow.</item>
-/// <item>A coordinator that was replaced can commit nothing, and so is as good as one that is gone.</item>
-/// <item>Commits are numbered: a later one has a larger number.</item>
+/// <item>Heartbeats are omitted. They only tell a member to rejoin, which it may do at any time here.</item>
+/// <item>A delayed response is equivalent to a member that is slow to act on the response.</item>
+/// <item>A replaced coordinator cannot commit records, so it is equivalent to a stopped one.</item>
+/// <item>Offset commits are represented by numbers. A later commit has a larger number.</item>
 /// </list>
 /// </summary>
 public sealed class ClassicSpecification : ISpecification<ClassicState, ClassicStep>
@@ -46,7 +46,7 @@ public sealed class ClassicSpecification : ISpecification<ClassicState, ClassicS
             Commits: 0);
     }
 
-    /// <summary>Nobody has ever been in the group.</summary>
+    /// <summary>The initial state is a group that has never had a member.</summary>
     public ClassicState Start { get; }
 
     public void AddSteps(ClassicState state, Steps steps)

@@ -2,18 +2,18 @@ using System.Collections.Immutable;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>A group, its coordinator and its members.</summary>
-/// <param name="Log">
-/// What the log says after each record: first as far as it is committed, last as the coordinator knows it.
+/// <summary>One state of the classic group model: the coordinator, its log and the consumers.</summary>
+/// <param name="Log">The committed group state, followed by the state after each uncommitted record.</param>
+/// <param name="Phase">The group's phase at the coordinator.</param>
+/// <param name="Generation">
+/// The current generation. It is ahead of the log until the assignment is written.
 /// </param>
-/// <param name="Phase">Of the coordinator.</param>
-/// <param name="Generation">Ahead of the log's until the leader has assigned.</param>
-/// <param name="Members">As the coordinator knows them.</param>
-/// <param name="Joined">Those that have joined the next generation.</param>
-/// <param name="Clients">By number.</param>
-/// <param name="Sent">Null when no commit is on its way.</param>
-/// <param name="Acknowledged">By partition: the number of the last commit that was answered.</param>
-/// <param name="Commits">How many there were.</param>
+/// <param name="Members">The members that the coordinator knows.</param>
+/// <param name="Joined">The members that have joined the next generation.</param>
+/// <param name="Clients">The consumers' own views, indexed by member number.</param>
+/// <param name="Sent">The offset commit in flight, or null if there is none.</param>
+/// <param name="Acknowledged">For each partition, the number of the last acknowledged offset commit.</param>
+/// <param name="Commits">The number of offset commits sent so far.</param>
 public sealed record ClassicState(
     ImmutableArray<ClassicContent> Log,
     ClassicPhase Phase,
@@ -25,7 +25,7 @@ public sealed record ClassicState(
     ImmutableArray<int> Acknowledged,
     int Commits)
 {
-    /// <summary>All that was written.</summary>
+    /// <summary>The group state at the log end, including uncommitted records.</summary>
     public ClassicContent Newest => Log[^1];
 
     internal ClassicState With(int member, ClassicClient client) =>

@@ -1,10 +1,13 @@
 namespace Testbed.Models.Groups;
 
-/// <summary>What happens in a group of the classic protocol.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Member">Whose step it is; nobody's for the coordinator's own.</param>
-/// <param name="Partition">The partition in question, or nobody's.</param>
-/// <param name="Number">Of the commit, or of the generation.</param>
+/// <summary>One step of the classic group model.</summary>
+/// <param name="Kind">The kind of step.</param>
+/// <param name="Member">The member involved, or -1 for a step of the coordinator alone.</param>
+/// <param name="Partition">The partition involved, or -1 for none.</param>
+/// <param name="Number">
+/// The commit number for Fetch, the count of surviving uncommitted records for Move, otherwise the
+/// generation.
+/// </param>
 public readonly record struct ClassicStep(ClassicStepKind Kind, int Member, int Partition, int Number)
 {
     public override string ToString() => Kind switch

@@ -1,43 +1,46 @@
 namespace Testbed.Models.Groups;
 
+/// <summary>The kinds of steps in the classic group model.</summary>
 public enum ClassicStepKind
 {
-    /// <summary>A process lets go of what it reads, and asks to be in the next generation.</summary>
+    /// <summary>A consumer revokes its partitions and asks to join the next generation.</summary>
     Join,
 
-    /// <summary>A member's session ends, or it leaves.</summary>
+    /// <summary>A member's session expires, or the member leaves.</summary>
     Drop,
 
-    /// <summary>A generation begins: all have joined, or have had the time to.</summary>
+    /// <summary>
+    /// A generation starts, because all members have joined or the rebalance has timed out.
+    /// </summary>
     Begin,
 
-    /// <summary>The leader says who reads what.</summary>
+    /// <summary>The group leader assigns the partitions.</summary>
     Assign,
 
-    /// <summary>A member hears what it reads.</summary>
+    /// <summary>A member receives its assignment.</summary>
     Sync,
 
-    /// <summary>A member sends a commit.</summary>
+    /// <summary>A member sends an offset commit.</summary>
     Send,
 
-    /// <summary>The commit arrives, and counts.</summary>
+    /// <summary>The coordinator accepts the offset commit.</summary>
     Accept,
 
-    /// <summary>The commit arrives, and does not count.</summary>
+    /// <summary>The coordinator rejects the offset commit.</summary>
     Refuse,
 
-    /// <summary>Somebody hears how far a partition was read.</summary>
+    /// <summary>A client fetches the committed offset of a partition.</summary>
     Fetch,
 
-    /// <summary>An offset is forgotten, as it is old.</summary>
+    /// <summary>A committed offset expires.</summary>
     Expire,
 
-    /// <summary>A record is committed.</summary>
+    /// <summary>A record of the coordinator's log is committed.</summary>
     Commit,
 
-    /// <summary>Another node coordinates, and has the log up to some record.</summary>
+    /// <summary>The coordinator moves to another node, which may lack uncommitted records.</summary>
     Move,
 
-    /// <summary>It has read the log.</summary>
+    /// <summary>The new coordinator finishes loading the log.</summary>
     Load,
 }

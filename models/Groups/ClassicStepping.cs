@@ -4,6 +4,7 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 
 namespace Testbed.Models.Groups;
 
+/// <summary>Adds a step and its resulting state to the model checker's list of possible steps.</summary>
 internal static class ClassicStepping
 {
     public static void Add(

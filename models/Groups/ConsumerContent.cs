@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>All that the log of the group says up to some record.</summary>
-/// <param name="Epoch">Of the group: whenever members come or go there is another target.</param>
-/// <param name="Target">Who is to have which partition, in the end.</param>
-/// <param name="Members">By number.</param>
+/// <summary>The group state that results from replaying the coordinator's log up to some record.</summary>
+/// <param name="Epoch">
+/// The group epoch. Each join or leave raises it and sets a new target assignment.
+/// </param>
+/// <param name="Target">The target assignment, as a member number for each partition.</param>
+/// <param name="Members">The members, indexed by member number.</param>
 public sealed record ConsumerContent(
     int Epoch, ImmutableArray<int> Target, ImmutableArray<ConsumerMember> Members)
 {

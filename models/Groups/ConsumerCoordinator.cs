@@ -3,12 +3,12 @@ using System.Linq;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>What the coordinator makes of members that come, go and say what they have.</summary>
+/// <summary>Models how a KIP-848 coordinator computes target assignments and reconciles members.</summary>
 internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rules)
 {
     private readonly Sharing _sharing = new(bounds.Members, bounds.Partitions);
 
-    /// <summary>Another epoch of the group, once for each way to share among its members.</summary>
+    /// <summary>Returns the group in its next epoch, once for each balanced target assignment.</summary>
     public IEnumerable<ConsumerContent> Retarget(ConsumerContent content)
     {
         var isForgotten = content.Present.Count == 0 && rules.CountsAnew;
@@ -20,9 +20,10 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
     }
 
     /// <summary>
-    /// First the member lets go of what is not to be its own, and stays in its epoch until it has. Then it is
-    /// in the newest epoch, and gets whatever others have let go. If by then there is more to let go it is in
-    /// the next epoch, so that nothing counts that it has sent before.
+    /// Moves a member toward its target assignment. The member stays in its epoch until it has revoked the
+    /// partitions outside its target. It then enters the group epoch and gets the target partitions that no
+    /// other member owns. If it must revoke more by then, its epoch rises by one instead, which fences its
+    /// earlier offset commits.
     /// </summary>
     public ConsumerContent Reconcile(ConsumerContent content, int member, NumberSet held)
     {
@@ -42,7 +43,7 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
         return next == known ? content : content with { Members = content.Members.SetItem(member, next) };
     }
 
-    /// <summary>Partitions that others have, or have to let go.</summary>
+    /// <summary>Returns the partitions that other members are assigned or have yet to revoke.</summary>
     private NumberSet Taken(ConsumerContent content, int member)
     {
         var taken = default(NumberSet);

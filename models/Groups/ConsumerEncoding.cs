@@ -3,10 +3,13 @@ using System.Collections.Immutable;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>States that differ by the numbers of members or partitions alone are the same bytes.</summary>
+/// <summary>
+/// Serializes a state of the KIP-848 group model. States that differ only in how members or partitions are
+/// numbered get the same bytes, so the model checker visits only one of them.
+/// </summary>
 internal sealed class ConsumerEncoding(GroupBounds bounds)
 {
-    private const int Bits = 4;    // for epochs and places
+    private const int Bits = 4;    // width of an epoch or member position
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 

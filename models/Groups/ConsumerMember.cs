@@ -1,11 +1,11 @@
 namespace Testbed.Models.Groups;
 
-/// <summary>A member as the coordinator knows it.</summary>
-/// <param name="Epoch">Of the target that it has come to; 0 for who is no member.</param>
-/// <param name="Assigned">What it may read.</param>
-/// <param name="Revoking">What it has to let go, and has not said that it has.</param>
+/// <summary>The coordinator's view of a member.</summary>
+/// <param name="Epoch">The member epoch, or 0 if the consumer is not a member.</param>
+/// <param name="Assigned">The partitions that the member may read.</param>
+/// <param name="Revoking">The partitions whose revocation the member has yet to acknowledge.</param>
 public readonly record struct ConsumerMember(int Epoch, NumberSet Assigned, NumberSet Revoking)
 {
-    /// <summary>Nobody else may have these.</summary>
+    /// <summary>The partitions that must not be given to another member.</summary>
     internal NumberSet Kept => Assigned.Union(Revoking);
 }

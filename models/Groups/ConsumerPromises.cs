@@ -2,12 +2,14 @@ using System.Linq;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>What the consumer protocol promises, as questions about one state and one step.</summary>
+/// <summary>
+/// The invariants of the KIP-848 group protocol. Each method describes a violation, or returns null.
+/// </summary>
 public static class ConsumerPromises
 {
     /// <summary>
-    /// No two members have a partition at the same time, whatever epochs they are in. Who was dropped may not
-    /// have heard of it.
+    /// Checks that no two members own a partition at the same time, even in different epochs. A removed
+    /// member is exempt, because it may not know yet that it was removed.
     /// </summary>
     public static string? Judge(ConsumerState state)
     {

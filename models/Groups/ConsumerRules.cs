@@ -1,31 +1,34 @@
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// Mistakes that the specification of the consumer protocol can be told to make. The default makes none.
+/// Bugs that tests can enable in the KIP-848 group model, to show that the model checker finds them. All are
+/// off by default.
 /// </summary>
 public sealed record ConsumerRules
 {
-    /// <summary>A partition is given to its next owner while the last one still has to let it go.</summary>
+    /// <summary>A partition is assigned to its next owner before the previous owner has revoked it.</summary>
     public bool AssignsBeforeRevoked { get; init; }
 
-    /// <summary>Who is told to let a partition go is believed to have done so.</summary>
+    /// <summary>
+    /// The coordinator treats partitions as revoked without waiting for the acknowledgement.
+    /// </summary>
     public bool RevokesUnheard { get; init; }
 
     /// <summary>
-    /// Who has let go stays in its epoch if it has to let go of more: commits that it has sent before count.
-    /// Kafka 4.3 does so, and relies on requests of one connection being in order.
+    /// A member that has revoked partitions keeps its epoch if it must revoke more, so its earlier offset
+    /// commits are still accepted. Kafka 4.3 does this, and relies on the order of requests on a connection.
     /// </summary>
     public bool StaysInEpoch { get; init; }
 
-    /// <summary>Members hear of what the log does not have for good.</summary>
+    /// <summary>Members receive assignments whose records are not committed yet.</summary>
     public bool AnswersUncommitted { get; init; }
 
-    /// <summary>A commit counts whatever epoch its sender was in.</summary>
+    /// <summary>The coordinator accepts offset commits with any member epoch.</summary>
     public bool AcceptsOldEpochs { get; init; }
 
-    /// <summary>A commit counts though its sender was dropped.</summary>
+    /// <summary>The coordinator accepts offset commits from a removed member.</summary>
     public bool AcceptsDropped { get; init; }
 
-    /// <summary>Once everybody has left, epochs are counted from the beginning.</summary>
+    /// <summary>The group epoch is reset to 0 when the group becomes empty.</summary>
     public bool CountsAnew { get; init; }
 }

@@ -7,13 +7,14 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// How consumers share partitions when the coordinator assigns (KIP-848): each member goes from epoch to
-/// epoch by itself, and gets a partition once its last owner has let it go. Offsets are kept as
-/// <see cref="ClassicSpecification"/> has it; here it matters only whose commits count.
+/// A model of the consumer group protocol of KIP-848, in which the coordinator assigns partitions. Each
+/// member changes epochs independently, and gets a partition once the previous owner has revoked it.
+/// <see cref="ClassicSpecification"/> covers offset storage, so this model only checks which offset commits
+/// are accepted.
 /// <list type="bullet">
-/// <item>A coordinator that reads the log answers nothing, so a move is one step.</item>
-/// <item>A member that is told to let go may take its time, which is the same as to hear of it late.</item>
-/// <item>An answer that was lost is given again, to who asks again.</item>
+/// <item>A coordinator serves no requests while it loads its log, so a failover is a single step.</item>
+/// <item>A member that is slow to revoke is equivalent to a member that gets the response late.</item>
+/// <item>If a response is lost, the member retries and gets the response again.</item>
 /// </list>
 /// </summary>
 public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rules)
@@ -22,7 +23,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
     private readonly ConsumerCoordinator _coordinator = new(bounds, rules);
     private readonly ConsumerEncoding _encoding = new(bounds);
 
-    /// <summary>Nobody has ever been in the group.</summary>
+    /// <summary>The initial state is a group that has never had a member.</summary>
     public ConsumerState Start { get; } = new(
         [
             new ConsumerContent(
@@ -61,7 +62,9 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
 
     public int Encode(ConsumerState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
 
-    /// <summary>Who comes back after it was dropped has let go of everything.</summary>
+    /// <summary>
+    /// Adds a member. A consumer that rejoins after its removal has revoked all partitions.
+    /// </summary>
     private void Join(ConsumerState state, int member, Steps steps)
     {
         if (state.IsKnown(member) || state.Newest.Epoch == bounds.Generations)
@@ -77,7 +80,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    /// <summary>The process may go on as if nothing had happened.</summary>
+    /// <summary>Removes a member, whose process may keep running unaware.</summary>
     private void Drop(ConsumerState state, int member, Steps steps)
     {
         if (state.Newest.Members[member].Epoch == 0 || state.Newest.Epoch == bounds.Generations)
@@ -106,7 +109,9 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    /// <summary>A member waits for one answer at a time, and does not listen to earlier ones.</summary>
+    /// <summary>
+    /// Delivers a heartbeat response. A member waits for one response at a time and ignores older responses.
+    /// </summary>
     private void Hear(ConsumerState state, int member, Steps steps)
     {
         var told = state.Newest.Members[member];

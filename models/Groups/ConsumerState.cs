@@ -3,16 +3,14 @@ using System.Linq;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>A group that its coordinator assigns to, and its members.</summary>
-/// <param name="Log">
-/// What the log says after each record: first as far as it is committed, last as the coordinator knows it.
-/// </param>
-/// <param name="Clients">By number.</param>
-/// <param name="Sent">Null when no commit is on its way.</param>
+/// <summary>One state of the KIP-848 group model: the coordinator's log and the consumers.</summary>
+/// <param name="Log">The committed group state, followed by the state after each uncommitted record.</param>
+/// <param name="Clients">The consumers' own views, indexed by member number.</param>
+/// <param name="Sent">The offset commit in flight, or null if there is none.</param>
 public sealed record ConsumerState(
     ImmutableArray<ConsumerContent> Log, ImmutableArray<ConsumerClient> Clients, SentCommit? Sent)
 {
-    /// <summary>All that was written.</summary>
+    /// <summary>The group state at the log end, including uncommitted records.</summary>
     public ConsumerContent Newest => Log[^1];
 
     internal bool IsKnown(int member) => Log.Any(content => content.Members[member].Epoch > 0);

@@ -1,10 +1,12 @@
 namespace Testbed.Models.Groups;
 
-/// <summary>What happens in a group of the consumer protocol.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Member">Whose step it is; nobody's for the coordinator's own.</param>
-/// <param name="Epoch">The member's, or the group's.</param>
-/// <param name="Partitions">Those in question.</param>
+/// <summary>One step of the KIP-848 group model.</summary>
+/// <param name="Kind">The kind of step.</param>
+/// <param name="Member">The member involved, or -1 for a step of the coordinator alone.</param>
+/// <param name="Epoch">
+/// The member epoch if the member receives a response or sends a commit, otherwise the group epoch.
+/// </param>
+/// <param name="Partitions">The partitions involved.</param>
 public readonly record struct ConsumerStep(ConsumerStepKind Kind, int Member, int Epoch, NumberSet Partitions)
 {
     public override string ToString() => Kind switch

@@ -1,31 +1,34 @@
 namespace Testbed.Models.Groups;
 
+/// <summary>The kinds of steps in the KIP-848 group model.</summary>
 public enum ConsumerStepKind
 {
-    /// <summary>A process that reads nothing asks to be in the group.</summary>
+    /// <summary>A consumer that owns no partitions joins the group.</summary>
     Join,
 
-    /// <summary>A member's session ends, it takes too long to let go, or it leaves.</summary>
+    /// <summary>A member's session expires, the member takes too long to revoke, or it leaves.</summary>
     Drop,
 
-    /// <summary>A member says what it has, and the coordinator brings it nearer to its target.</summary>
+    /// <summary>
+    /// A member reports its partitions, and the coordinator moves it toward its target assignment.
+    /// </summary>
     Heartbeat,
 
-    /// <summary>The answer reaches the member, and it reads what that says.</summary>
+    /// <summary>The member receives the heartbeat response and applies the assignment in it.</summary>
     Hear,
 
-    /// <summary>A member sends a commit.</summary>
+    /// <summary>A member sends an offset commit.</summary>
     Send,
 
-    /// <summary>The commit arrives, and counts.</summary>
+    /// <summary>The coordinator accepts the offset commit.</summary>
     Accept,
 
-    /// <summary>The commit arrives, and does not count.</summary>
+    /// <summary>The coordinator rejects the offset commit.</summary>
     Refuse,
 
-    /// <summary>A record is committed.</summary>
+    /// <summary>A record of the coordinator's log is committed.</summary>
     Commit,
 
-    /// <summary>Another node coordinates, and has read the log up to some record.</summary>
+    /// <summary>The coordinator moves to another node, which lacks some uncommitted records.</summary>
     Move,
 }

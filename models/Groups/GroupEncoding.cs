@@ -6,9 +6,9 @@ using Testbed.Models.Checking;
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// A state as bytes that depend neither on the numbers of members nor on those of partitions, as rules never
-/// ask for a number. Members go in rising order of what is known of each alone; those with the same in the
-/// order that gives the smallest bytes for the partitions, which are sorted themselves.
+/// Serializes a group state independently of how members and partitions are numbered. This is safe because no
+/// rule of the models depends on these numbers. Members and partitions are each sorted by their encoded
+/// state. Equal members are put in the order that gives the smallest encoding of the partitions.
 /// </summary>
 internal sealed class GroupEncoding(int members, int partitions)
 {
@@ -16,11 +16,13 @@ internal sealed class GroupEncoding(int members, int partitions)
     private readonly ulong[] _columns = new ulong[partitions];
     private readonly ulong[] _smallest = new ulong[partitions];
 
-    /// <summary>What is known of each member alone; to be filled before <see cref="Write"/>.</summary>
+    /// <summary>
+    /// Each member's encoded state, without partitions. Fill it before calling <see cref="Write"/>.
+    /// </summary>
     public ulong[] Members { get; } = new ulong[members];
 
-    /// <param name="column">What is known of a partition, with members in the given order.</param>
-    /// <param name="bytes">Where to write.</param>
+    /// <param name="column">Encodes the state of one partition, with the members in the given order.</param>
+    /// <param name="bytes">The destination buffer.</param>
     public int Write(Func<int, ImmutableArray<int>, ulong> column, Span<byte> bytes)
     {
         ImmutableArray<int> first = default;
@@ -59,7 +61,7 @@ internal sealed class GroupEncoding(int members, int partitions)
         return sizeof(ulong);
     }
 
-    /// <summary>The place of a member, from 1; 0 for nobody.</summary>
+    /// <summary>Returns the member's 1-based position in the order, or 0 for member -1 (none).</summary>
     public static ulong PlaceOf(int member, ImmutableArray<int> order) => (ulong)(order.IndexOf(member) + 1);
 
     private bool IsRising(ImmutableArray<int> order)

@@ -3,12 +3,12 @@ using System.Numerics;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>Some of up to 32 members or partitions, which are numbered from 0.</summary>
+/// <summary>A bit set of member or partition numbers from 0 to 31.</summary>
 public readonly record struct NumberSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);
 
-    /// <summary>Upwards.</summary>
+    /// <summary>The numbers in ascending order.</summary>
     public IEnumerable<int> All
     {
         get
@@ -23,7 +23,7 @@ public readonly record struct NumberSet(uint Bits)
         }
     }
 
-    /// <summary>Nobody, -1, is in no set.</summary>
+    /// <summary>Always returns false for -1, which stands for no member.</summary>
     public bool Has(int number) => number >= 0 && ((Bits >> number) & 1) != 0;
 
     public NumberSet With(int number) => new(Bits | (1u << number));
@@ -34,7 +34,7 @@ public readonly record struct NumberSet(uint Bits)
 
     public NumberSet Except(NumberSet other) => new(Bits & ~other.Bits);
 
-    /// <summary>Those that are in both.</summary>
+    /// <summary>Returns the intersection.</summary>
     public NumberSet Common(NumberSet other) => new(Bits & other.Bits);
 
     public override string ToString() => $"[{string.Join(' ', All)}]";

@@ -1,7 +1,9 @@
 namespace Testbed.Models.Groups;
 
-/// <summary>A commit that is on its way to the coordinator, however long that takes.</summary>
-/// <param name="Member">Who has sent it.</param>
-/// <param name="Epoch">The member's generation or epoch when it was sent.</param>
-/// <param name="Partition">Which the member had then.</param>
+/// <summary>
+/// An offset commit in flight to the coordinator. It may be delayed for any length of time.
+/// </summary>
+/// <param name="Member">The member that sent the commit.</param>
+/// <param name="Epoch">The member's generation or epoch when it sent the commit.</param>
+/// <param name="Partition">The partition to commit, which the member owned at that time.</param>
 public readonly record struct SentCommit(int Member, int Epoch, int Partition);

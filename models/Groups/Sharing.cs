@@ -5,14 +5,15 @@ using System.Linq;
 namespace Testbed.Models.Groups;
 
 /// <summary>
-/// Who has which partition: the number of a member for each, or <see cref="Nobody"/>. Which of the fair ways
-/// to share a group takes is not the protocol's matter, so all are tried.
+/// Enumerates partition assignments. An assignment has a member number for each partition, or -1 for none.
+/// The protocol does not prescribe an assignor, so the models try every balanced assignment.
 /// </summary>
 internal sealed class Sharing
 {
     public const int Nobody = -1;
 
-    private readonly ImmutableArray<ImmutableArray<ImmutableArray<int>>> _fair;    // by the bits of members
+    // The balanced assignments, indexed by the bit set of members.
+    private readonly ImmutableArray<ImmutableArray<ImmutableArray<int>>> _fair;
 
     public Sharing(int members, int partitions)
     {
@@ -32,11 +33,13 @@ internal sealed class Sharing
         return mine;
     }
 
-    /// <summary>What one member has had is another's.</summary>
+    /// <summary>Transfers all partitions of one member to another.</summary>
     public static ImmutableArray<int> Rename(ImmutableArray<int> owners, int former, int member) =>
         [.. owners.Select(owner => owner == former ? member : owner)];
 
-    /// <summary>Every way in which nobody has two partitions more than somebody else.</summary>
+    /// <summary>
+    /// Returns all assignments in which the members' partition counts differ by at most one.
+    /// </summary>
     public ImmutableArray<ImmutableArray<int>> Among(NumberSet members) => _fair[(int)members.Bits];
 
     private ImmutableArray<ImmutableArray<int>> Fair(NumberSet members)

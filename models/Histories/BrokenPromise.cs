@@ -1,9 +1,9 @@
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// One thing that clients were promised and did not get. <paramref name="Id"/> names the rule and stays the
-/// same over time, Jepsen's name where it has one; <paramref name="Words"/> is a sentence with the records,
-/// partitions, offsets and clients in question.
+/// A violation of a checked guarantee. <paramref name="Id"/> is the stable name of the rule, taken from
+/// Jepsen where Jepsen has one. <paramref name="Words"/> is a message that names the records, partitions,
+/// offsets and clients involved.
 /// </summary>
 public sealed record BrokenPromise(string Id, string Words)
 {

@@ -3,20 +3,20 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Everything that clients did to some partitions and what they were told, in the order in which it happened:
-/// written down while a run goes on, and judged by <see cref="HistoryJudge"/> when it is over. One clock and
-/// one order for all clients is what makes the judge's work easy.
+/// Records all sends and polls of all clients and their results, in the order in which they happen.
+/// <see cref="HistoryJudge"/> checks the history after the run. All clients share one clock and one event
+/// order, which keeps the checks simple.
 /// </summary>
 public sealed class ClientHistory
 {
-    // Looked up, never walked.
+    // Never enumerated, so hash order cannot affect results.
     private readonly Dictionary<RecordIdentity, HistoryRecord> _byIdentity = [];
 
     internal List<HistoryPartition> Partitions { get; } = [];
 
     internal List<HistoryOperation> Transactions { get; } = [];
 
-    /// <summary>By their numbers: all that were sent or polled.</summary>
+    /// <summary>All records that were sent or polled, indexed by record number.</summary>
     internal List<HistoryRecord> Records { get; } = [];
 
     internal List<HistoryEvent> Events { get; } = [];
@@ -29,8 +29,8 @@ public sealed class ClientHistory
     }
 
     /// <summary>
-    /// One life of a client: after a restart it is another. What it sends to a partition is stored there in
-    /// the order in which it was sent, as it is for an idempotent producer.
+    /// Adds one incarnation of a client; a restarted client must be added again. Its records must be stored
+    /// in send order within each partition, as for an idempotent producer.
     /// </summary>
     public HistoryClient AddClient(string name) => new(this, name);
 

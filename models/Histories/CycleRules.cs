@@ -4,11 +4,12 @@ using System.Text;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Transactions that come before themselves, as Elle finds them. A cycle of polls alone means that something
-/// was polled before it was committed, so a precommitted-read is told beside it; the cycle shows the whole
-/// tangle. One that needs the order of writes is allowed: G0 when it needs no polls, else G1c. A poll may end
-/// anywhere, so that a transaction has not polled a record does not put it before that record's writer: there
-/// are no edges from reads to later writes.
+/// Finds dependency cycles between transactions, like Jepsen's checker Elle. A cycle of only write-read edges
+/// is a violation. It implies a poll of an uncommitted record, which is also reported as precommitted-read,
+/// but the cycle shows all transactions involved.
+/// Kafka allows cycles that need write-write edges: G0 (only such edges) and G1c (both kinds). There are no
+/// read-write edges, because a poll may stop at any offset. A transaction that did not poll a record
+/// therefore need not precede the record's writer.
 /// </summary>
 internal sealed class CycleRules(
     ClientHistory history, List<VersionOrder> orders, Findings broken, Findings allowed)
@@ -39,7 +40,9 @@ internal sealed class CycleRules(
         return reads;
     }
 
-    /// <summary>From each transaction in a partition to the next one there.</summary>
+    /// <summary>
+    /// Returns an edge from each transaction to the next one that wrote to the same partition.
+    /// </summary>
     private List<Dependency> Writes()
     {
         var writes = new List<Dependency>();

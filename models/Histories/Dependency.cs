@@ -1,16 +1,19 @@
 namespace Testbed.Models.Histories;
 
-/// <summary>Why one transaction comes before another.</summary>
+/// <summary>The reason why one transaction precedes another.</summary>
 internal enum DependencyKind
 {
-    /// <summary>Its record stands before the next record of the other in some partition.</summary>
+    /// <summary>
+    /// In some partition, a record of the second transaction follows a record of the first.
+    /// </summary>
     WriteWrite,
 
-    /// <summary>The other has polled a record of it.</summary>
+    /// <summary>The second transaction polled a record of the first.</summary>
     WriteRead,
 }
 
 /// <summary>
-/// The transaction <see cref="From"/> comes before <see cref="To"/>, which polled or followed its record.
+/// An edge between transactions. <see cref="From"/> wrote the record, and <see cref="To"/> polled it or wrote
+/// after it.
 /// </summary>
 internal sealed record Dependency(int From, int To, DependencyKind Kind, HistoryRecord Record);

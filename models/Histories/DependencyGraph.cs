@@ -2,9 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Models.Histories;
 
-/// <summary>
-/// Transactions and what each comes before. The search for cycles takes time in proportion to its size.
-/// </summary>
+/// <summary>A directed graph of dependencies between transactions. Finds a cycle in linear time.</summary>
 internal sealed class DependencyGraph
 {
     private const int Unknown = -1;
@@ -12,7 +10,7 @@ internal sealed class DependencyGraph
     private readonly List<Dependency> _dependencies;
     private readonly List<Dependency>[] _from;
 
-    // For Tarjan's walk: the order of visits, and the earliest open transaction that each leads back to.
+    // State of Tarjan's algorithm: each transaction's visit index, low-link and component.
     private readonly int[] _visits;
     private readonly int[] _earliest;
     private readonly int[] _components;
@@ -39,7 +37,8 @@ internal sealed class DependencyGraph
     }
 
     /// <summary>
-    /// The shortest cycle that begins with the first dependency of this kind that is in any; null if none is.
+    /// Finds the first edge of this kind that is on a cycle, and returns the shortest cycle through it.
+    /// Returns null if there is no such edge.
     /// </summary>
     public List<Dependency>? FindCycle(DependencyKind kind)
     {
@@ -56,7 +55,8 @@ internal sealed class DependencyGraph
     }
 
     /// <summary>
-    /// Tarjan's strongly connected components, with a stack of its own: chains of transactions are long.
+    /// Finds strongly connected components with Tarjan's algorithm. Uses an explicit stack, because chains of
+    /// transactions are too long for recursion.
     /// </summary>
     private void FindComponents(int root)
     {
@@ -90,7 +90,9 @@ internal sealed class DependencyGraph
         return transaction;
     }
 
-    /// <summary>What the walk found behind a dependency that it has followed.</summary>
+    /// <summary>
+    /// Updates a transaction's low-link after the search has returned from one of its edges.
+    /// </summary>
     private void Learn(int transaction, int to)
     {
         if (_components[to] == Unknown)
@@ -114,7 +116,9 @@ internal sealed class DependencyGraph
         while (closed != transaction);
     }
 
-    /// <summary>There is one, as both are in one component.</summary>
+    /// <summary>
+    /// A path always exists, because both ends are in the same strongly connected component.
+    /// </summary>
     private List<Dependency> ShortestPath(int start, int end)
     {
         var cameBy = new Dependency?[_from.Length];

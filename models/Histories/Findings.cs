@@ -4,8 +4,8 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Broken promises as they are found. One fault may break a rule for every record and reader, so the first
-/// few of each rule are kept, and how many there are in all.
+/// Collects violations. One bug may break a rule for every record and consumer, so only the first few
+/// violations of each rule are kept, along with a total count.
 /// </summary>
 internal sealed class Findings
 {
@@ -24,7 +24,9 @@ internal sealed class Findings
         }
     }
 
-    /// <summary>In the order in which they were found, and then what was left out.</summary>
+    /// <summary>
+    /// Returns the violations in order of discovery, then a total for each rule that exceeded the limit.
+    /// </summary>
     public List<BrokenPromise> ToList()
     {
         var all = new List<BrokenPromise>(_found);

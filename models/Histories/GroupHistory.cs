@@ -4,8 +4,8 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// What the members of one consumer group were told about a topic and have read of it, all together; judged
-/// while it goes on.
+/// Checks the assignments, reads and offset commits of all members of one consumer group on one topic, during
+/// the run. Checking methods return the violation, or null.
 /// </summary>
 public sealed class GroupHistory
 {
@@ -15,10 +15,10 @@ public sealed class GroupHistory
     private readonly SortedDictionary<(int Generation, int Partition), string> _owners = [];
     private readonly SortedDictionary<int, (int Generation, string Member)> _newestOwners = [];
 
-    /// <param name="group">Its id.</param>
-    /// <param name="topic">The one that is judged, whatever else the group reads.</param>
-    /// <param name="partitions">Those of the topic.</param>
-    /// <param name="isKept">Whether what is committed survives whatever happens to the brokers.</param>
+    /// <param name="group">The group id.</param>
+    /// <param name="topic">The topic to check. Other topics of the group are ignored.</param>
+    /// <param name="partitions">The topic's partition count.</param>
+    /// <param name="isKept">Whether committed offsets must survive all broker faults of the run.</param>
     public GroupHistory(string group, string topic, int partitions, bool isKept)
     {
         (_group, Topic, _isKept) = (group, topic, isKept);
@@ -30,13 +30,15 @@ public sealed class GroupHistory
 
     public string Topic { get; }
 
-    /// <summary>Every record of the partition below this offset was read by some member.</summary>
+    /// <summary>
+    /// Returns the offset below which every record of the partition was read by some member.
+    /// </summary>
     public long ReadEnd(int partition) => _places[partition].ReadEnd;
 
-    /// <summary>G1: a generation gives each partition to one member only.</summary>
-    /// <param name="member">Its instance id, or else the id that the coordinator gave it.</param>
-    /// <param name="generation">Of the assignment.</param>
-    /// <param name="partition">Which it may read now.</param>
+    /// <summary>Checks promise G1: a generation assigns each partition to only one member.</summary>
+    /// <param name="member">The member's group.instance.id, or its member id if it has none.</param>
+    /// <param name="generation">The generation of the assignment.</param>
+    /// <param name="partition">The assigned partition.</param>
     public BrokenPromise? OnAssigned(string member, int generation, int partition)
     {
         _places[partition].OnAssigned();
@@ -56,13 +58,14 @@ public sealed class GroupHistory
     }
 
     /// <summary>
-    /// G5: who begins to read, begins where the group has committed. G10: no record is passed over.
+    /// Checks that a new owner starts at the committed offset (promise G5) and that the group skips no record
+    /// (G10).
     /// </summary>
-    /// <param name="partition">Of which a member has records.</param>
-    /// <param name="first">The first one's offset.</param>
-    /// <param name="next">Behind the last one.</param>
-    /// <param name="isBeginning">They are its first ones since the partition was assigned.</param>
-    /// <param name="start">Below it records may be gone.</param>
+    /// <param name="partition">The partition from which a member received records.</param>
+    /// <param name="first">The offset of the first record.</param>
+    /// <param name="next">The offset after the last record.</param>
+    /// <param name="isBeginning">Whether these are the member's first records since the assignment.</param>
+    /// <param name="start">Records below this offset may have been deleted.</param>
     public BrokenPromise? OnRead(int partition, long first, long next, bool isBeginning, long start)
     {
         var place = _places[partition];
@@ -83,34 +86,36 @@ public sealed class GroupHistory
     }
 
     /// <summary>
-    /// Whether another member was assigned the partition in a later generation. The coordinator must not
-    /// accept commits for it any more from a member that has had it since an earlier one.
+    /// Whether another member was assigned the partition in a later generation. If so, the coordinator must
+    /// reject this member's offset commits for the partition.
     /// </summary>
-    /// <param name="member">Which still reads the partition.</param>
-    /// <param name="since">The generation in which it was assigned the partition.</param>
-    /// <param name="partition">Of the topic.</param>
+    /// <param name="member">The member that still reads the partition.</param>
+    /// <param name="since">The generation in which the member was assigned the partition.</param>
+    /// <param name="partition">The partition index.</param>
     public bool HasNewerOwner(string member, int since, int partition) =>
         _newestOwners.TryGetValue(partition, out var newest)
         && newest.Generation > since
         && newest.Member != member;
 
-    /// <summary>A commit is on its way: until its end is known, it may count at any time.</summary>
+    /// <summary>
+    /// An offset commit was sent. Until its result is known, it may take effect at any time.
+    /// </summary>
     public void OnCommitting(int partition, long offset) => _places[partition].Unsure.Add(offset);
 
-    /// <summary>The coordinator has committed it.</summary>
+    /// <summary>The coordinator has acknowledged the offset commit.</summary>
     public void OnCommitted(int partition, long offset, int generation) =>
         _places[partition].OnCommitted(offset, generation);
 
-    /// <summary>The coordinator keeps nothing of what was committed any more, with good reason.</summary>
+    /// <summary>The coordinator has legitimately removed the partition's committed offset.</summary>
     public void OnForgotten(int partition) => _places[partition].OnForgotten();
 
-    /// <summary>There is no such group any more: the next one counts its generations anew.</summary>
+    /// <summary>The group no longer exists. A new group with the same id may reuse generation ids.</summary>
     public void BeginAnew()
     {
         _owners.Clear();
         _newestOwners.Clear();
     }
 
-    /// <summary>The coordinator has refused it, or it was never sent.</summary>
+    /// <summary>The coordinator rejected the offset commit, or the commit was never sent.</summary>
     public void OnRefused(int partition, long offset) => _places[partition].Unsure.Remove(offset);
 }

@@ -2,24 +2,27 @@ using System.Collections.Generic;
 
 namespace Testbed.Models.Histories;
 
-/// <summary>How far a consumer group is with one partition, as its members know.</summary>
+/// <summary>A consumer group's read and commit progress in one partition, as seen by its members.</summary>
 internal sealed class GroupPlace
 {
-    private readonly List<long> _forgotten = [];    // commits that were Unsure when all were forgotten
+    // Commits that were unresolved when the offset was removed.
+    private readonly List<long> _forgotten = [];
     private long _committed;
-    private int _generation = -1;    // whose commit that was
+    private int _generation = -1;    // the generation of that commit
 
     public long ReadEnd { get; set; }
 
-    /// <summary>Commits of which nobody knows whether they count, each as often as it was sent.</summary>
+    /// <summary>The offsets of commits whose result is unknown, with one entry per commit sent.</summary>
     public List<long> Unsure { get; } = [];
 
-    /// <summary>What was committed for sure when the partition was last assigned.</summary>
+    /// <summary>The offset known to be committed when the partition was last assigned.</summary>
     public long Owed { get; private set; }
 
     public void OnAssigned() => Owed = _committed;
 
-    /// <summary>Answers may come late: an older generation's says nothing of what is committed now.</summary>
+    /// <summary>
+    /// Responses may arrive late, so a commit of an older generation does not replace a newer one.
+    /// </summary>
     public void OnCommitted(long offset, int generation)
     {
         Unsure.Remove(offset);
@@ -29,7 +32,7 @@ internal sealed class GroupPlace
         }
     }
 
-    /// <summary>Whoever begins may do so at the start.</summary>
+    /// <summary>The committed offset was removed, so the next owner may start from the beginning.</summary>
     public void OnForgotten()
     {
         _forgotten.AddRange(Unsure);

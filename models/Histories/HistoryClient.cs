@@ -2,12 +2,12 @@ using System.Collections.Generic;
 
 namespace Testbed.Models.Histories;
 
-/// <summary>One life of a client, and where it stands in each partition.</summary>
+/// <summary>Records the operations of one client incarnation, and its position in each partition.</summary>
 public sealed class HistoryClient
 {
     private readonly ClientHistory _history;
 
-    // The numbers of the last events by the numbers of partitions. Looked up, never walked.
+    // Map a partition number to the index of the last event. Never enumerated, so hash order does not matter.
     private readonly Dictionary<int, int> _lastSends = [];
     private readonly Dictionary<int, int> _lastPolls = [];
 
@@ -19,10 +19,10 @@ public sealed class HistoryClient
 
     public string Name { get; }
 
-    /// <summary>A call that polls, or that sends records, each of which stands for itself.</summary>
+    /// <summary>Starts a poll or a non-transactional send, whose records are stored independently.</summary>
     public HistoryOperation Begin() => new(this, HistoryOperation.NoTransaction);
 
-    /// <summary>All that is sent in it is there in the end, or nothing is.</summary>
+    /// <summary>Starts a transaction. Either all of its records must be committed, or none.</summary>
     public HistoryOperation BeginTransaction()
     {
         var transaction = new HistoryOperation(this, _history.Transactions.Count);
@@ -31,11 +31,11 @@ public sealed class HistoryClient
     }
 
     /// <summary>
-    /// The client was assigned partitions, by itself or by its group, and may poll on from anywhere.
+    /// The client was assigned partitions, manually or by its group. Its next poll may start at any offset.
     /// </summary>
     public void OnAssigned() => _lastPolls.Clear();
 
-    /// <summary>What the client polls next in the partition begins at this offset.</summary>
+    /// <summary>Records a seek. The client's next poll of the partition must start at this offset.</summary>
     public void OnSought(HistoryPartition partition, long offset)
     {
         _lastPolls.Remove(partition.Number);
@@ -44,7 +44,7 @@ public sealed class HistoryClient
 
     internal HistoryRecord Find(RecordIdentity identity) => _history.Find(identity);
 
-    /// <summary>The number of the event.</summary>
+    /// <summary>Appends an event to the history and returns its index.</summary>
     internal int Add(
         HistoryOperation? operation,
         HistoryPartition partition,

@@ -1,9 +1,9 @@
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// A record sent or polled. <see cref="Previous"/> is the number of the event of the same kind that the same
-/// client had before in the same partition, or <see cref="None"/> where no order binds the two. A seek is a
-/// poll without an operation and a record: the client stands behind <see cref="Offset"/>.
+/// The send or poll of one record. <see cref="Previous"/> is the index of the client's previous event of the
+/// same kind in the same partition, or <see cref="None"/> if no order is required. A seek is stored as a poll
+/// of the offset just below its target, without an operation or a record.
 /// </summary>
 internal readonly record struct HistoryEvent(
     HistoryOperation? Operation,

@@ -4,23 +4,23 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Judges a complete history by what Kafka promises to clients that read committed records, after the rules
-/// of Jepsen's tests of Kafka. It knows nothing but the history, whoever made it, and but for the sorting of
-/// offsets its work grows no faster than the history does.
+/// Checks a complete client history against Kafka's guarantees for read_committed consumers, using the rules
+/// of Jepsen's Kafka tests. It needs only the history, so it works with any broker. It takes linear time,
+/// apart from sorting offsets.
 /// <code>
-///   unsent-read            polled, though nobody sent it to this partition
-///   aborted-read           polled, though its send or its transaction has failed (G1a)
-///   precommitted-read      polled while its transaction still went on
-///   inconsistent-offsets   one offset, two records
-///   duplicate              one record, two offsets
-///   lost-write             stored and owed, but missing when everything was read back
-///   unseen                 the same for what was stored at or above the end that was found
+///   unsent-read            a polled record was never sent to this partition
+///   aborted-read           a record was polled although its send or transaction failed (G1a)
+///   precommitted-read      a record was polled while its transaction was still open
+///   inconsistent-offsets   two records have the same offset
+///   duplicate              one record has two offsets
+///   lost-write             a stored record was not deleted, but the final full read lacks it
+///   unseen                 like lost-write, for a record at or above the end offset that was found
 ///   poll-skip, nonmonotonic-poll, nonmonotonic-send        see <see cref="OrderRules"/>
 ///   int-poll-skip, int-nonmonotonic-poll, int-nonmonotonic-send     the same within one operation
-///   cycle                  transactions that have all polled what the next one sent (G1c)
+///   cycle                  transactions polled each other's records in a cycle (G1c)
 /// </code>
-/// Allowed are int-send-skip, G0, and G1c that needs the order of writes: records of transactions that go on
-/// at the same time may mix.
+/// Records of concurrent transactions may interleave. Therefore int-send-skip is allowed, and so are cycles
+/// that depend on write order (G0 and some G1c).
 /// </summary>
 public sealed class HistoryJudge
 {
@@ -29,7 +29,7 @@ public sealed class HistoryJudge
     private readonly Findings _allowed = new();
     private readonly List<VersionOrder> _orders = [];
 
-    // By the numbers of records: where each is first, and whether it was read back.
+    // Indexed by record number: the record's first offset, and whether the final full read returned it.
     private readonly long?[] _offsets;
     private readonly bool[] _isReadBack;
 
@@ -115,8 +115,8 @@ public sealed class HistoryJudge
     }
 
     /// <summary>
-    /// A partition that nobody has read back may have lost anything: its readers need not have begun at its
-    /// start.
+    /// Finds lost records. Skips partitions without a final full read, because other consumers need not have
+    /// started at the beginning.
     /// </summary>
     private void JudgeLosses()
     {
@@ -131,7 +131,10 @@ public sealed class HistoryJudge
         }
     }
 
-    /// <summary>Where a record is may be unknown; then it may have been deleted, if anything was.</summary>
+    /// <summary>
+    /// Whether the record must still exist. A record with an unknown offset must exist only if nothing was
+    /// deleted from the partition.
+    /// </summary>
     private bool IsOwed(HistoryRecord record, HistoryPartition partition) =>
         _offsets[record.Number] is { } offset ? offset >= partition.OwedFrom : partition.OwedFrom == 0;
 

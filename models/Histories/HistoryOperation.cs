@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Something a client does that ends in one <see cref="Outcome"/>. One that never ends is
-/// <see cref="Outcome.Unknown"/>, and so is a send that did not wait for every replica, whatever it was told.
+/// A send, poll or transaction, which ends with one <see cref="Outcome"/>. An operation that never ends is
+/// <see cref="Outcome.Unknown"/>. So is a send without acks=all, regardless of the response.
 /// </summary>
 public sealed class HistoryOperation
 {
@@ -20,7 +20,7 @@ public sealed class HistoryOperation
 
     internal HistoryClient Client { get; }
 
-    /// <summary>Transactions are counted in the order in which they began.</summary>
+    /// <summary>The transaction's index in start order, or <see cref="NoTransaction"/>.</summary>
     internal int Transaction { get; }
 
     internal bool IsTransaction => Transaction != NoTransaction;
@@ -29,16 +29,19 @@ public sealed class HistoryOperation
 
     internal Instant EndedAt { get; private set; }
 
-    /// <summary>The number of its last event. A transaction asks for its commit only afterwards.</summary>
+    /// <summary>
+    /// The index of the operation's last event. A transaction commits only after this event.
+    /// </summary>
     internal int LastEvent { get; private set; } = HistoryEvent.None;
 
     /// <summary>
-    /// All it sent is stored. A transaction whose end is not known has committed if any of it was polled.
+    /// Whether all records of the operation are stored. A transaction with an unknown outcome has committed
+    /// if any of its records was polled.
     /// </summary>
     internal bool IsCommitted =>
         Outcome == Outcome.Ok || (Outcome == Outcome.Unknown && IsTransaction && _isSeen);
 
-    /// <summary>The record is on its way: from now on somebody may poll it.</summary>
+    /// <summary>Call before the record is sent. From then on a consumer may poll it.</summary>
     public void OnSent(HistoryPartition partition, RecordIdentity identity)
     {
         var record = Client.Find(identity);
@@ -47,7 +50,7 @@ public sealed class HistoryOperation
         LastEvent = Client.Add(this, partition, record, offset: 0, isPoll: false);
     }
 
-    /// <summary>The producer was told where a record that it sent is stored.</summary>
+    /// <summary>Call when a produce response gives the record's offset.</summary>
     public void OnStored(RecordIdentity identity, long offset)
     {
         var record = Client.Find(identity);
@@ -55,7 +58,7 @@ public sealed class HistoryOperation
         record.SentTo!.Places.Add(new HistoryPlace(offset, record, IsPolled: false));
     }
 
-    /// <summary>A poll has returned this record. A poll's records come in the order it has.</summary>
+    /// <summary>Call for each record that a poll returned, in order.</summary>
     public void OnPolled(HistoryPartition partition, long offset, RecordIdentity identity)
     {
         var record = Client.Find(identity);
@@ -68,7 +71,8 @@ public sealed class HistoryOperation
     }
 
     /// <summary>
-    /// After a transaction that did not commit it is the client's choice where it polls on.
+    /// Records the outcome. After a transaction that did not commit, the client may resume polling at any
+    /// offset.
     /// </summary>
     public void OnEnded(Outcome outcome, Instant now)
     {

@@ -3,7 +3,9 @@ using System.Collections.Generic;
 
 namespace Testbed.Models.Histories;
 
-/// <summary>A partition as its clients know it: what was seen where, and what of it is owed.</summary>
+/// <summary>
+/// A partition as its clients saw it: the records' offsets, and which records must still exist.
+/// </summary>
 public sealed class HistoryPartition
 {
     internal HistoryPartition(string name, int number)
@@ -15,28 +17,28 @@ public sealed class HistoryPartition
     public string Name { get; }
 
     /// <summary>
-    /// Below it nothing is owed to anybody: retention or a client has deleted it. Only rises. Compaction may
-    /// take any record away, so a compacted partition owes nothing at all (<see cref="long.MaxValue"/>), and
-    /// <see cref="LatestValues"/> judges what is left.
+    /// The offset from which records must still exist. It only rises, as retention or DeleteRecords removes
+    /// records. It is <see cref="long.MaxValue"/> for a compacted partition, where any record may be removed;
+    /// <see cref="LatestValues"/> checks those partitions.
     /// </summary>
     public long OwedFrom { get; private set; }
 
     internal int Number { get; }
 
-    /// <summary>Records and offsets that belong together, as producers or consumers were told.</summary>
+    /// <summary>The pairs of offset and record that were reported to producers or consumers.</summary>
     internal List<HistoryPlace> Places { get; } = [];
 
-    /// <summary>The highest end that a poll or the reading back has shown.</summary>
+    /// <summary>The highest end offset seen by a poll or by the final full read.</summary>
     internal long KnownEnd { get; private set; }
 
-    /// <summary>Who has read all of it when everything was over, if anybody has.</summary>
+    /// <summary>The client that read the whole partition at the end of the run, or null.</summary>
     internal HistoryClient? ReadBackBy { get; private set; }
 
     public void OnDeletedBelow(long offset) => OwedFrom = Math.Max(OwedFrom, offset);
 
     /// <summary>
-    /// Everything is over, and this client, which did nothing else, has polled all there is below
-    /// <paramref name="offsetEnd"/>, where the partition ends.
+    /// Records the final full read. After all other operations, a new client has polled everything below the
+    /// partition's end, <paramref name="offsetEnd"/>.
     /// </summary>
     public void OnReadBack(HistoryClient client, long offsetEnd)
     {

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// A record at an offset, as a poll showed it or, less certain, as its producer was told. Ordered by offset,
-/// and by who was heard of first where records share one.
+/// A record and its offset, taken from a poll or, with less certainty, from a produce response. Sorts by
+/// offset, then by the order in which records entered the history.
 /// </summary>
 internal readonly record struct HistoryPlace(long Offset, HistoryRecord Record, bool IsPolled)
     : IComparable<HistoryPlace>

@@ -1,18 +1,18 @@
 namespace Testbed.Models.Histories;
 
-/// <summary>What the whole history says of one record.</summary>
+/// <summary>Everything that the client history knows about one record.</summary>
 internal sealed class HistoryRecord(RecordIdentity identity, int number)
 {
-    // Where it was polled last: most polls show nothing new.
+    // The location of the last poll, kept so that repeated polls of the record are not stored again.
     private HistoryPartition? _polledIn;
     private long _polledAt;
 
     public RecordIdentity Identity { get; } = identity;
 
-    /// <summary>Records are counted as they are heard of.</summary>
+    /// <summary>The record's index, in order of first appearance in the history.</summary>
     public int Number { get; } = number;
 
-    /// <summary>Null for a record that nobody sent.</summary>
+    /// <summary>The operation that sent the record, or null if no client sent it.</summary>
     public HistoryOperation? Sender { get; private set; }
 
     public HistoryPartition? SentTo { get; private set; }
@@ -21,10 +21,15 @@ internal sealed class HistoryRecord(RecordIdentity identity, int number)
 
     public bool IsPolled => FirstPoll is not null;
 
-    /// <summary>Its producer was told so, or somebody polled it or a record of its transaction.</summary>
+    /// <summary>
+    /// Whether the record was acknowledged or polled, or another record of its transaction was polled.
+    /// </summary>
     public bool IsStored => !IsFailed && (IsPolled || Sender is { IsCommitted: true });
 
-    /// <summary>It should be nowhere. If somebody polls it all the same, it is not owed to others.</summary>
+    /// <summary>
+    /// Whether the send definitely failed, so the record must not appear. If one consumer polls it anyway,
+    /// other consumers are still not required to see it.
+    /// </summary>
     public bool IsFailed => Sender is { Outcome: Outcome.Failed };
 
     public void OnSent(HistoryOperation sender, HistoryPartition partition)

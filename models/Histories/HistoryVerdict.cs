@@ -3,12 +3,10 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// What <see cref="HistoryJudge"/> has found, the same for the same history.
+/// The result of <see cref="HistoryJudge"/>. The same history always gives the same result.
 /// </summary>
-/// <param name="Broken">Promises that were broken, the most telling rules first.</param>
-/// <param name="Allowed">What other databases would call anomalies and Kafka's transactions allow.</param>
-/// <param name="LagMsMax">
-/// The longest that a record whose producer knew it stored has waited for the first poll that returned it.
-/// </param>
+/// <param name="Broken">The violations, with the most informative rules first.</param>
+/// <param name="Allowed">Isolation anomalies that occurred, but that Kafka's transactions allow.</param>
+/// <param name="LagMsMax">The longest time from a record's acknowledgement to its first poll.</param>
 public sealed record HistoryVerdict(
     IReadOnlyList<BrokenPromise> Broken, IReadOnlyList<BrokenPromise> Allowed, long LagMsMax);

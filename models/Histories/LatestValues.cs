@@ -3,22 +3,24 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// What clients may see of a compacted partition whose keys have one writer each, which numbers the values of
-/// a key upwards: the last value of a key that was acknowledged is there or a later one, a key that was
-/// deleted last is gone or shows its deletion, and values of a key come in the order they were sent. Each
-/// method returns the broken promise, or null.
+/// Checks the content of a compacted partition. Each key has a single producer, which gives the key's values
+/// increasing numbers. A consumer must read a key's values in send order, and end with the last acknowledged
+/// value or a later one. A deleted key is either absent or ends with its tombstone. Checking methods return
+/// the violation, or null.
 /// </summary>
 public sealed class LatestValues(string name)
 {
-    // By key: the numbers of its values, and whether each is a deletion.
+    // Maps a key to the numbers of its values, and each number to whether it is a tombstone.
     private readonly SortedDictionary<long, SortedDictionary<long, bool>> _sent = [];
     private readonly SortedDictionary<long, long> _acknowledged = [];
     private readonly SortedDictionary<long, long> _read = [];
 
-    /// <summary>Keys of which some value was acknowledged.</summary>
+    /// <summary>The number of keys with at least one acknowledged value.</summary>
     public int KeyCount => _acknowledged.Count;
 
-    /// <summary>A value, or with <paramref name="isDeletion"/> a tombstone, is on its way.</summary>
+    /// <summary>
+    /// Records the send of a value, or of a tombstone if <paramref name="isDeletion"/> is set.
+    /// </summary>
     public void OnSent(long key, long number, bool isDeletion)
     {
         if (!_sent.TryGetValue(key, out var values))
@@ -37,7 +39,7 @@ public sealed class LatestValues(string name)
         }
     }
 
-    /// <summary>A reader from the beginning has come upon a value or a tombstone.</summary>
+    /// <summary>Call for each value or tombstone while reading the partition from the beginning.</summary>
     public BrokenPromise? OnRead(long key, long number)
     {
         if (!_sent.TryGetValue(key, out var values) || !values.ContainsKey(number))
@@ -52,7 +54,7 @@ public sealed class LatestValues(string name)
         return null;
     }
 
-    /// <summary>The reader has come to the end.</summary>
+    /// <summary>Call when the consumer has reached the end of the partition.</summary>
     public BrokenPromise? OnComplete()
     {
         foreach (var (key, number) in _acknowledged)

@@ -3,13 +3,14 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// What a client polls or sends in a partition goes upwards, and a poll leaves nothing out; be it within one
-/// operation or from one to the next. Between the records of a transaction there may be others.
+/// Checks that a client's polls and sends have increasing offsets in each partition, and that polls skip no
+/// record. Both rules apply within an operation and between operations. Other records may be interleaved with
+/// those of a transaction.
 /// </summary>
 internal sealed class OrderRules(
     List<HistoryEvent> events, List<VersionOrder> orders, long?[] offsets, Findings broken, Findings allowed)
 {
-    // By the numbers of sends: the last one up to there whose record has a known place.
+    // For each send event, the client's latest send to that partition so far whose offset is known.
     private readonly int[] _lastPlaced = new int[events.Count];
 
     public void Judge()
@@ -44,7 +45,7 @@ internal sealed class OrderRules(
     }
 
     /// <summary>
-    /// A record whose producer had no answer and that nobody polled is passed over.
+    /// Skips a record whose offset is unknown because it was neither acknowledged nor polled.
     /// </summary>
     private void JudgeSend(int number)
     {
@@ -77,7 +78,7 @@ internal sealed class OrderRules(
         }
     }
 
-    /// <summary>Jepsen's word for what happens inside one operation.</summary>
+    /// <summary>Jepsen uses the prefix "int-" (internal) for anomalies within one operation.</summary>
     private static string Prefix(in HistoryEvent before, in HistoryEvent next) =>
         before.Operation == next.Operation ? "int-" : "";
 

@@ -1,14 +1,16 @@
 namespace Testbed.Models.Histories;
 
-/// <summary>What a client knows of an operation in the end.</summary>
+/// <summary>The final result of an operation, as far as the client knows.</summary>
 public enum Outcome
 {
-    /// <summary>It may have happened, and may happen yet: an answer never came, or the client died.</summary>
+    /// <summary>
+    /// No response arrived, or the client crashed. The operation may have taken effect, or still may.
+    /// </summary>
     Unknown,
 
-    /// <summary>It happened: the record is stored, the transaction committed.</summary>
+    /// <summary>The record is stored, or the transaction is committed.</summary>
     Ok,
 
-    /// <summary>It did not happen, and never will.</summary>
+    /// <summary>The operation did not take effect and never will.</summary>
     Failed,
 }

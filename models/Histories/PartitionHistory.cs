@@ -3,21 +3,21 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// What clients saw of one partition, judged at each step, so that a run ends where something goes wrong: no
-/// record appears that nobody sent or whose producer was told for certain that it is not stored, and an
-/// offset never shows two records. What only shows at the end is for <see cref="HistoryJudge"/>. Each method
-/// returns the broken promise, or null.
+/// Checks each client event on one partition immediately, so that a run stops at the first violation. A
+/// record that was never sent, or whose send definitely failed, must not be read. An offset must never have
+/// two different records. Each method returns the violation, or null. <see cref="HistoryJudge"/> has the
+/// checks that need the complete history.
 /// </summary>
 public sealed class PartitionHistory(string name)
 {
-    // All are looked up and never walked.
+    // These are never enumerated, so hash order cannot affect results.
     private readonly Dictionary<(long Producer, long Sequence), ulong> _sent = [];
     private readonly Dictionary<long, RecordIdentity> _acknowledged = [];
     private readonly HashSet<RecordIdentity> _failed = [];
     private readonly Dictionary<long, RecordIdentity> _seen = [];
     private readonly HashSet<RecordIdentity> _seenRecords = [];
 
-    /// <summary>The record is on its way; from now on it may appear.</summary>
+    /// <summary>The record is being sent. From now on a consumer may read it.</summary>
     public BrokenPromise? OnSent(RecordIdentity record) =>
         _sent.TryAdd((record.Producer, record.Sequence), record.Content)
             ? null
@@ -40,7 +40,7 @@ public sealed class PartitionHistory(string name)
             : null;
     }
 
-    /// <summary>The producer was told that the record is not stored, for certain.</summary>
+    /// <summary>The producer got an error that guarantees that the record is not stored.</summary>
     public BrokenPromise? OnFailed(RecordIdentity record)
     {
         _failed.Add(record);
@@ -54,8 +54,8 @@ public sealed class PartitionHistory(string name)
         CheckContent(offset, record) ?? CheckPlace(offset, record);
 
     /// <summary>
-    /// What holds even where records were lost: what a consumer reads was sent, with these bytes, and its
-    /// producer was not told that it is not stored.
+    /// Checks that a consumed record was sent with these bytes, and that its send did not definitely fail.
+    /// This must hold even in runs that may lose records.
     /// </summary>
     public BrokenPromise? CheckContent(long offset, RecordIdentity record)
     {

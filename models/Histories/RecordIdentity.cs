@@ -1,8 +1,7 @@
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Which record this is, told by its content: who sent it, as its how manieth, and a hash of everything in
-/// it.
+/// Identifies a record by its producer, its number among that producer's records, and a hash of its content.
 /// </summary>
 public readonly record struct RecordIdentity(long Producer, long Sequence, ulong Content)
 {

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// The log of a partition as far as its clients can tell: which record is at which offset. Offsets between
-/// them belong to markers, to aborted transactions, and to what nobody knows of.
+/// A partition's log, reconstructed from the offsets that clients saw. Gaps belong to transaction markers,
+/// aborted transactions, or records whose offset no client learned.
 /// </summary>
 internal sealed class VersionOrder
 {
@@ -26,15 +26,17 @@ internal sealed class VersionOrder
         }
     }
 
-    /// <summary>Ordered, each place once.</summary>
+    /// <summary>The distinct pairs of offset and record, sorted by offset.</summary>
     public IReadOnlyList<HistoryPlace> Places => _places;
 
-    /// <summary>The first record that is owed to whoever goes from one offset to the other, if any.</summary>
+    /// <summary>
+    /// Returns the first record strictly between the offsets that must still exist, or null.
+    /// </summary>
     public HistoryPlace? FirstBetween(long after, long before)
     {
         if (before - after <= 1)
         {
-            return null;    // most polls go on where the last one ended
+            return null;    // most polls continue at the next offset
         }
         var index = FirstFrom(long.Max(after + 1, _partition.OwedFrom));
         return index < _places.Count && _places[index].Offset < before ? _places[index] : null;

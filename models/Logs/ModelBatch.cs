@@ -5,14 +5,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>One batch as its log must give it back.</summary>
-/// <param name="BaseOffset">Of its first record when it was appended.</param>
-/// <param name="EndOffset">Behind its last one then.</param>
-/// <param name="Epoch">Of the leader that gave it its offsets.</param>
-/// <param name="Stamp">Its producer; null for one without idempotence.</param>
-/// <param name="Marker">What it ends; null for data, and for a marker that compaction has emptied.</param>
-/// <param name="Records">In order of offset; compaction may leave any of them, or none.</param>
-/// <param name="Bytes">Byte for byte, offsets and epoch included.</param>
+/// <summary>A record batch in the reference model, as the real log must return it.</summary>
+/// <param name="BaseOffset">The offset of the first record at append time.</param>
+/// <param name="EndOffset">The offset after the last record at append time.</param>
+/// <param name="Epoch">The epoch of the leader that assigned the offsets.</param>
+/// <param name="Stamp">The producer fields, or null for a producer without idempotence.</param>
+/// <param name="Marker">
+/// The transaction marker. Null for data, and for a control batch that compaction has emptied.
+/// </param>
+/// <param name="Records">The records in offset order. Compaction may remove some or all of them.</param>
+/// <param name="Bytes">The exact bytes of the batch, including offsets and epoch.</param>
 public sealed record ModelBatch(
     Offset BaseOffset,
     Offset EndOffset,
@@ -22,17 +24,18 @@ public sealed record ModelBatch(
     IReadOnlyList<ModelEntry> Records,
     ReadOnlyMemory<byte> Bytes)
 {
-    /// <summary>It is, or was, a marker.</summary>
+    /// <summary>Whether this is a control batch. Stays true after compaction removes the marker.</summary>
     public bool IsControl { get; init; } = Marker is not null;
 
-    /// <summary>In milliseconds, as the header says; it outlives the records.</summary>
+    /// <summary>The maximum timestamp in the header, which is kept even if all records are removed.</summary>
     public long MaxTimestampMs { get; init; } =
         Records.Count == 0 ? -1 : Records.Max(static record => record.TimestampMs);
 
-    /// <summary>When its tombstones, or its marker, may go; null until compaction has met it.</summary>
+    /// <summary>
+    /// The delete horizon, from which tombstones or the marker may be removed. Null until compaction sets it.
+    /// </summary>
     public long? HorizonMs { get; init; }
 
-    /// <summary>Data of a transaction.</summary>
     public bool IsTransactionData => Stamp is { IsTransactional: true } && !IsControl;
 
     public bool IsOf(ProducerId id) => Stamp?.Id == id;

@@ -2,10 +2,13 @@ using System.Linq;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>What a batch is that compaction has left, whole, in part or as a header.</summary>
+/// <summary>Checks a batch that compaction has kept whole, in part, or as an empty header.</summary>
 internal static class ModelCleanedBatch
 {
-    /// <summary>Which of its records may be there is judged by others.</summary>
+    /// <summary>
+    /// Describes an illegal change to the batch, or returns null. The caller checks which records must be
+    /// kept or removed.
+    /// </summary>
     public static string? Problem(
         ModelBatch batch, ModelBatch left, ModelRecordFate fate, ModelCleaning cleaning)
     {
@@ -39,7 +42,10 @@ internal static class ModelCleanedBatch
             : $"the batch at {batch.BaseOffset} is of {left.MaxTimestampMs}, not {latestMs}";
     }
 
-    /// <summary>It begins once, when a compaction meets a tombstone or a marker without records.</summary>
+    /// <summary>
+    /// Returns the expected delete horizon. It is set once, when compaction first finds a tombstone, or a
+    /// marker whose transaction has no batches left.
+    /// </summary>
     private static long? HorizonOf(
         ModelBatch batch, ModelBatch left, ModelRecordFate fate, ModelCleaning cleaning)
     {

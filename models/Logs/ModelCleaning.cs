@@ -3,15 +3,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>What a compaction is told.</summary>
-/// <param name="FirstDirty">Below, an earlier one has been.</param>
-/// <param name="Bound">No segment changes that reaches above.</param>
+/// <summary>The parameters of one compaction pass.</summary>
+/// <param name="FirstDirty">Records below this offset were compacted by an earlier pass.</param>
+/// <param name="Bound">A segment that ends above this offset must not change.</param>
 /// <param name="MappedEnds">
-/// It has come to one of these: its keys below are known. There are several while it has not said so.
+/// The possible offsets up to which the pass has built its key map. There are several until the pass reports
+/// the actual one.
 /// </param>
-/// <param name="NowMs">The wall clock when it began.</param>
-/// <param name="DeleteRetentionMs">delete.retention.ms.</param>
-/// <param name="RemovableBelow">Tombstones and markers at or above stay.</param>
+/// <param name="NowMs">The wall clock time at the start of the pass.</param>
+/// <param name="DeleteRetentionMs">The value of delete.retention.ms.</param>
+/// <param name="RemovableBelow">Tombstones and markers at or above this offset must be kept.</param>
 public sealed record ModelCleaning(
     Offset FirstDirty,
     Offset Bound,

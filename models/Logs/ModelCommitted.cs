@@ -5,12 +5,15 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// A reader of committed records, who is told which transactions were aborted and passes over their data
-/// until it meets their markers (KIP-98).
+/// Models a read_committed consumer. It gets a list of aborted transactions, and skips each one's batches
+/// until the abort marker (KIP-98).
 /// </summary>
 public static class ModelCommitted
 {
-    /// <summary>What is wrong with a list of aborted transactions for a read of [from, end).</summary>
+    /// <summary>
+    /// Checks that the list makes a consumer of [from, end) skip exactly the aborted batches. Returns the
+    /// violation, or null.
+    /// </summary>
     public static string? Problem(
         IReadOnlyList<ModelBatch> batches,
         ModelHistory history,

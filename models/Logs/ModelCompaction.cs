@@ -6,14 +6,14 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// One compaction of a log: what it may leave. A segment is as it was, or has all that must stay and nothing
-/// of what must go; never something between.
+/// Checks the result of one compaction pass. Each segment must be either unchanged or fully compacted, with
+/// all required records and no obsolete ones.
 /// </summary>
 public sealed class ModelCompaction
 {
     private readonly ModelCleaning _cleaning;
     private readonly List<ModelBatch> _before;
-    private readonly SortedSet<long> _lastBefore;    // base offsets of batches that producers are known by
+    private readonly SortedSet<long> _lastBefore;    // base offsets of the producers' last batches
 
     public ModelCompaction(ModelLog log, ModelCleaning cleaning)
     {
@@ -24,22 +24,26 @@ public sealed class ModelCompaction
     }
 
     /// <summary>
-    /// How transactions had ended when it began: a crash may take a marker away that was not synced here.
+    /// The log's history at the start of the pass, which gives the outcomes of transactions. It is a copy,
+    /// because a crash may later lose an unsynced marker.
     /// </summary>
     public ModelHistory History { get; }
 
-    /// <summary>Segments from here on are not its.</summary>
+    /// <summary>The pass does not touch segments at or above this offset.</summary>
     public Offset Bound => _cleaning.Bound;
 
-    /// <summary>At most so far it comes.</summary>
+    /// <summary>The highest offset that the pass can reach.</summary>
     public Offset Most => _cleaning.MappedEnds.Max();
 
-    /// <summary>Which of its segments have changed is not told: all are looked at.</summary>
-    /// <param name="segments">Those that are not active, oldest first, as they are now.</param>
-    /// <param name="producers">What is known of the producers now.</param>
+    /// <summary>
+    /// Returns the violation, or null. Checks all segments, because the log does not report which ones
+    /// changed.
+    /// </summary>
+    /// <param name="segments">The current segments except the active one, oldest first.</param>
+    /// <param name="producers">The current producer state.</param>
     /// <param name="cleanedEnd">
-    /// It has ended well, and come so far: no segment below is as it was that must not be. Null when it has
-    /// ended early.
+    /// The offset that a successful pass reached. All segments below it must be compacted. Null if the pass
+    /// was interrupted.
     /// </param>
     public string? Problem(
         IReadOnlyList<ModelSegment> segments, ModelProducers producers, Offset? cleanedEnd)
@@ -123,7 +127,10 @@ public sealed class ModelCompaction
         return ModelCleanedBatch.Problem(batch, left, fate, _cleaning);
     }
 
-    /// <summary>The last data of each; or where that is not known, its markers of the newest epoch.</summary>
+    /// <summary>
+    /// Returns the base offset of each producer's last data batch. For a producer without a known data batch,
+    /// returns those of its markers in its latest epoch.
+    /// </summary>
     private SortedSet<long> LastOfProducers(ModelProducers producers)
     {
         var last = new SortedSet<long>();

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// The batches that are left of a log, all those it has had, and where its epochs begin. Truncation takes
-/// from both; compaction and retention from the former only.
+/// The model log's current batches, its history of appended batches, and its leader epochs. Truncation also
+/// removes batches from the history; compaction and retention do not.
 /// </summary>
 internal sealed class ModelContent
 {
@@ -18,10 +18,10 @@ internal sealed class ModelContent
 
     public ModelEpochs Epochs { get; } = new();
 
-    /// <summary>Compaction or retention has taken batches away.</summary>
+    /// <summary>Whether compaction or retention may have removed batches.</summary>
     public bool IsThinned { get; private set; }
 
-    /// <summary>The first segment begins here, or will.</summary>
+    /// <summary>The base offset of the first segment, even if that segment is yet to be created.</summary>
     public Offset Base { get; private set; }
 
     public Offset End => _batches.Count == 0 ? Base : _batches[^1].EndOffset;
@@ -34,7 +34,8 @@ internal sealed class ModelContent
     }
 
     /// <summary>
-    /// Nothing is left, and the next record gets that offset. What was below may still be remembered.
+    /// Removes all batches, so that the next record gets offset <paramref name="end"/>. With
+    /// <paramref name="knowsProducers"/>, the history below that offset is kept.
     /// </summary>
     public void Clear(Offset end, bool knowsProducers)
     {
@@ -45,7 +46,7 @@ internal sealed class ModelContent
         Base = end;
     }
 
-    /// <summary>Nothing at or above is left. Where nothing at all is, the log begins there.</summary>
+    /// <summary>Truncates to the offset. If no batch remains, the log also starts at that offset.</summary>
     public void Cut(Offset end)
     {
         _batches.RemoveAll(batch => batch.EndOffset > end);
@@ -55,12 +56,14 @@ internal sealed class ModelContent
     }
 
     /// <summary>
-    /// Takes over what is left of segments, which has been judged one by one; to somebody who knows the last
-    /// value of each key from <paramref name="start"/> on, all say the same as before.
+    /// Replaces batches with the content of compacted segments, which the caller has checked individually.
+    /// Returns a violation if this changes the latest value of any key, otherwise null.
     /// </summary>
-    /// <param name="segments">All their batches.</param>
-    /// <param name="then">How transactions had ended when the compaction began.</param>
-    /// <param name="start">Records below are deleted.</param>
+    /// <param name="segments">The segments after compaction, with all their batches.</param>
+    /// <param name="then">
+    /// The history when compaction started, which gives the outcomes of transactions.
+    /// </param>
+    /// <param name="start">The log start offset. Records below it are ignored.</param>
     public string? Adopt(IReadOnlyList<ModelSegment> segments, ModelHistory then, Offset start)
     {
         var known = ModelKeys.Of(_batches, then, start);
@@ -80,7 +83,10 @@ internal sealed class ModelContent
                 + string.Join("; ", now.Except(known));
     }
 
-    /// <summary>Retention has come to <paramref name="found"/>; it may have come so far.</summary>
+    /// <summary>
+    /// Removes the batches below <paramref name="found"/>, the real log's first base offset after retention.
+    /// Returns a violation if that offset has decreased or is above <paramref name="most"/>.
+    /// </summary>
     public string? TakeAway(Offset found, Offset most)
     {
         if (found < Base || found > most)

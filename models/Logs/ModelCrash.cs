@@ -1,11 +1,11 @@
 namespace Testbed.Models.Logs;
 
-/// <summary>What a crash may take from a log.</summary>
+/// <summary>The kind of a crash, which determines the data that a log may lose.</summary>
 public enum ModelCrash
 {
-    /// <summary>The process dies: what was not written yet.</summary>
+    /// <summary>The process dies. Data that was not yet written to the file may be lost.</summary>
     Process,
 
-    /// <summary>The machine dies: what was not synced.</summary>
+    /// <summary>The machine loses power. Data that was not synced may be lost.</summary>
     PowerCut,
 }

@@ -3,18 +3,23 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>Where a truncation ends a log.</summary>
-/// <param name="End">The log's end afterwards.</param>
-/// <param name="IsWhole">Nothing is left, and the next record gets that offset.</param>
-/// <param name="KnowsProducers">What goes is deleted, not undone: its producers may still be known.</param>
-/// <param name="ChangesNothing">No batch goes.</param>
+/// <summary>The expected result of a log truncation.</summary>
+/// <param name="End">The log end offset after the truncation.</param>
+/// <param name="IsWhole">Whether the whole log is removed and restarts at <paramref name="End"/>.</param>
+/// <param name="KnowsProducers">
+/// Whether the removed batches count as deleted rather than rolled back, so that their producer state may
+/// survive.
+/// </param>
+/// <param name="ChangesNothing">True if no batch is removed.</param>
 internal sealed record ModelCut(
     Offset End, bool IsWhole, bool KnowsProducers = false, bool ChangesNothing = false)
 {
     public static ModelCut Whole(Offset start, bool knowsProducers) =>
         new(start, IsWhole: true, knowsProducers);
 
-    /// <summary>The batch that holds the target goes, and all behind it.</summary>
+    /// <summary>
+    /// Describes a truncation of the batch that contains the target and of all later batches.
+    /// </summary>
     public static ModelCut At(Offset target, ModelLog log)
     {
         if (target >= log.End)

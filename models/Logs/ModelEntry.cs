@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// A record of a batch. Key and value are texts that are equal where the bytes are; null is none, and a
-/// record with a key and no value is a tombstone. Those of a marker are not told here.
+/// A record in a model batch. Key and value are strings that are equal when the real bytes are equal, or null
+/// when absent. The key and value of a transaction marker are not modelled.
 /// </summary>
 public sealed record ModelEntry(Offset Offset, long TimestampMs, string? Key = null, string? Value = null)
 {

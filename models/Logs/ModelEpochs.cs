@@ -5,19 +5,20 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// Where the leader epochs of a log begin, as its batches say, or have said before compaction (KIP-101).
+/// Models a log's leader epoch cache (KIP-101). Epoch start offsets come from the appended batches, including
+/// batches that compaction has since removed.
 /// </summary>
 public sealed class ModelEpochs
 {
     private readonly List<ModelSpan> _spans = [];
 
-    /// <summary>Of the last record there has been; None before the first.</summary>
+    /// <summary>The epoch of the last appended record, or None before the first append.</summary>
     public LeaderEpoch Last => _spans.Count == 0 ? LeaderEpoch.None : _spans[^1].Epoch;
 
     public void Append(ModelBatch batch) =>
         _spans.Add(new ModelSpan(batch.BaseOffset, batch.EndOffset, batch.Epoch));
 
-    /// <summary>Nothing at or above is left.</summary>
+    /// <summary>Removes everything at or above the offset.</summary>
     public void Cut(Offset end)
     {
         _spans.RemoveAll(span => span.Base >= end);
@@ -30,8 +31,8 @@ public sealed class ModelEpochs
     public void Clear() => _spans.Clear();
 
     /// <summary>
-    /// From <paramref name="start"/> on: an epoch begins at its first record, or where the log begins. An
-    /// epoch that was won at the end without appending comes last (KAFKA-7415).
+    /// Returns the expected cache entries. An epoch starts at its first record, but not below
+    /// <paramref name="start"/>. The epoch of a new leader that has not appended yet comes last (KAFKA-7415).
     /// </summary>
     public List<(LeaderEpoch Epoch, Offset Start)> From(Offset start, Offset end, LeaderEpoch election)
     {
@@ -51,8 +52,9 @@ public sealed class ModelEpochs
     }
 
     /// <summary>
-    /// A log that compaction has thinned may have lost its list of epochs and read it from what is left. Then
-    /// it says for each batch what the batch says, and no epoch begins before it did.
+    /// Whether <paramref name="found"/> is valid for a compacted log that lost its epoch cache and rebuilt it
+    /// from the remaining batches. Each batch must map to its own epoch, and no epoch may start earlier than
+    /// it originally did.
     /// </summary>
     public static bool AreOf(
         IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> found,
@@ -64,7 +66,9 @@ public sealed class ModelEpochs
         && batches.All(batch => found.LastOrDefault(
             one => one.Start < batch.EndOffset, (LeaderEpoch.None, default)).Epoch == batch.Epoch);
 
-    /// <summary>The log has told that these are its epochs, and it was right.</summary>
+    /// <summary>
+    /// Replaces the model's epochs with those of the real log, which the caller has checked.
+    /// </summary>
     public void Adopt(IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> found, Offset end)
     {
         _spans.Clear();

@@ -1,11 +1,13 @@
 namespace Testbed.Models.Logs;
 
-/// <summary>What compaction must make of a record.</summary>
+/// <summary>Whether compaction must keep or remove a record.</summary>
 public enum ModelFate
 {
     Stays,
     Goes,
 
-    /// <summary>Both is right: an earlier compaction may have left it, or not.</summary>
+    /// <summary>
+    /// Both results are valid. For example, an earlier pass may or may not have kept the record.
+    /// </summary>
     Either,
 }

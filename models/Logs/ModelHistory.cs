@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// All batches that a log has had and that were not truncated, as they were appended: what compaction and
-/// retention are judged by.
+/// All batches that were appended to a log and not truncated, in their original form. The results of
+/// compaction and retention are checked against this history.
 /// </summary>
 public sealed class ModelHistory
 {
@@ -14,13 +14,13 @@ public sealed class ModelHistory
 
     public IReadOnlyList<ModelBatch> Batches => _batches;
 
-    /// <summary>The batches also as compaction has left them, each time.</summary>
+    /// <summary>The original batches, plus every version of them that compaction has produced.</summary>
     public IReadOnlyList<ModelBatch> Versions => _versions;
 
-    /// <summary>What somebody knows who has seen all of it.</summary>
+    /// <summary>The producer state that results from replaying the whole history.</summary>
     public ModelProducers Producers { get; private set; } = new();
 
-    /// <summary>As it is now.</summary>
+    /// <summary>Copies the original batches, without their compacted versions.</summary>
     public ModelHistory Copy()
     {
         var copy = new ModelHistory();
@@ -38,10 +38,10 @@ public sealed class ModelHistory
         Producers.Take(batch);
     }
 
-    /// <summary>Compaction has left these.</summary>
+    /// <summary>Records the batches that a compaction pass has produced.</summary>
     public void OnCompacted(IEnumerable<ModelBatch> batches) => _versions.AddRange(batches);
 
-    /// <summary>Nothing at or above has ever been.</summary>
+    /// <summary>Forgets all batches at or above the offset, as if they were never appended.</summary>
     public void Cut(Offset end)
     {
         _versions.RemoveAll(batch => batch.EndOffset > end);
@@ -51,18 +51,18 @@ public sealed class ModelHistory
         }
     }
 
-    /// <summary>How the transaction of a data batch has ended; null while it is open.</summary>
+    /// <summary>Returns the marker that ended the batch's transaction, or null if it is still open.</summary>
     public ModelMarker? EndOf(ModelBatch data) => _batches.Find(marker =>
         marker.Marker is not null && marker.IsOf(data.Stamp!.Id) && marker.BaseOffset > data.BaseOffset)
         ?.Marker;
 
     public bool IsAborted(ModelBatch data) => data.IsTransactionData && EndOf(data) is { IsAbort: true };
 
-    /// <summary>Data of no transaction, or of a committed one.</summary>
+    /// <summary>Whether the batch is non-transactional data, or data of a committed transaction.</summary>
     public bool IsCommitted(ModelBatch data) =>
         !data.IsControl && (!data.IsTransactionData || EndOf(data) is { IsAbort: false });
 
-    /// <summary>The marker of the producer that stands before an offset; null when there is none.</summary>
+    /// <summary>Returns the same producer's previous marker, or null if there is none.</summary>
     public ModelBatch? MarkerBefore(ModelBatch marker) => _batches.FindLast(other =>
         other.Marker is not null
         && other.IsOf(marker.Stamp!.Id)

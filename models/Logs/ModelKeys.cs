@@ -4,10 +4,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>What a log says to somebody who keeps the last committed value of each key.</summary>
+/// <summary>Computes the latest committed record of each key in a log.</summary>
 public static class ModelKeys
 {
-    /// <summary>A key whose last record is a tombstone is not there.</summary>
+    /// <summary>Omits keys whose latest record is a tombstone.</summary>
     public static SortedDictionary<string, ModelEntry> Of(
         IEnumerable<ModelBatch> batches, ModelHistory history, Offset start)
     {

@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>What a log says of one producer: see <see cref="ModelProducer"/>.</summary>
+/// <summary>
+/// The state that the real log reports for one producer. <see cref="ModelProducer"/> describes the fields.
+/// </summary>
 public sealed record ModelKnown(
     ProducerId Id,
     short Epoch,

@@ -6,49 +6,58 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// What a partition's log is: a list of batches, and marks that say what of it must survive. Start &lt;= End,
-/// Durable &lt;= Written &lt;= End. A crash leaves a prefix that has all below a mark; nothing is ever in
-/// another place or order. Methods that judge return the broken promise in words, or null.
+/// The reference model of a partition log, against which tests check the real log. It is a list of batches,
+/// plus offsets with Start &lt;= End and Durable &lt;= Written &lt;= End. A process crash must leave a prefix
+/// up to at least Written, and a power cut up to at least Durable. Batches never change their offsets or
+/// order. Methods that return a string describe a violation, or return null.
 /// </summary>
 public sealed class ModelLog
 {
     private readonly ModelContent _content = new();
 
-    // Every epoch that has ever begun at an offset: a crash may bring one back that has no record any more.
+    // Every epoch with every offset at which it could have started. After a crash, the epoch cache may list
+    // an epoch that has no records left.
     private readonly SortedSet<(Offset Start, LeaderEpoch Epoch)> _begun = [];
-    private ModelCut? _cut;                   // a truncation that is under way
-    private ModelCompaction? _compaction;     // one that is under way
-    private Offset? _baseMost;                // where a retention that is under way will come to
+    private ModelCut? _cut;                   // the truncation in progress
+    private ModelCompaction? _compaction;     // the compaction in progress
+    private Offset? _baseMost;                // the base offset that running retention may reach
 
     public IReadOnlyList<ModelBatch> Batches => _content.Batches;
 
-    /// <summary>All that was there and was not truncated.</summary>
+    /// <summary>All batches that were appended and not truncated.</summary>
     public ModelHistory History => _content.History;
 
-    /// <summary>Compaction or retention has taken batches away: what is left does not tell all.</summary>
+    /// <summary>
+    /// Whether compaction or retention may have removed batches. If so, the remaining batches no longer
+    /// determine the producer state and epochs.
+    /// </summary>
     public bool IsThinned => _content.IsThinned;
 
-    /// <summary>The log has said that all below is compacted.</summary>
+    /// <summary>The offset below which the real log has reported everything as compacted.</summary>
     public Offset CleanedEnd { get; private set; }
 
-    /// <summary>The first segment begins here, or will.</summary>
+    /// <summary>The base offset of the first segment, even if that segment is yet to be created.</summary>
     public Offset Base => _content.Base;
 
-    /// <summary>Records below are deleted.</summary>
+    /// <summary>The log start offset. Records below it are deleted.</summary>
     public Offset Start { get; private set; }
 
-    /// <summary>No crash brings records below back: whoever asked for it has been told.</summary>
+    /// <summary>
+    /// The last acknowledged log start offset. A crash must not bring back records below it.
+    /// </summary>
     public Offset KeptStart { get; private set; }
 
     public Offset End => _content.End;
 
-    /// <summary>The log has said that all below is in the file.</summary>
+    /// <summary>
+    /// The offset below which the real log has reported everything as written to its files.
+    /// </summary>
     public Offset Written { get; private set; }
 
-    /// <summary>The log has said that all below survives a power cut.</summary>
+    /// <summary>The offset below which the real log has reported everything as synced.</summary>
     public Offset Durable { get; private set; }
 
-    /// <summary>Won at the end, without a record yet; or none.</summary>
+    /// <summary>The epoch of a new leader that has not appended yet, or None.</summary>
     public LeaderEpoch Election { get; private set; } = LeaderEpoch.None;
 
     public List<(LeaderEpoch Epoch, Offset Start)> Epochs =>
@@ -56,11 +65,11 @@ public sealed class ModelLog
 
     public ModelProducers Producers { get; private set; } = new();
 
-    /// <summary>Of what is written: readers see nothing else.</summary>
+    /// <summary>The producer state from written batches only, because readers see no others.</summary>
     public ModelProducers WrittenProducers =>
         ModelProducers.Of(Batches.Where(batch => batch.EndOffset <= Written));
 
-    /// <summary>The newest epoch of the log; appends must not be older.</summary>
+    /// <summary>The log's latest leader epoch. An appended batch must not have an older epoch.</summary>
     public LeaderEpoch NewestEpoch => Election > _content.Epochs.Last ? Election : _content.Epochs.Last;
 
     public void Append(ModelBatch batch)
@@ -77,7 +86,7 @@ public sealed class ModelLog
 
     public void OnDurable(Offset end) => Durable = Offset.Max(Durable, end);
 
-    /// <summary>Somebody leads in this epoch, and has appended nothing yet.</summary>
+    /// <summary>Starts a leader epoch that has no records yet.</summary>
     public void Elect(LeaderEpoch epoch)
     {
         if (epoch > NewestEpoch)
@@ -91,15 +100,20 @@ public sealed class ModelLog
 
     public void KeepStart(Offset start) => KeptStart = start;
 
-    /// <summary>Until the truncation has ended a crash may leave the log longer, never shorter.</summary>
+    /// <summary>
+    /// Starts a truncation. If a crash interrupts it, fewer batches than requested may have been removed, but
+    /// never more.
+    /// </summary>
     public void BeginTruncation(Offset target) => _cut = ModelCut.At(target, this);
 
-    /// <summary>The same where nothing is left, and the next record gets that offset.</summary>
+    /// <summary>
+    /// Starts a truncation of the whole log, after which the next record gets the given offset.
+    /// </summary>
     public void BeginEmptying(Offset start, bool knowsProducers) =>
         _cut = ModelCut.Whole(start, knowsProducers);
 
-    /// <summary>The truncation has ended: it is durable.</summary>
-    /// <param name="known">What is known of the producers now.</param>
+    /// <summary>Call when the truncation is complete and durable.</summary>
+    /// <param name="known">The producer state that the real log reports now.</param>
     public string? EndTruncation(IReadOnlyList<ModelKnown> known)
     {
         var cut = _cut!;
@@ -121,13 +135,15 @@ public sealed class ModelLog
     }
 
     /// <summary>
-    /// Until the compaction has ended a crash may leave each segment as it was, or compacted.
+    /// Starts a compaction. After a crash, each segment may be either unchanged or compacted.
     /// </summary>
     public void BeginCompaction(ModelCleaning cleaning) => _compaction = new ModelCompaction(this, cleaning);
 
-    /// <summary>The compaction has ended, well or early: these segments are there.</summary>
-    /// <param name="segments">All but the active one.</param>
-    /// <param name="cleanedEnd">So far it has come; null when it has ended early.</param>
+    /// <summary>Checks the segments after a compaction has completed or was interrupted.</summary>
+    /// <param name="segments">All segments except the active one.</param>
+    /// <param name="cleanedEnd">
+    /// The offset that the compaction reached, or null if it was interrupted.
+    /// </param>
     public string? EndCompaction(IReadOnlyList<ModelSegment> segments, Offset? cleanedEnd)
     {
         var compaction = _compaction!;
@@ -138,13 +154,17 @@ public sealed class ModelLog
             ?? _content.Adopt(own, compaction.History, Start);
     }
 
-    /// <summary>Whether some segments may be compacted, and others not yet.</summary>
+    /// <summary>Whether a compaction is running, so that only some segments may be compacted.</summary>
     public bool IsCompacting => _compaction is not null;
 
-    /// <summary>Until the retention has ended a crash may leave any of the segments that go.</summary>
+    /// <summary>
+    /// Starts a retention pass. After a crash, segments that it should delete may still exist.
+    /// </summary>
     public void BeginRetention(Offset baseMost) => _baseMost = baseMost;
 
-    /// <summary>The retention has ended, and this is the first segment's base.</summary>
+    /// <summary>
+    /// Call after the retention pass, with the base offset of the real log's first segment.
+    /// </summary>
     public string? EndRetention(Offset found)
     {
         var most = _baseMost!.Value;
@@ -153,7 +173,9 @@ public sealed class ModelLog
         return _content.TakeAway(found, most);
     }
 
-    /// <summary>The log was opened after a crash and says that it is this.</summary>
+    /// <summary>
+    /// Checks the state that the real log has recovered after a crash, and adopts that state.
+    /// </summary>
     public string? Recover(ModelCrash crash, ModelFinding found)
     {
         var (end, epochs) = (found.End, found.Epochs);
@@ -182,7 +204,7 @@ public sealed class ModelLog
     }
 
     /// <summary>
-    /// Whether the epochs are those of the batches. Where no record is left, the last epoch may be known.
+    /// Checks that the epochs match the batches. A log without records may still list its last epoch.
     /// </summary>
     public string? ProblemOfEpochs(IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> epochs)
     {
@@ -200,13 +222,14 @@ public sealed class ModelLog
     }
 
     /// <summary>
-    /// An epoch that once began at the log's end; where no record is left, one that began before.
+    /// Whether the epoch may be listed at the log end. It must once have started at that offset or, if no
+    /// records remain, at or below it.
     /// </summary>
     private bool MayBeKnownAtEnd(LeaderEpoch epoch) => Start == End
         ? _begun.Any(begun => begun.Epoch == epoch && begun.Start <= End)
         : epoch > NewestEpoch && _begun.Contains((End, epoch));
 
-    /// <summary>What compaction and retention have left half done.</summary>
+    /// <summary>Checks the result of a compaction or retention pass that the crash interrupted.</summary>
     private string? ProblemOfPieces(ModelFinding found)
     {
         if (_compaction is { } compaction)
@@ -248,7 +271,10 @@ public sealed class ModelLog
         CleanedEnd = Offset.Min(CleanedEnd, end);
     }
 
-    /// <summary>The log was opened, or cut: what it knows of producers it has read from its files.</summary>
+    /// <summary>
+    /// Resets the producer state after recovery or truncation, when the real log has reloaded it from its
+    /// files.
+    /// </summary>
     private string? Relearn(IReadOnlyList<ModelKnown> known)
     {
         Producers = IsThinned ? ModelProducers.Of(known) : ModelProducers.Of(Batches);

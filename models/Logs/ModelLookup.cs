@@ -4,15 +4,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>Finding records by looking at all of them.</summary>
+/// <summary>Reference implementations of offset lookup by timestamp, using a linear scan.</summary>
 public static class ModelLookup
 {
-    /// <summary>The first record of [start, bound) that is at least as late.</summary>
+    /// <summary>Returns the first record in [start, bound) with at least this timestamp, or null.</summary>
     public static ModelRecord? FirstFrom(
         IReadOnlyList<ModelBatch> batches, long timestampMs, Offset start, Offset bound) =>
         Records(batches, start, bound).FirstOrDefault(record => record.TimestampMs >= timestampMs);
 
-    /// <summary>The first of the latest records of [start, bound).</summary>
+    /// <summary>Returns the first record with the largest timestamp in [start, bound), or null.</summary>
     public static ModelRecord? Latest(IReadOnlyList<ModelBatch> batches, Offset start, Offset bound) =>
         Records(batches, start, bound).MaxBy(record => record.TimestampMs);
 

@@ -1,4 +1,4 @@
 namespace Testbed.Models.Logs;
 
-/// <summary>What a control batch says of its producer's transaction.</summary>
+/// <summary>The commit or abort marker in a control batch.</summary>
 public sealed record ModelMarker(bool IsAbort, int CoordinatorEpoch);

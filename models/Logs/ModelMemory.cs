@@ -5,11 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// What may be known of the producers of a log that was opened, or cut, after compaction or retention had
-/// taken some of its batches away (KAFKA-5490): from a snapshot of any age and what is left behind it.
+/// Checks the producer state that a log reloads on recovery or truncation, after compaction or retention has
+/// removed batches (KAFKA-5490). Several results are valid, because the log may load a snapshot of any age
+/// and replay the remaining batches above it.
 /// </summary>
-/// <param name="history">All batches there have been.</param>
-/// <param name="left">Those that are left.</param>
+/// <param name="history">All batches that were appended and not truncated.</param>
+/// <param name="left">The batches that remain in the log.</param>
 internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch> left)
 {
     private const int Remembered = 5;
@@ -32,10 +33,13 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         return null;
     }
 
-    /// <summary>Whether the producer can go on, and nobody can repeat what it has sent last.</summary>
+    /// <summary>
+    /// Checks that the producer can continue, and that a retry of its last batch is detected.
+    /// </summary>
     private string? ProblemOfEnd(ModelProducer producer, ModelKnown? known)
     {
-        // Compaction keeps what was the last then: later ones that are truncated take it with them.
+        // The last batch may be missing. Compaction keeps only the batch that is last at the time, and a
+        // later truncation can remove that batch.
         var last = producer.Last.Count > 0 ? producer.Last[^1].BaseOffset : Offset.None;
         if (left.Any(batch => batch.BaseOffset == last && batch.IsOf(producer.Id)))
         {
@@ -57,7 +61,8 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         {
             return $"of producer {producer.Id} epoch {producer.Epoch} is not known";
         }
-        // Its first batch may have been taken away when a marker stood behind it that was truncated later.
+        // Compaction may have removed the transaction's first batch because of a marker that was later
+        // truncated.
         var isCut = left.All(batch => batch.BaseOffset != producer.OpenSince)
             && (known?.OpenSince is not { } since || since > producer.OpenSince);
         return known?.OpenSince == producer.OpenSince || isCut
@@ -65,7 +70,9 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
             : $"the transaction of producer {producer.Id} is not open since {producer.OpenSince}";
     }
 
-    /// <summary>Whether it is true, and has no hole where something is left.</summary>
+    /// <summary>
+    /// Checks that the state lists only batches that existed, and skips none that is still in the log.
+    /// </summary>
     private string? ProblemOf(ModelKnown? known)
     {
         if (known is null)

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// One producer as the batches of a log tell of it: its newest epoch, the last five batches of that epoch and
-/// its open transaction.
+/// One producer's state, derived from a log's batches: its latest epoch, the last five batches of that epoch,
+/// and its open transaction.
 /// </summary>
 public sealed class ModelProducer(ProducerId id)
 {
@@ -17,18 +17,18 @@ public sealed class ModelProducer(ProducerId id)
 
     public short Epoch { get; private set; } = -1;
 
-    /// <summary>Of its last marker's coordinator; -1 before the first.</summary>
+    /// <summary>The coordinator epoch of the last marker, or -1 before the first marker.</summary>
     public int CoordinatorEpoch { get; private set; } = -1;
 
-    /// <summary>First offset of the open transaction.</summary>
+    /// <summary>The first offset of the open transaction, or null if none is open.</summary>
     public Offset? OpenSince { get; private set; }
 
     public long LastTimestampMs { get; private set; } = -1;
 
-    /// <summary>At most five, oldest first.</summary>
+    /// <summary>The latest data batches, at most five, oldest first.</summary>
     public IReadOnlyList<ModelSent> Last => _last;
 
-    /// <summary>As a log tells that has lost some of its batches.</summary>
+    /// <summary>Copies the real log's state, for use after batches were removed from the log.</summary>
     public static ModelProducer Of(ModelKnown known)
     {
         var producer = new ModelProducer(known.Id)
@@ -63,7 +63,7 @@ public sealed class ModelProducer(ProducerId id)
         OpenSince = null;
     }
 
-    /// <summary>Whether a batch may come next.</summary>
+    /// <summary>Validates the producer epoch and sequence numbers of the next batch.</summary>
     public ModelVerdict Judge(ModelStamp stamp)
     {
         if (stamp.Epoch < Epoch)

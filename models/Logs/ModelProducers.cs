@@ -5,21 +5,21 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// All producers of a log and their transactions: a function of its batches and of nothing else, unless
-/// compaction or retention has taken some away before it was opened. Nobody is forgotten for being idle.
+/// The expected state of all producers and transactions of a log. It depends only on the batches, unless
+/// compaction or retention removed some before the log was opened. Idle producers never expire here.
 /// </summary>
 public sealed class ModelProducers
 {
     private readonly SortedDictionary<long, ModelProducer> _byId = [];
     private readonly List<ModelTransaction> _ended = [];
 
-    /// <summary>By ascending id.</summary>
+    /// <summary>The producers, in ascending order of producer id.</summary>
     public IEnumerable<ModelProducer> All => _byId.Values;
 
-    /// <summary>In the order of their markers.</summary>
+    /// <summary>The completed transactions, in the order of their markers.</summary>
     public IReadOnlyList<ModelTransaction> Ended => _ended;
 
-    /// <summary>Where the oldest open transaction begins.</summary>
+    /// <summary>The first offset of the oldest open transaction, or null if none is open.</summary>
     public Offset? FirstOpen
     {
         get
@@ -43,7 +43,10 @@ public sealed class ModelProducers
         return producers;
     }
 
-    /// <summary>As a log tells that has lost some of its batches: what has ended is not known.</summary>
+    /// <summary>
+    /// Copies the real log's state, for use after batches were removed from the log. The copy has no
+    /// completed transactions.
+    /// </summary>
     public static ModelProducers Of(IEnumerable<ModelKnown> known)
     {
         var producers = new ModelProducers();
@@ -56,13 +59,13 @@ public sealed class ModelProducers
 
     public ModelProducer? Find(ProducerId id) => _byId.GetValueOrDefault(id.Value);
 
-    /// <summary>An unknown producer may begin anywhere: its state may have expired.</summary>
+    /// <summary>An unknown producer may start at any sequence, because its state may have expired.</summary>
     public ModelVerdict Judge(ModelStamp stamp) =>
         Find(stamp.Id)?.Judge(stamp) ?? new ModelVerdict(ModelVerdictKind.Append);
 
     /// <summary>
-    /// Below which a reader of committed records may read: nothing there is open, nor ended by a marker that
-    /// is not below the high watermark.
+    /// Returns the last stable offset. Every transaction that starts below it has a marker below the high
+    /// watermark.
     /// </summary>
     public Offset LastStable(Offset highWatermark)
     {
@@ -74,12 +77,12 @@ public sealed class ModelProducers
         return Offset.Min(highWatermark, first ?? highWatermark);
     }
 
-    /// <summary>Aborted transactions with records in [from, end).</summary>
+    /// <summary>Returns the aborted transactions that overlap [from, end).</summary>
     public List<ModelTransaction> Aborted(Offset from, Offset end) =>
         [.. _ended.Where(ended => ended.IsAborted && ended.Marker >= from && ended.First < end)];
 
     /// <summary>
-    /// The next batch. Of a marker that compaction has emptied nothing can be told.
+    /// Applies the next batch. Ignores a control batch whose marker compaction has removed.
     /// </summary>
     public void Take(ModelBatch batch)
     {

@@ -5,17 +5,19 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>What a reader asks for, and whether it got that.</summary>
-/// <param name="From">An offset, also within a batch.</param>
-/// <param name="Bound">Batches that begin here or behind are not told.</param>
-/// <param name="MaxBytes">Of all batches together.</param>
-/// <param name="AtLeastOne">The first batch comes even when it is larger (KIP-74).</param>
+/// <summary>The parameters of a log read, with a check of the bytes that the real log returned.</summary>
+/// <param name="From">The first offset to read, which may be inside a batch.</param>
+/// <param name="Bound">Batches that start at or above this offset must not be returned.</param>
+/// <param name="MaxBytes">The limit for the total size of the batches.</param>
+/// <param name="AtLeastOne">
+/// Whether the first batch is returned even if it exceeds the limit (KIP-74).
+/// </param>
 public sealed record ModelRead(Offset From, Offset Bound, int MaxBytes, bool AtLeastOne)
 {
     /// <summary>
-    /// The broken promise in words, or null. The answer may end before <see cref="MaxBytes"/>
-    /// where <paramref name="mayEndIn"/> says so of the end of a batch and the next one, and above
-    /// <paramref name="coarseBytes"/> anywhere.
+    /// Describes the violation, or returns null. A read may omit a batch that fits <see cref="MaxBytes"/> in
+    /// two cases. Either it already has <paramref name="coarseBytes"/> bytes, or <paramref name="mayEndIn"/>
+    /// is true for the previous batch's end offset and the omitted batch's base offset.
     /// </summary>
     public string? Problem(
         IReadOnlyList<ModelBatch> batches,

@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>A record as a search by time answers it.</summary>
+/// <summary>The result of an offset lookup by timestamp.</summary>
 public sealed record ModelRecord(Offset Offset, long TimestampMs, LeaderEpoch Epoch);

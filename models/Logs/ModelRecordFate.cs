@@ -5,13 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// What must become of each record of a log that is compacted (KIP-58, KIP-98, KIP-534): for every one, all
-/// others are asked.
+/// Decides whether compaction must keep or remove a record (KIP-58, KIP-98, KIP-534), by comparing it with
+/// all other records.
 /// </summary>
-/// <param name="before">What is left of the log when the compaction begins.</param>
-/// <param name="history">How transactions have ended.</param>
-/// <param name="cleaning">What the compaction is told.</param>
-/// <param name="mappedEnd">How far it has come.</param>
+/// <param name="before">The log's batches at the start of the compaction.</param>
+/// <param name="history">The log's history, which gives the outcomes of transactions.</param>
+/// <param name="cleaning">The parameters of the compaction.</param>
+/// <param name="mappedEnd">The offset up to which the compaction has built its key map.</param>
 internal sealed class ModelRecordFate(
     IReadOnlyList<ModelBatch> before, ModelHistory history, ModelCleaning cleaning, Offset mappedEnd)
 {
@@ -35,7 +35,7 @@ internal sealed class ModelRecordFate(
         {
             return ModelFate.Goes;
         }
-        // Of the batch that had too many keys, some are known.
+        // The key map may also contain some keys of the batch at which it became full.
         if (IsSuperseded(record, Offset.Zero, cleaning.Bound))
         {
             return ModelFate.Either;
@@ -45,7 +45,7 @@ internal sealed class ModelRecordFate(
             : ModelFate.Stays;
     }
 
-    /// <summary>A marker of a transaction of which nothing is left.</summary>
+    /// <summary>Whether no data batch of the marker's transaction remains in the log.</summary>
     public bool IsSettled(ModelBatch marker)
     {
         var last = history.MarkerBefore(marker)?.BaseOffset ?? Offset.None;

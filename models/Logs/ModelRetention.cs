@@ -3,20 +3,20 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>How long a log keeps its oldest segments.</summary>
+/// <summary>Computes which segments a retention pass must delete.</summary>
 /// <param name="DeletesByPolicy">
-/// cleanup.policy has delete; without it only what lies below the start goes.
+/// Whether cleanup.policy includes delete. If not, only segments below the log start offset are deleted.
 /// </param>
-/// <param name="RetentionMs">retention.ms; negative is for ever.</param>
-/// <param name="RetentionBytes">retention.bytes; negative is no bound.</param>
-/// <param name="HighWatermark">Nothing above goes.</param>
-/// <param name="NowMs">The wall clock.</param>
+/// <param name="RetentionMs">The value of retention.ms. A negative value means no limit.</param>
+/// <param name="RetentionBytes">The value of retention.bytes. A negative value means no limit.</param>
+/// <param name="HighWatermark">A segment that ends above this offset is never deleted.</param>
+/// <param name="NowMs">The wall clock time.</param>
 public sealed record ModelRetention(
     bool DeletesByPolicy, long RetentionMs, long RetentionBytes, Offset HighWatermark, long NowMs)
 {
     /// <summary>
-    /// Where the log begins afterwards, its segments being these, the last one active. The oldest goes as
-    /// long as there is a reason; the active one, when it goes, has got a successor.
+    /// Returns the base offset of the first segment after retention. Segments are deleted oldest first, until
+    /// one must be kept. The last segment is the active one; the log rolls a new segment before deleting it.
     /// </summary>
     public Offset BaseOf(IReadOnlyList<ModelSegment> segments, Offset start)
     {

@@ -4,21 +4,19 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>
-/// Batches of a log that lie in one file, which the log alone decides.
-/// </summary>
-/// <param name="Base">The offset in its name.</param>
-/// <param name="End">Where the next one begins; of the last one, behind its last batch.</param>
-/// <param name="Batches">In order; maybe none.</param>
+/// <summary>The batches of one segment file. The model takes segment boundaries from the real log.</summary>
+/// <param name="Base">The base offset, as in the file name.</param>
+/// <param name="End">The base offset of the next segment, or the log end offset for the last segment.</param>
+/// <param name="Batches">The batches in offset order. The list may be empty.</param>
 public sealed record ModelSegment(Offset Base, Offset End, IReadOnlyList<ModelBatch> Batches)
 {
     public long SizeBytes => Batches.Sum(static batch => (long)batch.Bytes.Length);
 
-    /// <summary>-1 without any.</summary>
+    /// <summary>The largest timestamp, or -1 for an empty segment.</summary>
     public long MaxTimestampMs =>
         Batches.Select(static batch => batch.MaxTimestampMs).DefaultIfEmpty(-1).Max();
 
-    /// <summary>Puts batches into the segments that begin at these offsets.</summary>
+    /// <summary>Groups the batches into segments with the given base offsets.</summary>
     public static List<ModelSegment> Of(
         IReadOnlyList<ModelBatch> batches, IReadOnlyList<Offset> bases, Offset end)
     {

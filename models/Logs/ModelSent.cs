@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>A batch as its producer's state remembers it.</summary>
+/// <summary>The metadata that the producer state keeps for a batch, to detect duplicates.</summary>
 public sealed record ModelSent(
     int FirstSequence, int LastSequence, Offset BaseOffset, Offset EndOffset, long TimestampMs)
 {

@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>Offsets from <paramref name="Base"/> to before <paramref name="End"/> of one epoch.</summary>
+/// <summary>A range of offsets in one leader epoch. <paramref name="End"/> is exclusive.</summary>
 public readonly record struct ModelSpan(Offset Base, Offset End, LeaderEpoch Epoch);

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Models.Logs;
 
 /// <summary>
-/// A transaction that a marker has ended: offsets of its first record and of the marker, and below what all
-/// transactions had ended by then.
+/// A completed transaction, with the offsets of its first record and its marker, and the last stable offset
+/// just after the marker.
 /// </summary>
 public sealed record ModelTransaction(
     ProducerId Id, Offset First, Offset Marker, bool IsAborted, Offset LastStable);

@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>The decision on a batch; with the offset it has got before where it is a duplicate.</summary>
+/// <summary>The result of validating a batch. For a duplicate, it has the original's base offset.</summary>
 public readonly record struct ModelVerdict(ModelVerdictKind Kind, Offset? Known = null);

@@ -1,6 +1,6 @@
 namespace Testbed.Models.Logs;
 
-/// <summary>What may become of a batch by its producer's sequences (KIP-98).</summary>
+/// <summary>The possible results of validating a batch's producer epoch and sequences (KIP-98).</summary>
 public enum ModelVerdictKind
 {
     Append,

@@ -4,15 +4,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>How large a world of voters is.</summary>
+/// <summary>The limits that keep the state space of the Raft model finite.</summary>
 public sealed record QuorumBounds(int Voters, int Epochs, int Entries)
 {
-    public int Voters { get; } = Voters;    // others follow from it, so it does not change
+    public int Voters { get; } = Voters;    // read-only, because other properties are derived from it
 
-    /// <summary>Null is any number, which needs no counting.</summary>
+    /// <summary>The maximum number of crashes. Null means no limit, and states then omit the count.</summary>
     public int? Crashes { get; init; }
 
-    /// <summary>Whether nodes ask before they stand for election. It is as safe without.</summary>
+    /// <summary>Whether a pre-vote precedes each election. Safety does not depend on pre-votes.</summary>
     public bool HasPreVotes { get; init; }
 
     internal ImmutableArray<NodeId> Nodes { get; } =

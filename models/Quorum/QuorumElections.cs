@@ -4,7 +4,10 @@ using Steps = System.Collections.Generic.List<
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>Who leads: each method is one kind of step, with its conditions first.</summary>
+/// <summary>
+/// Generates the election steps of the Raft model. Each step method checks its preconditions, then adds the
+/// resulting state.
+/// </summary>
 internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
 {
     public void AddSteps(QuorumState state, NodeId id, Steps steps)
@@ -23,7 +26,7 @@ internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
         }
     }
 
-    /// <summary>It has heard from no leader for too long, and asks whether others have (KIP-996).</summary>
+    /// <summary>The node times out waiting for a leader, and requests pre-votes (KIP-996).</summary>
     private void Ask(QuorumState state, NodeId id, Steps steps)
     {
         var node = state[id];
@@ -40,7 +43,9 @@ internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
         }
     }
 
-    /// <summary>It binds nobody, so nothing of the node itself changes.</summary>
+    /// <summary>
+    /// Grants a pre-vote. A pre-vote is not binding, so the granting node's state does not change.
+    /// </summary>
     private static void PreVote(QuorumState state, NodeId id, NodeId peer, Steps steps)
     {
         var (node, asking) = (state[id], state[peer]);
@@ -56,7 +61,8 @@ internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
     }
 
     /// <summary>
-    /// Without pre-votes it may happen at any time, which covers whatever they would have said.
+    /// The node becomes a candidate. Without pre-votes this may happen at any time, which covers every
+    /// possible pre-vote result.
     /// </summary>
     private void Stand(QuorumState state, NodeId id, Steps steps)
     {
@@ -98,7 +104,10 @@ internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
     private bool IsVoteUnchecked(QuorumNode node, NodeId candidate) =>
         rules.VotesForOlderLogs || (rules.RepeatsVotesUnchecked && node.Vote == candidate);
 
-    /// <summary>It appends an entry at once: nothing else can be committed before one of its epoch.</summary>
+    /// <summary>
+    /// The candidate becomes leader and appends an entry at once, because it can commit older entries only
+    /// together with an entry of its own epoch.
+    /// </summary>
     private void Lead(QuorumState state, NodeId id, Steps steps)
     {
         var node = state[id];

@@ -7,10 +7,10 @@ using Testbed.Models.Checking;
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// A state as bytes that do not depend on the numbers of nodes: rules never ask for a number, so states that
-/// differ by numbers alone have the same future. First comes what each node says of itself, in rising order;
-/// then what nodes say of each other. Nodes that say the same of themselves can change places, and are
-/// written in the order that gives the smallest bytes.
+/// Serializes a state of the Raft model independently of node ids. No rule depends on an id, so states that
+/// differ only in ids behave the same. The nodes' local states come first, sorted, followed by the votes and
+/// fetch offsets that refer to other nodes. Nodes with equal local states are put in the order that gives the
+/// smallest bytes.
 /// </summary>
 internal sealed class QuorumEncoding(int voters)
 {
@@ -20,8 +20,8 @@ internal sealed class QuorumEncoding(int voters)
     private readonly byte[][] _nodes =
         [.. Enumerable.Range(0, voters).Select(static _ => new byte[NodeSizeMax])];
     private readonly int[] _sizes = new int[voters];
-    private readonly int[] _order = new int[voters];      // the node at each place
-    private readonly int[] _places = new int[voters];     // the place of each node
+    private readonly int[] _order = new int[voters];      // the node at each position
+    private readonly int[] _places = new int[voters];     // the position of each node
     private readonly byte[] _relations = new byte[voters * (voters + 2)];
 
     public int Encode(QuorumState state, Span<byte> bytes)
@@ -49,7 +49,7 @@ internal sealed class QuorumEncoding(int voters)
         return size;
     }
 
-    /// <summary>By what they say of themselves. Returns whether some say the same.</summary>
+    /// <summary>Sorts the nodes by local state. Returns whether any two local states are equal.</summary>
     private bool SortNodes(QuorumState state)
     {
         var hasEquals = false;
@@ -103,7 +103,9 @@ internal sealed class QuorumEncoding(int voters)
         return 4 + Write(node.Log, bytes[4..]);
     }
 
-    /// <summary>The end of each epoch, newest first, and the zero of the empty log.</summary>
+    /// <summary>
+    /// Writes the end offset and number of each epoch, newest first, and a terminating zero.
+    /// </summary>
     private static int Write(QuorumLog log, Span<byte> bytes)
     {
         var size = 0;

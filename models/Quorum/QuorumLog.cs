@@ -3,13 +3,13 @@ using Testbed.Foundation;
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// A log as the epochs of its entries: in a quorum, offset and epoch name an entry. It never changes; a
-/// longer or shorter one is another that shares what is equal. Work grows with the number of epochs, not of
-/// entries.
+/// An immutable model of a replicated log. It stores only the entries' epochs, because in Raft offset and
+/// epoch identify an entry. Appending or truncating returns a new log that shares the common prefix. The cost
+/// of operations depends on the number of epochs, not of entries.
 /// </summary>
 public sealed class QuorumLog
 {
-    private readonly QuorumLog? _before;    // without the newest epoch; null in the empty log alone
+    private readonly QuorumLog? _before;    // the prefix before the last epoch; null only in Empty
 
     private QuorumLog(QuorumLog? before, LeaderEpoch epoch, Offset end)
     {
@@ -20,12 +20,12 @@ public sealed class QuorumLog
 
     public static QuorumLog Empty { get; } = new(null, LeaderEpoch.None, Offset.Zero);
 
-    /// <summary>Of the last entry; None before the first.</summary>
+    /// <summary>The epoch of the last entry, or None for an empty log.</summary>
     public LeaderEpoch Epoch { get; }
 
     public Offset End { get; }
 
-    /// <summary>The log before the first entry of its newest epoch.</summary>
+    /// <summary>The prefix of the log without the entries of its last epoch.</summary>
     public QuorumLog Before => _before ?? this;
 
     public QuorumLog Append(LeaderEpoch epoch, long count = 1) =>
@@ -43,9 +43,7 @@ public sealed class QuorumLog
 
     public LeaderEpoch EpochAt(Offset offset) => Cut(offset + 1).Epoch;
 
-    /// <summary>
-    /// Everything up to the last entry of the epoch, or of the one before it where it has none.
-    /// </summary>
+    /// <summary>Returns the prefix that has all entries of this epoch and of earlier epochs.</summary>
     public QuorumLog UpTo(LeaderEpoch epoch)
     {
         var log = this;
@@ -56,15 +54,17 @@ public sealed class QuorumLog
         return log;
     }
 
-    /// <summary>Whether it has the last entry of the other one, at the same offset.</summary>
+    /// <summary>
+    /// Whether this log contains the other log's last entry, with the same offset and epoch.
+    /// </summary>
     public bool HasEndOf(QuorumLog other) =>
         other.End <= End && Cut(other.End).Epoch == other.Epoch;
 
-    /// <summary>Whether the other one's last entry is as new, and it is as long (Raft 5.4.1).</summary>
+    /// <summary>Whether this log is at least as up-to-date as the other log (Raft 5.4.1).</summary>
     public bool IsAsNewAs(QuorumLog other) =>
         Epoch > other.Epoch || (Epoch == other.Epoch && End >= other.End);
 
-    /// <summary>Where the first entry is that differs, or the end of the shorter one.</summary>
+    /// <summary>Returns the offset at which the logs diverge, or else the end of the shorter log.</summary>
     public Offset CommonEnd(QuorumLog other)
     {
         var common = Offset.Min(End, other.End);

@@ -3,41 +3,43 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>A voter. What is durable is there after a crash; the rest begins anew.</summary>
+/// <summary>A voter's state in the Raft model. A crash resets the state that is not durable.</summary>
 public sealed record QuorumNode
 {
-    /// <summary>Durable.</summary>
+    /// <summary>The node's current epoch, which is durable.</summary>
     public LeaderEpoch Epoch { get; init; } = new(0);
 
-    /// <summary>Durable: to whom it remembers to have given its vote in its epoch.</summary>
+    /// <summary>The node's durable record of its vote in the current epoch.</summary>
     public NodeId Vote { get; init; } = NodeId.None;
 
     /// <summary>
-    /// To whom it has given its vote in truth. Right rules keep it equal to what is remembered.
+    /// The vote that the node really cast. It differs from <see cref="Vote"/> only if a bug is enabled.
     /// </summary>
     public NodeId VoteGiven { get; init; } = NodeId.None;
 
-    /// <summary>Durable below <see cref="Flushed"/>.</summary>
+    /// <summary>The node's log, which is durable below <see cref="Flushed"/>.</summary>
     public QuorumLog Log { get; init; } = QuorumLog.Empty;
 
     public Offset Flushed { get; init; }
 
     public QuorumRole Role { get; init; }
 
-    /// <summary>Entries below are committed, as far as it knows.</summary>
+    /// <summary>The offset below which the node knows that entries are committed.</summary>
     public Offset HighWatermark { get; init; }
 
-    /// <summary>Of a candidate: who has voted for it; of a prospective one: who would.</summary>
+    /// <summary>
+    /// The votes that a candidate has received, or the pre-votes of a prospective candidate.
+    /// </summary>
     public VoterSet Votes { get; init; }
 
-    /// <summary>
-    /// Of a leader: up to where each voter has said to have its log, by the voters' numbers.
-    /// </summary>
+    /// <summary>On a leader, the log end offset that each voter has reported, indexed by node id.</summary>
     public ImmutableArray<Offset> Reported { get; init; } = [];
 
     internal LeaderEpoch NextEpoch => new(Epoch.Value + 1);
 
-    /// <summary>A later epoch ends whatever the node was, and it has a new vote.</summary>
+    /// <summary>
+    /// Returns the node in the given epoch. In a new epoch it is a follower that has not voted.
+    /// </summary>
     public QuorumNode InEpoch(LeaderEpoch epoch) => epoch == Epoch ? this : this with
     {
         Epoch = epoch,
@@ -48,7 +50,7 @@ public sealed record QuorumNode
         Reported = [],
     };
 
-    /// <summary>In its epoch it is no candidate or leader any more.</summary>
+    /// <summary>Returns the node as a follower in the same epoch.</summary>
     public QuorumNode StepDown(QuorumRules rules) => Role == QuorumRole.Follower ? this : this with
     {
         Vote = rules.ForgetsVoteOnStepDown ? NodeId.None : Vote,

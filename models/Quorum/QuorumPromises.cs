@@ -2,7 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>What a quorum promises (Raft, figure 3), as questions about one state and one step.</summary>
+/// <summary>
+/// The safety properties of Raft (figure 3 of the paper). Each method describes a violation, or returns null.
+/// </summary>
 public static class QuorumPromises
 {
     public static string? Judge(QuorumState state)
@@ -48,7 +50,10 @@ public static class QuorumPromises
         return null;
     }
 
-    /// <summary>A node that was cut off and comes back does not disturb the leader.</summary>
+    /// <summary>
+    /// A pre-vote must not raise the epoch. Otherwise a node that returns from a network partition would
+    /// disrupt the leader.
+    /// </summary>
     private static string? JudgeQuestion(QuorumNode before, QuorumNode after, NodeId id) =>
         after.Epoch == before.Epoch ? null : $"node {id} begins epoch {after.Epoch} before a majority agrees";
 
@@ -58,7 +63,7 @@ public static class QuorumPromises
             : null;
 
     /// <summary>
-    /// A leader of an earlier epoch may come late, and need not have what was committed since.
+    /// A node may win an old epoch late. It need not have the entries that later epochs committed.
     /// </summary>
     private static string? JudgeElected(QuorumState before, QuorumNode leader, NodeId id) =>
         leader.Epoch > before.CommittedIn ? JudgeLeader(before.Committed, leader, id) : null;
@@ -69,7 +74,9 @@ public static class QuorumPromises
             : $"node {id} leads epoch {leader.Epoch} without the committed entry at "
                 + $"{leader.Log.CommonEnd(committed)}";
 
-    /// <summary>One sequence is committed, and leaders of later epochs have it.</summary>
+    /// <summary>
+    /// A commit must agree with earlier commits, and leaders of later epochs must have the committed entries.
+    /// </summary>
     private static string? JudgeCommit(QuorumState before, QuorumStep step, QuorumState after)
     {
         var committed = after[step.Node].Log.Cut(step.End);

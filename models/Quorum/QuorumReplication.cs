@@ -4,7 +4,7 @@ using Steps = System.Collections.Generic.List<
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>What gets into logs, and what of it is committed: each method is one kind of step.</summary>
+/// <summary>Generates the steps of the Raft model that append, flush, replicate and commit entries.</summary>
 internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
 {
     public void AddSteps(QuorumState state, NodeId id, Steps steps)
@@ -40,7 +40,7 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         }
     }
 
-    /// <summary>A fetch arrives: the leader learns how far the follower is.</summary>
+    /// <summary>The leader receives a fetch request and learns the follower's log end offset.</summary>
     private void Report(QuorumState state, NodeId id, NodeId peer, Steps steps)
     {
         var (node, leader) = (state[id], state[peer]);
@@ -58,8 +58,8 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
     }
 
     /// <summary>
-    /// The answer to a fetch arrives: one entry, or where the logs part. An answer with many entries is many
-    /// such steps.
+    /// The follower receives a fetch response with one entry or with the diverging epoch. A response with
+    /// several entries is modelled as several steps.
     /// </summary>
     private void Copy(QuorumState state, NodeId id, NodeId peer, Steps steps)
     {
@@ -94,8 +94,9 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         log.End < leader.End ? log.Append(leader.EpochAt(log.End)) : log;
 
     /// <summary>
-    /// The leader says where the epoch of the follower's last entry ends with it, or the one before; what the
-    /// follower has beyond that goes. It may take several rounds.
+    /// Truncates a diverging follower. The leader reports its end offset for the follower's last epoch, or
+    /// for the closest earlier epoch that it has. The follower removes everything after that. Several rounds
+    /// may be needed.
     /// </summary>
     private static QuorumLog CutToward(QuorumLog log, QuorumLog leader)
     {
@@ -103,7 +104,9 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         return log.UpTo(known.Epoch).Cut(known.End);
     }
 
-    /// <summary>What a majority has flushed, if the last of it is of the leader's own epoch.</summary>
+    /// <summary>
+    /// Commits the entries that a majority has flushed, if the last one is from the leader's epoch.
+    /// </summary>
     private void Commit(QuorumState state, NodeId id, Steps steps)
     {
         var node = state[id];

@@ -1,7 +1,7 @@
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// What a voter is in its epoch.
+/// A voter's role in its current epoch. The table shows which steps change the role.
 /// <code>
 ///   from                      step             to
 ///   Follower, Candidate       Ask              Prospective
@@ -17,10 +17,10 @@ public enum QuorumRole
     /// <summary>Follows a leader, or waits for one.</summary>
     Follower,
 
-    /// <summary>Asks whether it should stand for election.</summary>
+    /// <summary>Requests pre-votes before it starts an election.</summary>
     Prospective,
 
-    /// <summary>Stands for election in its epoch.</summary>
+    /// <summary>Requests votes in its epoch.</summary>
     Candidate,
 
     Leader,

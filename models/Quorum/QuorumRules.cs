@@ -1,51 +1,54 @@
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// Mistakes that the specification can be told to make, each of which somebody has made in earnest. The
-/// default makes none.
+/// Bugs that tests can enable in the Raft model, to show that the model checker finds them. Each has occurred
+/// in practice. All are off by default.
 /// </summary>
 public sealed record QuorumRules
 {
-    /// <summary>A leader counts what it has not flushed itself.</summary>
+    /// <summary>A leader counts its own unflushed entries toward the majority.</summary>
     public bool LeaderCountsUnflushed { get; init; }
 
-    /// <summary>A follower says that it has what it has not flushed.</summary>
+    /// <summary>A follower reports entries that it has not flushed.</summary>
     public bool FollowerReportsUnflushed { get; init; }
 
-    /// <summary>A leader commits entries of earlier epochs by counting (Raft, figure 8).</summary>
+    /// <summary>A leader commits entries of earlier epochs by counting replicas (Raft, figure 8).</summary>
     public bool CommitsEarlierEpochs { get; init; }
 
-    /// <summary>A vote goes out before it is synced, and a crash takes it.</summary>
+    /// <summary>A vote is sent before it is synced, so a crash loses it.</summary>
     public bool VoteIsNotDurable { get; init; }
 
-    /// <summary>Whoever stops being a candidate or a leader forgets whom it voted for.</summary>
+    /// <summary>A candidate or leader forgets its vote when it steps down.</summary>
     public bool ForgetsVoteOnStepDown { get; init; }
 
-    /// <summary>Votes go to candidates with older logs.</summary>
+    /// <summary>A voter votes for a candidate whose log is less up-to-date than its own.</summary>
     public bool VotesForOlderLogs { get; init; }
 
     /// <summary>
-    /// A candidate that was restarted gets the votes again that it had, whatever is left of its log.
+    /// A voter repeats its vote for a restarted candidate without comparing logs, although the candidate may
+    /// have lost entries.
     /// </summary>
     public bool RepeatsVotesUnchecked { get; init; }
 
-    /// <summary>Votes of an earlier epoch count in the next.</summary>
+    /// <summary>A candidate counts votes from an earlier epoch.</summary>
     public bool CountsStaleVotes { get; init; }
 
-    /// <summary>A leader that was restarted goes on in its epoch (KAFKA-10527).</summary>
+    /// <summary>A restarted leader continues to lead in the same epoch (KAFKA-10527).</summary>
     public bool ResumesLeadership { get; init; }
 
-    /// <summary>A leader notes where a follower's log ends before it has compared it (KAFKA-13141).</summary>
+    /// <summary>
+    /// A leader records a follower's fetch offset before checking for divergence (KAFKA-13141).
+    /// </summary>
     public bool CountsDivergingLogs { get; init; }
 
-    /// <summary>A follower appends at its end, whatever it has there.</summary>
+    /// <summary>A follower appends entries although its log diverges from the leader's.</summary>
     public bool AppendsToDivergingLogs { get; init; }
 
     /// <summary>
-    /// A follower believes the high watermark of an answer that says that the logs part (KAFKA-14704).
+    /// A follower takes the high watermark from a response with a diverging epoch (KAFKA-14704).
     /// </summary>
     public bool BelievesBeforeTruncating { get; init; }
 
-    /// <summary>A node begins a new epoch in order to ask whether it should (before KIP-996).</summary>
+    /// <summary>A node raises its epoch before it knows that it can win (as before KIP-996).</summary>
     public bool AsksInNextEpoch { get; init; }
 }

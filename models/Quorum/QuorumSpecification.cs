@@ -8,15 +8,15 @@ using Steps = System.Collections.Generic.List<
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// Raft as KRaft does it, where followers fetch (KIP-595). There are no messages: a node does a step by
-/// looking at its peer, and steps are so small that a message which is late, lost or comes twice is the same
-/// as steps that are taken late, never or once.
+/// A model of KRaft, the Raft variant in which followers fetch (KIP-595). It has no messages; a node reads
+/// its peer's state directly. Steps are small enough that a late, lost or duplicated message is equivalent to
+/// a step taken late, never or once.
 /// <list type="bullet">
-/// <item>A candidate's log does not change while it waits for votes; one that is late finds the same
-/// log.</item>
-/// <item>A fetch and its answer are two steps. While a follower waits its log does not change, and the
-/// leader's only grows, so both would be the same earlier or later.</item>
-/// <item>Who only hears of a later epoch, and does nothing in it, might as well not have heard.</item>
+/// <item>A candidate's log does not change during the election, so a late vote sees the same log.</item>
+/// <item>A fetch request and its response are two steps. Their timing does not matter, because the waiting
+/// follower's log does not change and the leader's log only grows.</item>
+/// <item>Learning of a later epoch is not a step, because it has no effect until the node acts in that
+/// epoch.</item>
 /// </list>
 /// </summary>
 public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
@@ -47,8 +47,8 @@ public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
     public int Encode(QuorumState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
 
     /// <summary>
-    /// A node that is down is one that does nothing, so it starts again at once. Any part of what is not
-    /// flushed may be lost.
+    /// Crashes and restarts a node in one step, because a node that is down is equivalent to an idle node.
+    /// Any suffix of the unflushed entries may be lost.
     /// </summary>
     private void Crash(QuorumState state, NodeId id, Steps steps)
     {
@@ -68,7 +68,7 @@ public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
         }
     }
 
-    /// <summary>Who stood for election goes on with that, and has to ask again.</summary>
+    /// <summary>A restarted candidate remains a candidate, but must request its votes again.</summary>
     private QuorumNode Restart(QuorumNode node, NodeId id)
     {
         var restarted = new QuorumNode

@@ -3,11 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>All voters, and what somebody who sees them all knows.</summary>
-/// <param name="Nodes">By number.</param>
-/// <param name="Committed">Every entry that a leader has ever called committed.</param>
-/// <param name="CommittedIn">The epoch of the leader that said so of the last of them.</param>
-/// <param name="Crashes">How many there were, where they are limited.</param>
+/// <summary>One state of the Raft model: all voters, plus global facts that the invariants need.</summary>
+/// <param name="Nodes">The voters, indexed by node id.</param>
+/// <param name="Committed">All entries that any leader has committed.</param>
+/// <param name="CommittedIn">The epoch of the leader that committed the last of these entries.</param>
+/// <param name="Crashes">The number of crashes so far. Counted only if crashes are limited.</param>
 public sealed record QuorumState(
     ImmutableArray<QuorumNode> Nodes, QuorumLog Committed, LeaderEpoch CommittedIn, int Crashes = 0)
 {

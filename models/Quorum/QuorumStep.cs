@@ -2,12 +2,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>What one voter does.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Node">Who does it.</param>
-/// <param name="Peer">With whom, or None.</param>
-/// <param name="Epoch">The epoch in which it does it.</param>
-/// <param name="End">The offset in question.</param>
+/// <summary>One step of a voter in the Raft model.</summary>
+/// <param name="Kind">The kind of step.</param>
+/// <param name="Node">The node that takes the step.</param>
+/// <param name="Peer">The other node involved, or None.</param>
+/// <param name="Epoch">The node's epoch after the step.</param>
+/// <param name="End">The new high watermark for Commit, otherwise the node's log end offset.</param>
 public readonly record struct QuorumStep(
     QuorumStepKind Kind, NodeId Node, NodeId Peer, LeaderEpoch Epoch, Offset End)
 {

@@ -1,38 +1,39 @@
 namespace Testbed.Models.Quorum;
 
+/// <summary>The kinds of steps in the Raft model.</summary>
 public enum QuorumStepKind
 {
-    /// <summary>Asks others whether it should stand for election: a pre-vote.</summary>
+    /// <summary>The node requests pre-votes.</summary>
     Ask,
 
-    /// <summary>Says yes to that.</summary>
+    /// <summary>The node grants a pre-vote.</summary>
     PreVote,
 
-    /// <summary>Stands for election in a new epoch.</summary>
+    /// <summary>The node becomes a candidate in a new epoch.</summary>
     Stand,
 
-    /// <summary>Gives its vote, which is durable by then.</summary>
+    /// <summary>The node stores its vote durably and grants it.</summary>
     Vote,
 
-    /// <summary>Has a majority, and becomes leader.</summary>
+    /// <summary>The candidate has a majority and becomes leader.</summary>
     Lead,
 
-    /// <summary>Appends an entry as leader.</summary>
+    /// <summary>The leader appends an entry.</summary>
     Append,
 
     Flush,
 
-    /// <summary>Its fetch reaches the leader.</summary>
+    /// <summary>The follower's fetch request reaches the leader.</summary>
     Report,
 
-    /// <summary>The answer to its fetch reaches it.</summary>
+    /// <summary>The follower receives the fetch response.</summary>
     Copy,
 
-    /// <summary>Moves its high watermark as leader.</summary>
+    /// <summary>The leader advances its high watermark.</summary>
     Commit,
 
     Resign,
 
-    /// <summary>Crashes and starts again.</summary>
+    /// <summary>The node crashes and restarts.</summary>
     Crash,
 }

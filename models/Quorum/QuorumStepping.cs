@@ -5,9 +5,10 @@ using Steps = System.Collections.Generic.List<
 
 namespace Testbed.Models.Quorum;
 
+/// <summary>Adds a step and its resulting state to the model checker's list of possible steps.</summary>
 internal static class QuorumStepping
 {
-    /// <summary>The node becomes what is given; the rest of the state is as it is given.</summary>
+    /// <summary>Adds a step that leads to <paramref name="state"/> with one node replaced.</summary>
     public static void Add(
         this Steps steps,
         QuorumStepKind kind,

@@ -6,25 +6,26 @@ using Testbed.Models.Histories;
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// Judges what the nodes of a quorum say they do, step by step and without any limit: whether each is a step
-/// that <see cref="QuorumSpecification"/> allows after all that came before. Steps are told in the order in
-/// which they happen. Each method returns what is wrong, or null; after something wrong, what it says of
-/// later steps means nothing. Nodes that are not voters are judged as well, and counted nowhere.
+/// Checks that each event of a running quorum is a step that <see cref="QuorumSpecification"/> allows, for
+/// runs of any length. Report events in the order in which they happen. Each method returns the violation, or
+/// null; results after the first violation are meaningless. Observers are checked too, but never count toward
+/// a majority.
 /// <code>
-///   K1   one leader in an epoch, elected by a majority
-///   K2   one vote in an epoch, crash or not, for a log as new as the voter's
-///   K3   a node's epoch never goes back, and an epoch begins with a candidate
-///   K4   a leader has all that is committed; a majority has flushed what it commits, the last of it its own
-///   K5   leaders append entries of their epoch, others what their leader has there
-///   K6   only what the leader does not have is cut, and nothing committed
-///   S1   what is flushed stays
+///   K1   an epoch has at most one leader, elected by a majority
+///   K2   a voter votes once per epoch, even across crashes, and only for an up-to-date log
+///   K3   a node's epoch never decreases, and only a candidate starts an epoch
+///   K4   a leader has all committed entries; it commits only entries that a majority has flushed,
+///        ending with an entry of its own epoch
+///   K5   a leader appends entries of its epoch; a follower appends the leader's entry at that offset
+///   K6   a node truncates only entries that the leader lacks, and never committed entries
+///   S1   flushed entries survive a crash
 /// </code>
 /// </summary>
 public sealed class QuorumTrace
 {
     private readonly List<TracedNode> _voters;
-    private readonly Dictionary<NodeId, TracedNode> _nodes = [];            // looked up, never walked
-    private readonly Dictionary<LeaderEpoch, TracedEpoch> _epochs = [];     // the same
+    private readonly Dictionary<NodeId, TracedNode> _nodes = [];            // never enumerated
+    private readonly Dictionary<LeaderEpoch, TracedEpoch> _epochs = [];     // never enumerated
     private LeaderEpoch _committedIn = LeaderEpoch.None;
 
     public QuorumTrace(IEnumerable<NodeId> voters)
@@ -34,10 +35,10 @@ public sealed class QuorumTrace
         _epochs.Add(start, new TracedEpoch(start));
     }
 
-    /// <summary>All that is committed, whoever knows it.</summary>
+    /// <summary>All entries that any leader has committed.</summary>
     public QuorumLog Committed { get; private set; } = QuorumLog.Empty;
 
-    /// <summary>The node has heard of a later epoch, or is in this one after a restart.</summary>
+    /// <summary>The node has learned of a later epoch, or has restarted in this epoch.</summary>
     public BrokenPromise? OnEpoch(NodeId id, LeaderEpoch epoch)
     {
         var node = Node(id);
@@ -47,8 +48,8 @@ public sealed class QuorumTrace
     }
 
     /// <summary>
-    /// The node has given its vote, and it is durable. Who votes for itself stands for election, and tells
-    /// this before others hear of it.
+    /// The node has stored its vote durably. A vote for itself makes it a candidate, and must be reported
+    /// before other nodes learn of the election.
     /// </summary>
     public BrokenPromise? OnVoted(NodeId id, LeaderEpoch epoch, NodeId candidate)
     {
@@ -58,7 +59,7 @@ public sealed class QuorumTrace
             : Judge("K2", node, $"votes in epoch {epoch}, and is no voter");
     }
 
-    /// <summary>The node knows that it is elected. Its first entry is told by itself.</summary>
+    /// <summary>The node has won the election. Its first append is reported separately.</summary>
     public BrokenPromise? OnElected(NodeId id, LeaderEpoch epoch)
     {
         var node = Node(id);
@@ -71,21 +72,21 @@ public sealed class QuorumTrace
         return Judge("K1", node, _epochs[node.Epoch].Elect(node, epoch, (_voters.Count / 2) + 1));
     }
 
-    /// <summary>The node leads no more, and stays in its epoch.</summary>
+    /// <summary>The leader has resigned and stays in its epoch.</summary>
     public BrokenPromise? OnResigned(NodeId id)
     {
         Node(id).IsLeader = false;
         return null;
     }
 
-    /// <summary>The node's log has got entries of one epoch at its end.</summary>
+    /// <summary>The node has appended entries that all have the same epoch.</summary>
     public BrokenPromise? OnAppended(NodeId id, Offset start, LeaderEpoch epoch, long count = 1)
     {
         var node = Node(id);
         return Judge("K5", node, _epochs[node.Epoch].Append(node, start, epoch, count));
     }
 
-    /// <summary>Nothing at or above the end is left.</summary>
+    /// <summary>The node has removed all entries at or above the offset.</summary>
     public BrokenPromise? OnTruncated(NodeId id, Offset end)
     {
         var node = Node(id);
@@ -94,7 +95,7 @@ public sealed class QuorumTrace
             : _epochs[node.Epoch].Truncate(node, end));
     }
 
-    /// <summary>All below survives a power cut.</summary>
+    /// <summary>The node has synced all entries below the offset, so they survive a power cut.</summary>
     public BrokenPromise? OnFlushed(NodeId id, Offset end)
     {
         var node = Node(id);
@@ -108,7 +109,7 @@ public sealed class QuorumTrace
         return null;
     }
 
-    /// <summary>The node holds all below for committed.</summary>
+    /// <summary>The node has advanced its high watermark to the offset.</summary>
     public BrokenPromise? OnCommitted(NodeId id, Offset end)
     {
         var node = Node(id);
@@ -134,8 +135,8 @@ public sealed class QuorumTrace
     }
 
     /// <summary>
-    /// The node has put a snapshot that ends there in the place of its log (KIP-630). Where logs begin does
-    /// not matter here.
+    /// The node has replaced its log with a snapshot that ends at the offset (KIP-630). The model ignores log
+    /// start offsets.
     /// </summary>
     public BrokenPromise? OnSnapshotLoaded(NodeId id, Offset end)
     {
@@ -152,10 +153,12 @@ public sealed class QuorumTrace
         return null;
     }
 
-    /// <summary>The node has begun to truncate: a crash may leave the rest or not.</summary>
+    /// <summary>
+    /// The node has started to truncate. Entries from the offset on may or may not survive a crash.
+    /// </summary>
     public void OnTruncating(NodeId id, Offset end) => Node(id).Flushed = Offset.Min(Node(id).Flushed, end);
 
-    /// <summary>The node is there again after a crash, with a log that ends there.</summary>
+    /// <summary>The node has restarted after a crash, with the given log end offset.</summary>
     public BrokenPromise? OnRestarted(NodeId id, Offset end)
     {
         var node = Node(id);
@@ -173,7 +176,8 @@ public sealed class QuorumTrace
     }
 
     /// <summary>
-    /// The same with an empty log: the crash may have come when a snapshot had just taken its place.
+    /// The node has restarted with an empty log. It may have crashed just after replacing its log with a
+    /// snapshot.
     /// </summary>
     public BrokenPromise? OnRestartedEmpty(NodeId id, Offset end) =>
         (end > Node(id).Log.End ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);

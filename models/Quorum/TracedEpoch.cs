@@ -5,17 +5,17 @@ using Testbed.Foundation;
 namespace Testbed.Models.Quorum;
 
 /// <summary>
-/// One epoch: who stood for election, who was elected, and what is in the leader's log. Methods that judge a
-/// step return what is wrong in words, or null, and then the step is done.
+/// Tracks the candidates, votes, leader and leader's log of one Raft epoch. A method that returns a string
+/// either describes a violation, or applies the step and returns null.
 /// </summary>
 internal sealed class TracedEpoch(LeaderEpoch number)
 {
-    private readonly SortedDictionary<int, NodeId> _votes = [];       // by voter
-    private readonly SortedDictionary<int, QuorumLog> _claims = [];   // by candidate: the log it stands with
-    private readonly SortedDictionary<int, Offset> _reported = [];    // by voter: what the leader may count
+    private readonly SortedDictionary<int, NodeId> _votes = [];       // voter id to candidate
+    private readonly SortedDictionary<int, QuorumLog> _claims = [];   // candidate id to its log
+    private readonly SortedDictionary<int, Offset> _reported = [];    // voter id to replicated end offset
 
     private NodeId _leader = NodeId.None;
-    private QuorumLog _log = QuorumLog.Empty;    // the leader's, which only grew as long as it led
+    private QuorumLog _log = QuorumLog.Empty;    // the leader's log, which only grows in the epoch
 
     public string? Vote(TracedNode voter, NodeId candidate)
     {
@@ -76,7 +76,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
         {
             return $"appends an entry of epoch {epoch} at {start}, unlike the leader of epoch {number}";
         }
-        node.Log = _log.Cut(log.End);    // equal, and shared
+        node.Log = _log.Cut(log.End);    // the same entries, but sharing memory with the leader's log
         return null;
     }
 
@@ -92,8 +92,8 @@ internal sealed class TracedEpoch(LeaderEpoch number)
     }
 
     /// <summary>
-    /// What a voter of this epoch has flushed may have been reported by now, and counts for ever. To be
-    /// called before it loses any of that, or leaves the epoch.
+    /// Assumes that the voter has reported its flushed entries, so the leader may count them from now on.
+    /// Call before the voter loses any of these entries or leaves the epoch.
     /// </summary>
     public void Report(TracedNode voter)
     {
@@ -103,7 +103,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
         }
     }
 
-    /// <summary>Whether the leader may call a part of its log committed.</summary>
+    /// <summary>Checks that the leader may commit this prefix of its log.</summary>
     public string? Commit(QuorumLog log, IReadOnlyList<TracedNode> voters)
     {
         foreach (var voter in voters.Where(voter => voter.Epoch == number))
@@ -123,8 +123,8 @@ internal sealed class TracedEpoch(LeaderEpoch number)
     private Offset ReportOf(NodeId voter) => _reported.GetValueOrDefault(voter.Value, Offset.Zero);
 
     /// <summary>
-    /// A candidate that was restarted may stand again in its epoch, with less; questions from before may
-    /// still be on their way.
+    /// Keeps the most up-to-date log that the candidate has advertised. After a restart it may request votes
+    /// with a shorter log, while its earlier requests are still in flight.
     /// </summary>
     private void Claim(TracedNode candidate)
     {

@@ -2,14 +2,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>What one node has done, as far as the next step must agree with it.</summary>
+/// <summary>A quorum node's state, reconstructed from its events in order to check the next event.</summary>
 internal sealed class TracedNode(NodeId id)
 {
     public NodeId Id { get; } = id;
 
     public LeaderEpoch Epoch { get; set; } = new(0);
 
-    /// <summary>It leads its epoch, and has since it was elected.</summary>
+    /// <summary>Whether the node won its current epoch and has not resigned or restarted since.</summary>
     public bool IsLeader { get; set; }
 
     public QuorumLog Log { get; set; } = QuorumLog.Empty;
@@ -20,7 +20,7 @@ internal sealed class TracedNode(NodeId id)
 
     public QuorumLog FlushedLog => Log.Cut(Flushed);
 
-    /// <summary>What is gone is not flushed either.</summary>
+    /// <summary>Truncates the log and caps the flushed offset at the new end.</summary>
     public void Cut(Offset end)
     {
         Log = Log.Cut(end);

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
 
-/// <summary>Some of up to 32 voters, who are numbered from 0.</summary>
+/// <summary>A bit set of voter ids from 0 to 31.</summary>
 public readonly record struct VoterSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);

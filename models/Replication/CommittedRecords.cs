@@ -4,31 +4,36 @@ using Testbed.Foundation;
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// All that leaders have ever called committed, and how far each replica agrees with it. That is kept up to
-/// date batch by batch, so that nobody ever compares whole logs.
+/// Tracks all batches that a partition's leaders have committed, and how far each replica matches them. It is
+/// updated batch by batch, so whole logs never need to be compared.
 /// </summary>
-/// <param name="replicas">All that there are, later ones too.</param>
+/// <param name="replicas">The partition's replicas. The caller may add more later.</param>
 internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> replicas)
 {
     private readonly TracedLog _log = new();
     private LeaderEpoch _committedIn = LeaderEpoch.None;
-    private LeaderEpoch _valid = new(0);    // the first epoch that counts: older ones ended uncleanly
-    private bool _isLost;                   // until the leader of an unclean election takes over
-    private bool _isAnew;                   // until it commits something
+    private LeaderEpoch _valid = new(0);    // the epoch of the last unclean election
+    private bool _isLost;                   // true from an unclean election until its leader takes over
+    private bool _isAnew;                   // true from then until that leader commits a new record
 
     public Offset End => _log.End;
 
     public bool IsCompacted { get; set; }
 
-    /// <summary>What is committed in this epoch counts no more, or not yet.</summary>
+    /// <summary>
+    /// Whether to ignore commits in this epoch, because it precedes an unclean election or that election's
+    /// leader has not taken over yet.
+    /// </summary>
     public bool IsOver(LeaderEpoch epoch) => _isLost || epoch < _valid;
 
-    /// <summary>Whatever the new leader has not may be lost, and what others commit as well.</summary>
+    /// <summary>
+    /// Allows the loss of records that the new leader lacks, including those that old leaders still commit.
+    /// </summary>
     public void OnUncleanElection(LeaderEpoch epoch) => (_valid, _isLost) = (epoch, true);
 
     /// <summary>
-    /// Returns a committed record that a new leader lacks, or null. One of an earlier epoch may come late,
-    /// and need not have what was committed since.
+    /// Returns the first committed offset that a new leader lacks, or null. A node may start leading an old
+    /// epoch late, and then need not have the records committed since.
     /// </summary>
     public Offset? OnLed(TracedReplica leader)
     {
@@ -48,7 +53,9 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
         return leader.Epoch > _committedIn ? FirstMissing(leader) : null;
     }
 
-    /// <summary>The replica has got a batch.</summary>
+    /// <summary>
+    /// Compares a batch that the replica has appended with the committed batch at that offset.
+    /// </summary>
     public void Compare(TracedReplica replica, TracedBatch batch)
     {
         if (batch.Start < End && _log.Find(batch.Start) is { } committed && !IsSame(batch, committed))
@@ -57,7 +64,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
         }
     }
 
-    /// <summary>What the replica has deleted agrees with nothing, and contradicts nothing.</summary>
+    /// <summary>Excludes the records below the replica's new log start offset from comparisons.</summary>
     public void OnDeletedBelow(TracedReplica replica, Offset start)
     {
         replica.Log.DeleteBelow(start);
@@ -71,13 +78,16 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
         }
     }
 
-    /// <summary>Null when the replica has everything, or nobody knows what that is.</summary>
+    /// <summary>
+    /// Returns the first committed offset that the replica lacks. Returns null if it lacks none, or if an
+    /// unclean election is in progress.
+    /// </summary>
     public Offset? FirstMissing(TracedReplica replica) =>
         !_isLost && replica.Agreed < End ? replica.Agreed : null;
 
     /// <summary>
-    /// The first record below the end that the replica has and nobody has committed, or that it does not
-    /// have. After an unclean election a new leader may know more to be committed than it has told.
+    /// Returns the first offset below the end that is uncommitted or that the replica lacks, or null. After
+    /// an unclean election, the new leader may treat more records as committed than it has reported.
     /// </summary>
     public Offset? FirstUnknown(TracedReplica replica, Offset end)
     {
@@ -86,8 +96,8 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     }
 
     /// <summary>
-    /// A leader has committed what it has below the end. Returns a record that is committed already, and is
-    /// another, or null.
+    /// Commits the leader's records below the end. Returns the first offset at which they conflict with
+    /// records committed earlier, or null.
     /// </summary>
     public Offset? Commit(TracedReplica leader, Offset end)
     {
@@ -110,7 +120,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     }
 
     /// <summary>
-    /// The first record in a range that two replicas have, and not the same one; null if none.
+    /// Returns the first offset in the range at which the replicas have different batches, or null.
     /// </summary>
     public Offset? Difference(TracedReplica one, TracedReplica other, Offset start, Offset end)
     {

@@ -4,12 +4,15 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What a decision must be after the one before, whatever is in the logs.</summary>
+/// <summary>
+/// Checks a controller's change of a partition's leader, ISR or ELR against the previous state. These rules
+/// do not depend on the content of the logs.
+/// </summary>
 internal static class DecisionRules
 {
-    /// <param name="before">Null before the first.</param>
-    /// <param name="next">Told now.</param>
-    /// <param name="term">The leader epoch of the one before: who has fetched in it.</param>
+    /// <param name="before">The previous state, or null for a new partition.</param>
+    /// <param name="next">The new state.</param>
+    /// <param name="term">The followers' fetch progress in the previous state's leader epoch.</param>
     public static BrokenPromise? Judge(PartitionDecision? before, PartitionDecision next, TracedTerm? term) =>
         JudgeAlone(next)
             ?? (before is null ? null : JudgeEpochs(before, next))
@@ -43,9 +46,10 @@ internal static class DecisionRules
                 : null;
 
     /// <summary>
-    /// Whoever comes into the ISR has fetched from the leader, unless it is elected for being eligible. It
-    /// may take over at once when that ends a reassignment which takes the partition away from its leader.
-    /// While nobody leads, those who were in sync stay for the next election where there is no ELR.
+    /// Checks that a replica that joins the ISR has caught up with the leader, unless it is elected from the
+    /// ELR. It may join and become leader in one change, if that completes a reassignment that removes the
+    /// old leader. A leaderless partition is exempt, because without ELR it keeps former ISR members for the
+    /// next election.
     /// </summary>
     private static BrokenPromise? JudgeNewcomers(
         PartitionDecision before, PartitionDecision next, TracedTerm term)

@@ -4,16 +4,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What the controllers have decided about a partition, as the metadata log has it.</summary>
-/// <param name="Leader">None while nobody leads.</param>
-/// <param name="LeaderEpoch">Counts elections.</param>
-/// <param name="PartitionEpoch">Counts decisions.</param>
-/// <param name="Replicas">Who has a copy, or is to get one.</param>
-/// <param name="Isr">Who is in sync.</param>
-/// <param name="Eligible">The ELR: who can lead as well (KIP-966).</param>
+/// <summary>A partition's state as the controller has committed it to the metadata log.</summary>
+/// <param name="Leader">The leader, or None if the partition has no leader.</param>
+/// <param name="LeaderEpoch">Increases with each election.</param>
+/// <param name="PartitionEpoch">Increases with each change of this state.</param>
+/// <param name="Replicas">The assigned replicas, including those that are being added.</param>
+/// <param name="Isr">The in-sync replicas.</param>
+/// <param name="Eligible">The eligible leader replicas (ELR, KIP-966).</param>
 /// <param name="IsUnclean">
-/// An unclean election was asked for, or its leader has not recovered yet (KIP-704): committed records may be
-/// lost.
+/// True if an unclean election was requested, or its leader has not recovered yet (KIP-704). Committed
+/// records may then be lost.
 /// </param>
 public sealed record PartitionDecision(
     NodeId Leader,
@@ -24,6 +24,6 @@ public sealed record PartitionDecision(
     IReadOnlyList<NodeId> Eligible,
     bool IsUnclean)
 {
-    /// <summary>Whoever may be elected without loss.</summary>
+    /// <summary>The replicas that can be elected without data loss.</summary>
     internal IReadOnlyList<NodeId> Members { get; } = [.. Isr.Concat(Eligible)];
 }

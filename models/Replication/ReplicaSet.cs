@@ -3,15 +3,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>Some of up to 32 replicas, who are numbered from 0.</summary>
+/// <summary>A bit set of replica ids from 0 to 31.</summary>
 public readonly record struct ReplicaSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);
 
-    /// <summary>The first <paramref name="count"/> of them.</summary>
+    /// <summary>Returns the set of ids from 0 to <paramref name="count"/> - 1.</summary>
     public static ReplicaSet First(int count) => new((1u << count) - 1);
 
-    /// <summary>Nobody is in no set.</summary>
     public bool Has(NodeId node) => node != NodeId.None && ((Bits >> node.Value) & 1) != 0;
 
     public ReplicaSet With(NodeId node) => new(Bits | (1u << node.Value));

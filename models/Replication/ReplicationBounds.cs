@@ -5,17 +5,20 @@ using Testbed.Models.Quorum;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>How large a world of replicas is.</summary>
-/// <param name="Epochs">Leader epochs, from 1. To have no leader takes one as well.</param>
-/// <param name="Records">In a log.</param>
-/// <param name="MinInSync">min.insync.replicas.</param>
+/// <summary>The limits that keep the state space of the replication model finite.</summary>
+/// <param name="Epochs">
+/// The highest leader epoch. Epochs start at 1, and a period without a leader also uses one.
+/// </param>
+/// <param name="Records">The maximum number of records in a log.</param>
+/// <param name="MinInSync">The value of min.insync.replicas.</param>
 public sealed record ReplicationBounds(int Epochs, int Records, int MinInSync)
 {
-    /// <summary>Of the partition. With more the world is too large to be visited.</summary>
+    /// <summary>The replication factor. With more replicas there are too many states to visit.</summary>
     public const int Replicas = 3;
 
     /// <summary>
-    /// Crashes that may lose what was not flushed. Null is any number, which needs no counting.
+    /// The maximum number of crashes, each of which may lose unflushed records. Null means no limit, and
+    /// states then omit the count.
     /// </summary>
     public int? Crashes { get; init; }
 

@@ -6,7 +6,8 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// What the controllers decide, who are one here: each method is one kind of step, with its conditions first.
+/// Generates the controller's steps in the replication model, which treats the quorum as a single controller.
+/// Each step method checks its preconditions, then adds the resulting states.
 /// </summary>
 internal sealed class ReplicationControllers(ReplicationBounds bounds, ReplicationRules rules)
 {
@@ -35,7 +36,8 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// AlterPartition is a compare-and-set: nothing was decided since the leader has asked.
+    /// AlterPartition is a compare-and-set. It applies only if the partition epoch has not changed since the
+    /// leader sent it.
     /// </summary>
     private void Alter(ReplicationState state, NodeId id, Steps steps)
     {
@@ -61,7 +63,7 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
         }
     }
 
-    /// <summary>Whether it is dead does not matter. A broker that stops cleanly is fenced as well.</summary>
+    /// <summary>Fences a broker, which may still be running. This also covers a clean shutdown.</summary>
     private void Fence(ReplicationState state, NodeId id, Steps steps)
     {
         var fenced = state with { Fenced = state.Fenced.With(id) };
@@ -70,8 +72,8 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// All that are in sync are held for dead at once. So do new controllers when some are, and they have not
-    /// heard of the others: those take part again with their first report.
+    /// Fences the whole ISR at once. A new controller does this if some ISR members are down and it has not
+    /// heard from the others. Those others are unfenced by their first heartbeat.
     /// </summary>
     private void FenceAll(ReplicationState state, NodeId id, Steps steps)
     {
@@ -89,8 +91,9 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// A node that is down is one that does nothing, so it starts again at once, and goes by what was decided
-    /// when it registered. Had it been elected in between, it might as well have been before the crash.
+    /// Crashes and restarts a broker in one step, because a broker that is down is equivalent to an idle one.
+    /// The broker starts with the partition state as of its registration. Electing it while it is down is
+    /// equivalent to electing it before the crash.
     /// </summary>
     private void Crash(ReplicationState state, NodeId id, QuorumLog log, Steps steps)
     {
@@ -120,9 +123,9 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// A request names the lives in which followers have caught up, and those are over (KIP-903). Leaders
-    /// may know what the follower had until they hear of it again; what they commit by that they might as
-    /// well have committed before the crash.
+    /// Invalidates the fetch offsets and AlterPartition requests that name a crashed follower, because its
+    /// broker epoch has changed (KIP-903). A real leader may keep the old offset until the next fetch. The
+    /// model omits this, because any resulting commit could also have happened before the crash.
     /// </summary>
     private ReplicationState Forget(ReplicationState state, NodeId id)
     {

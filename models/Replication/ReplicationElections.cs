@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// Who leads once the ISR has changed, or somebody takes part again (KIP-966): the leader if it can, else
-/// somebody in the ISR; if nobody is there, somebody eligible. Which one of them does not matter.
+/// Chooses the leader after an ISR change or after a broker is unfenced (KIP-966). The current leader stays
+/// if it is in the ISR. Otherwise any ISR member may be elected or, if the ISR is empty, any ELR member.
 /// </summary>
 internal sealed class ReplicationElections(ReplicationBounds bounds)
 {
-    /// <summary>What the controllers may decide, as far as there is room for it.</summary>
-    /// <param name="state">Who is fenced is as it will be.</param>
-    /// <param name="isr">The new one.</param>
+    /// <summary>Returns all possible next partition states within the model's epoch limit.</summary>
+    /// <param name="state">The current state, with the set of fenced brokers already updated.</param>
+    /// <param name="isr">The new ISR.</param>
     /// <param name="unreliable">Replicas that may have lost records.</param>
     public List<ReplicationPartition> Next(ReplicationState state, ReplicaSet isr, ReplicaSet unreliable)
     {
@@ -44,7 +44,8 @@ internal sealed class ReplicationElections(ReplicationBounds bounds)
     }
 
     /// <summary>
-    /// Who leaves the ISR stays eligible while that is too small for anything to be committed.
+    /// Returns the new ELR. A replica that leaves the ISR stays eligible while the ISR is too small to commit
+    /// records.
     /// </summary>
     private ReplicaSet Eligible(ReplicationPartition before, ReplicaSet isr, ReplicaSet unreliable) =>
         isr.Count >= bounds.MinInSync

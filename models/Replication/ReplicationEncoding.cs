@@ -8,14 +8,14 @@ using Testbed.Models.Quorum;
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// A state as bytes that do not depend on the numbers of nodes, as rules never ask for a number. What is
-/// known of each node alone is one number; nodes go in rising order of that, and those with the same in the
-/// order that gives the smallest bytes for what leaders know of the others. Of decisions it matters only
-/// whether a leader knows the last one.
+/// Serializes a state of the replication model independently of node ids, because no rule depends on an id.
+/// Each node's local state is packed into one number, and nodes are sorted by it. Equal nodes are put in the
+/// order that gives the smallest encoding of the leaders' ISRs and fetch offsets. The partition epoch is
+/// reduced to whether a leader knows the latest one.
 /// </summary>
 internal sealed class ReplicationEncoding
 {
-    private const int Bits = 3;    // for offsets and epochs
+    private const int Bits = 3;    // width of an offset or epoch
     private const int RelationsSize = ReplicationBounds.Replicas * (ReplicationBounds.Replicas + 3);
 
     private static readonly ImmutableArray<ImmutableArray<int>> Orders =
@@ -94,7 +94,9 @@ internal sealed class ReplicationEncoding
         return (bits << 1) + (node.Leading?.Decision == partition.Decision ? 1UL : 0);
     }
 
-    /// <summary>The epoch of each record, the last one lowest; no record has epoch 0.</summary>
+    /// <summary>
+    /// Packs the records' epochs, with the last record in the lowest bits. No record has epoch 0.
+    /// </summary>
     private static ulong Of(QuorumLog log)
     {
         var (bits, place) = (0UL, 0);

@@ -6,7 +6,7 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What followers and their leaders tell each other: each method is one kind of step.</summary>
+/// <summary>Generates the fetch request and fetch response steps of the replication model.</summary>
 internal sealed class ReplicationFollowing(ReplicationBounds bounds, ReplicationRules rules)
 {
     public void AddSteps(ReplicationState state, NodeId id, Steps steps)
@@ -25,7 +25,9 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
         }
     }
 
-    /// <summary>A fetch arrives: the leader compares the logs, and learns how far the follower is.</summary>
+    /// <summary>
+    /// The leader receives a fetch request, checks for divergence, and records the fetch offset.
+    /// </summary>
     private void Fetch(
         ReplicationState state,
         NodeId id,
@@ -49,8 +51,8 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
     }
 
     /// <summary>
-    /// The answer to a fetch arrives: one record, or where the logs part. An answer with many records is many
-    /// such steps.
+    /// The follower receives a fetch response with one record or with the diverging epoch. A response with
+    /// several records is modelled as several steps.
     /// </summary>
     private void Copy(ReplicationState state, NodeId id, NodeId peer, Steps steps)
     {
@@ -78,8 +80,9 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
     }
 
     /// <summary>
-    /// The leader says where the epoch of the follower's last record ends with it, or the one before; what
-    /// the follower has beyond that goes (KIP-279). It may take several rounds.
+    /// Truncates a diverging follower (KIP-279). The leader reports its end offset for the follower's last
+    /// epoch, or for the closest earlier epoch that it has. The follower removes everything after that.
+    /// Several rounds may be needed.
     /// </summary>
     private static QuorumLog CutToward(QuorumLog log, QuorumLog leader)
     {

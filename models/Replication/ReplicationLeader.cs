@@ -3,23 +3,25 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What a leader knows beside its log.</summary>
-/// <param name="Decision">The newest decision of the controllers that it has heard of.</param>
-/// <param name="Isr">By that decision.</param>
+/// <summary>The state that a broker has only while it leads the partition.</summary>
+/// <param name="Decision">The latest partition epoch that the leader knows.</param>
+/// <param name="Isr">The ISR in that partition epoch.</param>
 /// <param name="Fetched">
-/// By the numbers of nodes: up to where a follower has had the leader's log when it fetched, in this epoch;
-/// None before it has.
+/// Each follower's fetch offset in this leader epoch, indexed by node id. None before its first fetch.
 /// </param>
 public sealed record ReplicationLeader(int Decision, ReplicaSet Isr, ImmutableArray<Offset> Fetched)
 {
-    /// <summary>The ISR that it wants, until it hears of a decision; empty while it wants none.</summary>
+    /// <summary>The ISR that the leader has proposed, until it learns the result. Otherwise empty.</summary>
     public ReplicaSet Proposed { get; init; }
 
     /// <summary>
-    /// The ISR that a request on its way asks for. Right rules keep it equal to what is proposed.
+    /// The ISR in the AlterPartition request in flight. Unless a bug is enabled, it equals
+    /// <see cref="Proposed"/> as long as the request can succeed.
     /// </summary>
     public ReplicaSet Asked { get; init; }
 
-    /// <summary>Who may be in sync, whatever comes of the proposal (KIP-497).</summary>
+    /// <summary>
+    /// All replicas that may be in the ISR, whether or not the proposal succeeds (KIP-497).
+    /// </summary>
     public ReplicaSet MaximalIsr => Isr.Union(Proposed);
 }

@@ -7,7 +7,8 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// What brokers make of decisions, and leaders of what they know: each method is one kind of step.
+/// Generates the steps of the replication model in which a broker applies metadata, or a leader appends,
+/// commits or proposes an ISR.
 /// </summary>
 internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRules rules)
 {
@@ -26,8 +27,9 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// It may have missed decisions. What it does by an old one while there are newer, it might as well have
-    /// done before them: controllers do not look at logs.
+    /// The broker applies the latest partition state, and may skip earlier ones. Applying an outdated state
+    /// needs no step of its own. The broker could have done the same before the newer change, because the
+    /// controller never looks at logs.
     /// </summary>
     private void Learn(ReplicationState state, NodeId id, Steps steps)
     {
@@ -67,7 +69,8 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// What everybody has who may be in sync (KIP-497), and only if they are enough (KIP-966).
+    /// Commits the records that the whole maximal ISR has (KIP-497), but only if the ISR has at least
+    /// min.insync.replicas members (KIP-966).
     /// </summary>
     private void Commit(ReplicationState state, NodeId id, ReplicationLeader leading, Steps steps)
     {
@@ -98,8 +101,9 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// Followers leave whenever they lag, which is a matter of time. Who has missed a decision would ask in
-    /// vain, and does not.
+    /// Proposes every possible new ISR. Any follower may be removed, because lag depends on time and the
+    /// model has no clock. A leader with a stale partition epoch proposes nothing, because it would be
+    /// rejected.
     /// </summary>
     private void Propose(ReplicationState state, NodeId id, ReplicationLeader leading, Steps steps)
     {
@@ -129,8 +133,8 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// The high watermark may be older than the epoch, and less than what is committed: whoever was elected
-    /// has all of that, and whoever has everything from before the epoch has it too.
+    /// A follower must reach both the high watermark and the start of the leader epoch. A new leader's high
+    /// watermark may be below the committed offset, but all earlier commits are below its epoch start.
     /// </summary>
     private bool IsCaughtUp(ReplicationNode node, Offset fetched) =>
         fetched >= node.HighWatermark && (fetched >= node.EpochStart || rules.AdmitsBelowEpochStart);

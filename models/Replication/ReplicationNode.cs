@@ -3,26 +3,29 @@ using Testbed.Models.Quorum;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>A broker with a replica. It follows the leader of its epoch unless it leads.</summary>
+/// <summary>
+/// A broker's state in the replication model. It is either leader or follower in its epoch.
+/// </summary>
 public sealed record ReplicationNode
 {
-    /// <summary>The newest leader epoch that it has heard of.</summary>
+    /// <summary>The latest leader epoch that the broker knows.</summary>
     public LeaderEpoch Epoch { get; init; } = new(0);
 
-    /// <summary>Nothing of it is flushed: a crash may take any end away.</summary>
+    /// <summary>The replica's log. It is never flushed, so a crash may lose any suffix.</summary>
     public QuorumLog Log { get; init; } = QuorumLog.Empty;
 
-    /// <summary>Records below are committed, as far as it knows.</summary>
+    /// <summary>The offset below which the broker knows that records are committed.</summary>
     public Offset HighWatermark { get; init; }
 
-    /// <summary>Null while it follows.</summary>
+    /// <summary>The leader state, or null on a follower.</summary>
     public ReplicationLeader? Leading { get; init; }
 
     /// <summary>
-    /// Itself before its last crash, where a mistake makes that matter: fetches of then may be on their way.
+    /// The broker's state before its last crash, from which fetches may still be in flight. Set only with
+    /// <see cref="ReplicationRules.CountsEarlierLives"/>.
     /// </summary>
     public ReplicationNode? Earlier { get; init; }
 
-    /// <summary>Where the first record of its epoch is or will be, if it leads.</summary>
+    /// <summary>On a leader, the start offset of its leader epoch.</summary>
     internal Offset EpochStart => Log.UpTo(new LeaderEpoch(Epoch.Value - 1)).End;
 }

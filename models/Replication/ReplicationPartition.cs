@@ -2,15 +2,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What the controllers have decided.</summary>
-/// <param name="Leader">None while nobody can lead.</param>
-/// <param name="LeaderEpoch">Counts elections, and ends of leaders without one.</param>
+/// <summary>The partition's state at the controller.</summary>
+/// <param name="Leader">The leader, or None if no replica can be elected.</param>
+/// <param name="LeaderEpoch">Increases with each leader change, including a change to no leader.</param>
 /// <param name="Decision">
-/// The partition epoch: counts decisions. It is compared, and never counted up to.
+/// The partition epoch, which increases with each change. It is only compared and has no limit.
 /// </param>
-/// <param name="Isr">Who is in sync, the leader among them.</param>
+/// <param name="Isr">The in-sync replicas, including the leader.</param>
 /// <param name="Eligible">
-/// The ELR: who has all committed records as well, because nothing is committed while the ISR is so small.
+/// The ELR. These replicas also have all committed records, because nothing is committed while the ISR is
+/// below min.insync.replicas.
 /// </param>
 public sealed record ReplicationPartition(
     NodeId Leader, LeaderEpoch LeaderEpoch, int Decision, ReplicaSet Isr, ReplicaSet Eligible);

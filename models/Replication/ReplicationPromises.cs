@@ -3,7 +3,9 @@ using Testbed.Models.Quorum;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What replication promises, as questions about one state and one step.</summary>
+/// <summary>
+/// The invariants of partition replication. Each method describes a violation, or returns null.
+/// </summary>
 public static class ReplicationPromises
 {
     public static string? Judge(ReplicationState state, ReplicationBounds bounds)
@@ -19,7 +21,7 @@ public static class ReplicationPromises
         return JudgePartition(state.Partition, bounds, state.Crashes);
     }
 
-    /// <summary>One sequence is committed, and it only grows.</summary>
+    /// <summary>Checks that a commit never replaces a record that was committed earlier.</summary>
     public static string? Judge(ReplicationState before, ReplicationStep step, ReplicationState after)
     {
         var common = after[step.Node].Log.CommonEnd(before.Committed);
@@ -28,7 +30,7 @@ public static class ReplicationPromises
             : null;
     }
 
-    /// <summary>Whoever may be elected has everything that is committed.</summary>
+    /// <summary>Checks that a replica in the ISR or ELR has all committed records.</summary>
     private static string? JudgeReplica(ReplicationState state, NodeId id)
     {
         var (isr, eligible) = (state.Partition.Isr, state.Partition.Eligible);
@@ -48,7 +50,8 @@ public static class ReplicationPromises
             : null;
 
     /// <summary>
-    /// With fewer crashes than min.insync.replicas somebody can always lead, as soon as it takes part.
+    /// Checks that the leader is in the ISR. After fewer crashes than min.insync.replicas, some replica must
+    /// also remain electable once it is unfenced.
     /// </summary>
     private static string? JudgePartition(
         ReplicationPartition partition, ReplicationBounds bounds, int crashes)

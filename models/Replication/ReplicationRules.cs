@@ -1,69 +1,71 @@
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// Mistakes that the specification can be told to make, each of which somebody has made in earnest. The
-/// default makes none.
+/// Bugs that tests can enable in the replication model, to show that the model checker finds them. Each has
+/// occurred in practice. All are off by default.
 /// </summary>
 public sealed record ReplicationRules
 {
-    /// <summary>A leader commits what one follower in sync has, and does not wait for the others.</summary>
+    /// <summary>A leader commits records as soon as one in-sync follower has them.</summary>
     public bool CommitsWithoutAll { get; init; }
 
-    /// <summary>A leader commits also while fewer than min.insync.replicas are in sync (KIP-966).</summary>
+    /// <summary>A leader commits while the ISR is smaller than min.insync.replicas (KIP-966).</summary>
     public bool CommitsBelowMinInSync { get; init; }
 
     /// <summary>
-    /// Who is about to come into the ISR is not waited for until the leader hears of it (KIP-497).
+    /// A leader does not wait for a replica that is joining the ISR until the change is confirmed (KIP-497).
     /// </summary>
     public bool CommitsWithoutNewcomers { get; init; }
 
     /// <summary>
-    /// Who is to leave the ISR is not waited for, though it may still be elected (KIP-497).
+    /// A leader stops waiting for a replica as soon as it proposes the removal, although the replica can
+    /// still be elected (KIP-497).
     /// </summary>
     public bool ShrinksAtOnce { get; init; }
 
-    /// <summary>A follower of a new leader cuts its log at its own high watermark (KIP-101).</summary>
+    /// <summary>After a leader change, a follower truncates to its own high watermark (KIP-101).</summary>
     public bool TruncatesToHighWatermark { get; init; }
 
     /// <summary>
-    /// A follower believes the high watermark of an answer that says that the logs part (KAFKA-14704).
+    /// A follower takes the high watermark from a response with a diverging epoch (KAFKA-14704).
     /// </summary>
     public bool BelievesBeforeTruncating { get; init; }
 
-    /// <summary>A leader notes where a follower's log ends before it has compared it (KAFKA-13141).</summary>
+    /// <summary>
+    /// A leader records a follower's fetch offset before checking for divergence (KAFKA-13141).
+    /// </summary>
     public bool CountsDivergingLogs { get; init; }
 
-    /// <summary>A leader takes fetches of other leader epochs (KIP-320).</summary>
+    /// <summary>A leader accepts fetches from other leader epochs (KIP-320).</summary>
     public bool CountsOtherEpochs { get; init; }
 
-    /// <summary>
-    /// What a leader knows of a follower outlives the follower's crash, and lets it into the ISR (KIP-903).
-    /// </summary>
+    /// <summary>A follower joins the ISR based on a fetch offset from before its crash (KIP-903).</summary>
     public bool AdmitsEarlierLives { get; init; }
 
     /// <summary>
-    /// A fetch from before the follower's crash comes late, and counts as soon as the follower is in the ISR
-    /// again (KAFKA-14617).
+    /// A leader counts a delayed fetch from before the follower's crash, once the follower is back in the ISR
+    /// (KAFKA-14617).
     /// </summary>
     public bool CountsEarlierLives { get; init; }
 
     /// <summary>
-    /// A new leader lets in who has what it believes committed, which is less than what is committed.
+    /// A new leader adds a follower to the ISR at its stale high watermark, although more records are
+    /// committed.
     /// </summary>
     public bool AdmitsBelowEpochStart { get; init; }
 
-    /// <summary>The controllers let fenced brokers into the ISR (KIP-841).</summary>
+    /// <summary>The controller lets fenced brokers join the ISR (KIP-841).</summary>
     public bool AdmitsFenced { get; init; }
 
-    /// <summary>The controllers take a new ISR whatever they have decided since it was asked for.</summary>
+    /// <summary>The controller accepts AlterPartition without checking the partition epoch.</summary>
     public bool AltersWithoutComparing { get; init; }
 
     /// <summary>
-    /// A leader that was refused an ISR counts it no more, though it has asked twice and the other request is
-    /// still on its way.
+    /// A leader forgets a proposed ISR after a rejection, although a duplicate of the request is still in
+    /// flight.
     /// </summary>
     public bool ForgetsEarlierRequests { get; init; }
 
-    /// <summary>A replica that may have lost records stays eligible (KIP-966).</summary>
+    /// <summary>A replica that may have lost records in a crash stays in the ELR (KIP-966).</summary>
     public bool KeepsUncleanReplicas { get; init; }
 }

@@ -9,18 +9,18 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// How Kafka keeps one partition on several brokers: followers fetch from a leader, the leader commits what
-/// all in sync have, and the controllers decide who leads and who is in sync (KIP-101, 279, 320, 497, 841,
-/// 903, 966). Elections are clean: a partition that nobody can lead waits. There are no messages: a node does
-/// a step by looking at its peer, and a message that is late, lost or comes twice is the same as steps that
-/// are taken late, never or once.
+/// A model of the replication of one partition (KIP-101, 279, 320, 497, 841, 903, 966). Followers fetch, the
+/// leader commits the records that the whole ISR has, and the controller sets the leader and the ISR. There
+/// are no unclean elections, so a partition without an electable replica stays offline.
+/// The model has no messages; a node reads its peer's state directly. A late, lost or duplicated message is
+/// equivalent to a step taken late, never or once.
 /// <list type="bullet">
-/// <item>A fetch and its answer are two steps. While a follower waits its log does not change unless it hears
-/// of another epoch, and then the answer means nothing to it. A fetch that comes late says what it would have
-/// said sooner.</item>
-/// <item>Whoever has missed decisions is as good as somebody who was quicker with all that it did.</item>
-/// <item>A request for another ISR is there until a decision or a refusal. A request that has an answer does
-/// not come again, which brokers have to see to.</item>
+/// <item>A fetch request and its response are two steps. A waiting follower's log changes only in a new
+/// epoch, and then it ignores the response. A delayed fetch therefore has the same content as a prompt
+/// one.</item>
+/// <item>A broker that acts on stale metadata is equivalent to one that acted before the change.</item>
+/// <item>An AlterPartition request stays in flight until the partition changes or the request is rejected.
+/// Real brokers must ensure that a request is not applied again after its response.</item>
 /// </list>
 /// </summary>
 public sealed class ReplicationSpecification(ReplicationBounds bounds, ReplicationRules rules)
@@ -31,7 +31,9 @@ public sealed class ReplicationSpecification(ReplicationBounds bounds, Replicati
     private readonly ReplicationFollowing _following = new(bounds, rules);
     private readonly ReplicationEncoding _encoding = new();
 
-    /// <summary>Everybody is in sync, and node 0 is about to hear that it leads.</summary>
+    /// <summary>
+    /// Initially all replicas are in the ISR, and node 0 is about to learn that it is the leader.
+    /// </summary>
     public ReplicationState Start { get; } = new(
         new ReplicationPartition(
             new NodeId(0), new LeaderEpoch(1), 0, ReplicaSet.First(ReplicationBounds.Replicas), default),

@@ -4,12 +4,17 @@ using Testbed.Models.Quorum;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>Controllers and brokers, and what somebody who sees them all knows.</summary>
-/// <param name="Partition">As the controllers have decided.</param>
-/// <param name="Nodes">By number.</param>
-/// <param name="Fenced">Brokers that the controllers hold for dead, or that have not caught up yet.</param>
-/// <param name="Committed">Every record that a leader has ever called committed.</param>
-/// <param name="Crashes">How many there were, where they are limited.</param>
+/// <summary>
+/// One state of the replication model: the controller, the brokers, and global facts that the invariants
+/// need.
+/// </summary>
+/// <param name="Partition">The partition's state at the controller.</param>
+/// <param name="Nodes">The brokers, indexed by node id.</param>
+/// <param name="Fenced">
+/// The brokers that the controller considers down, or that have not caught up yet.
+/// </param>
+/// <param name="Committed">All records that any leader has committed.</param>
+/// <param name="Crashes">The number of crashes so far. Counted only if crashes are limited.</param>
 public sealed record ReplicationState(
     ReplicationPartition Partition,
     ImmutableArray<ReplicationNode> Nodes,

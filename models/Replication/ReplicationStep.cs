@@ -2,13 +2,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What one broker does, or the controllers do with it.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Node">Whose step it is.</param>
-/// <param name="Peer">The leader in question, or None.</param>
+/// <summary>One step of a broker or of the controller in the replication model.</summary>
+/// <param name="Kind">The kind of step.</param>
+/// <param name="Node">The broker that acts, or that the controller acts on.</param>
+/// <param name="Peer">The leader involved, or None.</param>
 /// <param name="Epoch">The node's leader epoch.</param>
-/// <param name="End">The offset in question.</param>
-/// <param name="Isr">The ISR in question.</param>
+/// <param name="End">The new high watermark for Commit, otherwise the node's log end offset.</param>
+/// <param name="Isr">The ISR that is proposed, learned or in effect.</param>
 public readonly record struct ReplicationStep(
     ReplicationStepKind Kind, NodeId Node, NodeId Peer, LeaderEpoch Epoch, Offset End, ReplicaSet Isr)
 {

@@ -1,40 +1,41 @@
 namespace Testbed.Models.Replication;
 
+/// <summary>The kinds of steps in the replication model.</summary>
 public enum ReplicationStepKind
 {
-    /// <summary>Appends a record as leader.</summary>
+    /// <summary>The leader appends a record.</summary>
     Append,
 
-    /// <summary>Its fetch reaches the leader.</summary>
+    /// <summary>The follower's fetch request reaches the leader.</summary>
     Fetch,
 
-    /// <summary>The answer to its fetch reaches it.</summary>
+    /// <summary>The follower receives the fetch response.</summary>
     Copy,
 
-    /// <summary>Moves its high watermark as leader.</summary>
+    /// <summary>The leader advances its high watermark.</summary>
     Commit,
 
-    /// <summary>Hears what the controllers have decided last.</summary>
+    /// <summary>The broker applies the latest partition state from the controller.</summary>
     Learn,
 
-    /// <summary>Asks the controllers for another ISR (AlterPartition).</summary>
+    /// <summary>The leader proposes a new ISR with AlterPartition.</summary>
     Propose,
 
-    /// <summary>Gets it.</summary>
+    /// <summary>The controller accepts the proposed ISR.</summary>
     Alter,
 
-    /// <summary>Does not get it.</summary>
+    /// <summary>The controller rejects the proposed ISR.</summary>
     Refuse,
 
-    /// <summary>Is held for dead by the controllers.</summary>
+    /// <summary>The controller fences the broker.</summary>
     Fence,
 
-    /// <summary>Leads, and is held for dead with all that are in sync.</summary>
+    /// <summary>The controller fences the leader together with the rest of the ISR.</summary>
     FenceAll,
 
-    /// <summary>Takes part again.</summary>
+    /// <summary>The controller unfences the broker.</summary>
     Unfence,
 
-    /// <summary>Crashes, starts again, and registers without a marker that it was stopped cleanly.</summary>
+    /// <summary>The broker crashes, restarts, and registers without a clean shutdown marker.</summary>
     Crash,
 }

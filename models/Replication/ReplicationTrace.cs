@@ -6,48 +6,47 @@ using Testbed.Models.Histories;
 namespace Testbed.Models.Replication;
 
 /// <summary>
-/// Judges what controllers decide and brokers do about one partition, from its creation to its deletion,
-/// and without any limit. Things are told in the order in which they happen, and a decision before anybody
-/// goes by it. Each method returns what is wrong, or null; after something wrong, what it says of later
-/// steps means nothing.
+/// Checks the controller and broker events of one partition from creation to deletion, for runs of any
+/// length. Report events in the order in which they happen, and a metadata change before any broker acts on
+/// it. Each method returns the violation, or null; results after the first violation are meaningless.
 /// <code>
 ///   I1   a new leader has every committed record
-///   I2   so has everybody who is in sync or eligible, unless it has just been restarted
-///   I3   a leader waits for whoever is eligible
-///   I4   one sequence is committed, and in an epoch the high watermark only rises
-///   I5   a leader waits for whoever is in sync, and counts what a follower has
-///   I6   what producers are told to be committed is
-///   I8   who comes into the ISR has caught up with its leader
-///   I9   the leader is in sync; who is in sync or eligible is a replica, and not both
-///   I12  a follower believes committed what is, and leaders truncate nothing
-///   I13  a leader was in sync or eligible, or the election is unclean and says so
-///   I14  a new replica is not in sync before it has copied anything
-///   C1   one leader in an epoch
-///   C2   epochs never go back
-///   L1   batches are appended at the end of a log
+///   I2   every ISR or ELR member has every committed record, unless it has just restarted
+///   I3   a leader commits only records that all ELR members have
+///   I4   committed records never change, and the high watermark only rises within an epoch
+///   I5   a leader waits for the whole ISR, and counts only records that a follower really has
+///   I6   records acknowledged with acks=all are committed
+///   I8   a replica that joins the ISR has caught up with the leader
+///   I9   the leader is in the ISR; the ISR and the ELR are disjoint subsets of the replicas
+///   I12  a follower's high watermark covers only committed records, and a leader never truncates
+///   I13  a leader comes from the ISR or ELR, unless the election is flagged as unclean
+///   I14  a new replica does not join the ISR before it has fetched
+///   C1   an epoch has at most one leader
+///   C2   epochs never decrease
+///   L1   batches are appended at the log end
 /// </code>
 /// </summary>
 /// <remarks>
-/// Legal are, and no promise speaks of them: a leader that does not know yet that it is replaced, and
-/// commits what its old ISR has fetched; a follower of such a leader, neither in sync nor eligible, that
-/// truncates committed records; a high watermark that is lower after an election or a restart; fetches that
-/// come late or twice.
+/// The following cases are legal. A leader that does not know that it was replaced may commit records that
+/// its old ISR has fetched. A follower of that leader may truncate committed records, if it is in neither the
+/// ISR nor the ELR. The high watermark may be lower after an election or a restart. Fetches may be delayed or
+/// duplicated.
 /// </remarks>
 public sealed class ReplicationTrace
 {
     private readonly SortedDictionary<int, TracedReplica> _replicas = [];
-    private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];    // looked up, never walked
+    private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];    // never enumerated
     private readonly CommittedRecords _committed;
     private PartitionDecision? _decision;
 
     public ReplicationTrace() => _committed = new CommittedRecords(_replicas);
 
-    /// <summary>Everything below is committed, whoever knows it.</summary>
+    /// <summary>The end offset of the records that any leader has committed.</summary>
     public Offset Committed => _committed.End;
 
     /// <summary>
-    /// Somebody cleans the log: a batch may have fewer records in one copy than in another. What is committed
-    /// is compared by epochs alone from then on.
+    /// Whether the log is compacted, so that a batch may have fewer records on one replica than on another.
+    /// Batches are then compared only by leader epoch.
     /// </summary>
     public bool IsCompacted
     {
@@ -55,9 +54,7 @@ public sealed class ReplicationTrace
         set => _committed.IsCompacted = value;
     }
 
-    /// <summary>
-    /// The controllers have decided, and it is committed in the metadata log. Each decision once.
-    /// </summary>
+    /// <summary>Call once for each partition change that is committed to the metadata log.</summary>
     public BrokenPromise? OnDecided(PartitionDecision decision)
     {
         var before = _decision;
@@ -71,7 +68,7 @@ public sealed class ReplicationTrace
         return DecisionRules.Judge(before, decision, term) ?? JudgeMembers();
     }
 
-    /// <summary>The node takes up leadership of the epoch, with a log that ends there.</summary>
+    /// <summary>The node has become leader of the epoch, which starts at its log end offset.</summary>
     public BrokenPromise? OnLed(NodeId node, LeaderEpoch epoch, Offset epochStart)
     {
         var replica = Replica(node);
@@ -87,7 +84,7 @@ public sealed class ReplicationTrace
             : JudgeMember(replica);
     }
 
-    /// <summary>The node has heard that another leads this epoch, or nobody does.</summary>
+    /// <summary>The node has learned of an epoch with another leader, or with no leader.</summary>
     public BrokenPromise? OnFollowed(NodeId node, LeaderEpoch epoch)
     {
         var replica = Replica(node);
@@ -99,7 +96,7 @@ public sealed class ReplicationTrace
         return JudgeMember(replica);
     }
 
-    /// <summary>A batch is at the end of the node's log, whoever has made it.</summary>
+    /// <summary>The node has appended a batch, as leader or as follower.</summary>
     public BrokenPromise? OnAppended(NodeId node, Offset start, Offset end, LeaderEpoch epoch, uint crc)
     {
         var replica = Replica(node);
@@ -118,7 +115,8 @@ public sealed class ReplicationTrace
     }
 
     /// <summary>
-    /// Everything below is with the disk, in its cache at least: from now on it may be counted.
+    /// The node has written all records below the offset, at least to the page cache. The leader may now
+    /// count them as replicated.
     /// </summary>
     public BrokenPromise? OnWritten(NodeId node, Offset end)
     {
@@ -126,7 +124,9 @@ public sealed class ReplicationTrace
         return null;
     }
 
-    /// <summary>The log is cut, or emptied to go on elsewhere: it covers what is between.</summary>
+    /// <summary>
+    /// The log was truncated, or emptied to restart at another offset. It now covers [start, end).
+    /// </summary>
     public BrokenPromise? OnTruncated(NodeId node, Offset start, Offset end)
     {
         var replica = Replica(node);
@@ -136,7 +136,9 @@ public sealed class ReplicationTrace
             : JudgeMember(replica);
     }
 
-    /// <summary>The leader counts the follower's log as equal to its own below the end.</summary>
+    /// <summary>
+    /// The leader has accepted a fetch, and assumes that the follower's log matches its own below the offset.
+    /// </summary>
     public BrokenPromise? OnFetched(NodeId leader, NodeId follower, LeaderEpoch epoch, Offset end)
     {
         var (replica, other) = (Replica(leader), Replica(follower));
@@ -145,7 +147,7 @@ public sealed class ReplicationTrace
         term.OnFetched(follower, end);
         if (other.Epoch == LeaderEpoch.None || epoch <= other.RestartedIn || epoch < other.Epoch)
         {
-            return null;    // the fetch is from before, when that may have been so
+            return null;    // a delayed fetch, which may have been correct when it was sent
         }
         if (epoch > other.Epoch)
         {
@@ -162,9 +164,7 @@ public sealed class ReplicationTrace
             : null;
     }
 
-    /// <summary>
-    /// The node holds all below for committed: as leader of the epoch, or because it was told.
-    /// </summary>
+    /// <summary>The node has set its high watermark, as leader or from a fetch response.</summary>
     public BrokenPromise? OnCommitted(NodeId node, LeaderEpoch epoch, Offset highWatermark)
     {
         var replica = Replica(node);
@@ -193,7 +193,9 @@ public sealed class ReplicationTrace
             : JudgeMembers();
     }
 
-    /// <summary>A producer with acks=all is told that everything below the end is committed.</summary>
+    /// <summary>
+    /// The leader has acknowledged the records below the offset to a producer with acks=all.
+    /// </summary>
     public BrokenPromise? OnAcknowledged(NodeId leader, LeaderEpoch epoch, Offset end)
     {
         var replica = Replica(leader);
@@ -203,8 +205,8 @@ public sealed class ReplicationTrace
     }
 
     /// <summary>
-    /// The node has opened its log after a crash or a stop, or for the first time. Anything that was not
-    /// synced may be gone.
+    /// The node has opened its log, for the first time or after a crash or shutdown. Unsynced records may
+    /// have been lost.
     /// </summary>
     public BrokenPromise? OnRestarted(NodeId node, Offset start, Offset end)
     {
@@ -215,7 +217,7 @@ public sealed class ReplicationTrace
         return null;
     }
 
-    /// <summary>Retention or DeleteRecords has moved the log's start.</summary>
+    /// <summary>Retention or DeleteRecords has advanced the log start offset.</summary>
     public BrokenPromise? OnDeletedBelow(NodeId node, Offset start)
     {
         _committed.OnDeletedBelow(Replica(node), start);
@@ -223,8 +225,9 @@ public sealed class ReplicationTrace
     }
 
     /// <summary>
-    /// Whoever was in sync or eligible by the last decision in the leader's epoch, the leader has to wait
-    /// for: others come in only when it asks for them, and it stops waiting only when they are out.
+    /// Checks that the leader has waited for all ISR and ELR members of the latest partition state in its
+    /// epoch. This holds even if it has not seen that state. Replicas join only at its request, and it waits
+    /// for a leaving replica until the removal is confirmed.
     /// </summary>
     private BrokenPromise? JudgeCounted(TracedReplica leader, Offset end)
     {

@@ -3,11 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>Batches in rising order. Some may be missing: compaction leaves them out.</summary>
+/// <summary>The batches of a log in offset order, as reported by events. Compaction may leave gaps.</summary>
 internal sealed class TracedLog
 {
     private readonly List<TracedBatch> _batches = [];
-    private int _deleted;    // so many at the front are gone
+    private int _deleted;    // the number of deleted batches still at the front of the list
 
     public Offset End { get; private set; }
 
@@ -17,7 +17,7 @@ internal sealed class TracedLog
         End = batch.End;
     }
 
-    /// <summary>Nothing is left at or above the end; what comes next comes there.</summary>
+    /// <summary>Sets the log end offset, and removes all batches at or above it.</summary>
     public void EndAt(Offset end)
     {
         var count = IndexOf(end);
@@ -26,7 +26,9 @@ internal sealed class TracedLog
         End = end;
     }
 
-    /// <summary>Lists are made shorter only now and then, so that a deletion costs nothing.</summary>
+    /// <summary>
+    /// Shrinks the list only when more than half of it is deleted, so that deletion stays cheap.
+    /// </summary>
     public void DeleteBelow(Offset start)
     {
         _deleted = int.Max(_deleted, IndexOf(start));
@@ -37,7 +39,7 @@ internal sealed class TracedLog
         }
     }
 
-    /// <summary>The batch that begins there, or null.</summary>
+    /// <summary>Returns the batch with this base offset, or null.</summary>
     public TracedBatch? Find(Offset start)
     {
         var index = IndexOf(start);
@@ -46,7 +48,7 @@ internal sealed class TracedLog
             : null;
     }
 
-    /// <summary>Batches that begin in a range.</summary>
+    /// <summary>Returns the batches whose base offset is in [start, end).</summary>
     public IEnumerable<TracedBatch> Between(Offset start, Offset end)
     {
         for (var i = int.Max(_deleted, IndexOf(start)); i < _batches.Count && _batches[i].Start < end; i++)
@@ -55,7 +57,10 @@ internal sealed class TracedLog
         }
     }
 
-    /// <summary>Of the first batch that does not begin below. The last ones are asked for most.</summary>
+    /// <summary>
+    /// Returns the index of the first batch that starts at or above the offset. Checks the log end first,
+    /// because most lookups are there.
+    /// </summary>
     private int IndexOf(Offset start)
     {
         var (low, high) = (0, _batches.Count);

@@ -2,36 +2,40 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>What one node has done with its copy, as far as the next step must agree with it.</summary>
+/// <summary>A replica's state, reconstructed from its events in order to check the next event.</summary>
 internal sealed class TracedReplica(NodeId id)
 {
     public NodeId Id { get; } = id;
 
     public TracedLog Log { get; } = new();
 
-    /// <summary>Below, its log is with the disk, at least in the cache.</summary>
+    /// <summary>The offset below which the log is written, at least to the page cache.</summary>
     public Offset Written { get; set; }
 
-    /// <summary>In which it leads or follows; None after a restart, until it does.</summary>
+    /// <summary>The current leader epoch. None after a restart, until the replica leads or follows.</summary>
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.None;
 
     public bool IsLeader { get; private set; }
 
-    /// <summary>The newest that it told of as leader of its epoch.</summary>
+    /// <summary>The last high watermark that the replica reported as leader of this epoch.</summary>
     public Offset HighWatermark { get; set; }
 
     /// <summary>
-    /// It may have lost records, and the controllers may not know that yet: nobody can count on it.
+    /// True just after a restart, when the replica may have lost records without the controller knowing yet.
     /// </summary>
     public bool IsInDoubt { get; private set; }
 
-    /// <summary>Fetches of this epoch may come from before a restart.</summary>
+    /// <summary>
+    /// The latest epoch before a restart. Fetches up to this epoch may predate the restart.
+    /// </summary>
     public LeaderEpoch RestartedIn { get; private set; } = LeaderEpoch.None;
 
-    /// <summary>Where the first record is that differs from the committed one; null if none does.</summary>
+    /// <summary>The first offset at which the log differs from the committed records, or null.</summary>
     public Offset? Differs { get; set; }
 
-    /// <summary>It has what is committed, up to here or to the end of that.</summary>
+    /// <summary>
+    /// Below this offset the log has every committed record. It may exceed the committed end.
+    /// </summary>
     public Offset Agreed => Differs ?? Log.End;
 
     public void Enter(LeaderEpoch epoch, bool isLeader)
@@ -47,7 +51,9 @@ internal sealed class TracedReplica(NodeId id)
         IsInDoubt = true;
     }
 
-    /// <summary>Its log is cut, or goes on empty where it had nothing yet.</summary>
+    /// <summary>
+    /// Truncates the log to the offset, or moves its end forward to the offset without records.
+    /// </summary>
     public void EndAt(Offset end)
     {
         Written = end > Log.End ? end : Offset.Min(Written, end);
@@ -55,13 +61,13 @@ internal sealed class TracedReplica(NodeId id)
         Differs = Differs >= end ? null : Differs;
     }
 
-    /// <summary>It has nothing, and goes on there: no record it had matters any more.</summary>
+    /// <summary>Restarts the log empty at the offset, and forgets any earlier divergence.</summary>
     public void BeginAnewAt(Offset start)
     {
         EndAt(start);
         Differs = null;
     }
 
-    /// <summary>Its batch at this place is not the committed one.</summary>
+    /// <summary>Notes that the replica's batch at this offset differs from the committed batch.</summary>
     public void Differ(Offset at) => Differs = Offset.Min(Differs ?? at, at);
 }

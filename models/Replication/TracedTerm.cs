@@ -3,26 +3,26 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>One leader epoch.</summary>
+/// <summary>Tracks a partition's state and its followers' fetch offsets during one leader epoch.</summary>
 internal sealed class TracedTerm
 {
-    private readonly Dictionary<NodeId, Offset> _fetched = [];    // looked up, never walked
+    private readonly Dictionary<NodeId, Offset> _fetched = [];    // never enumerated
 
-    /// <summary>The last decision in this epoch; null when it was not told.</summary>
+    /// <summary>The latest partition state in this epoch, or null if none was reported.</summary>
     public PartitionDecision? Decision { get; set; }
 
-    /// <summary>Where the leader's log ended when it took over; null before.</summary>
+    /// <summary>The leader's log end offset when it took over, or null until then.</summary>
     public Offset? Start { get; set; }
 
-    /// <summary>How much the leader has ever counted on; None before the follower has fetched.</summary>
+    /// <summary>
+    /// Returns the follower's highest accepted fetch offset, or None before its first fetch.
+    /// </summary>
     public Offset Fetched(NodeId follower) => _fetched.GetValueOrDefault(follower, Offset.None);
 
     public void OnFetched(NodeId follower, Offset end) =>
         _fetched[follower] = Offset.Max(Fetched(follower), end);
 
-    /// <summary>
-    /// Somebody in sync or eligible that the leader cannot count on up to the end, or null.
-    /// </summary>
+    /// <summary>Returns an ISR or ELR member that has not fetched up to the offset, or null.</summary>
     public NodeId? FirstBehind(NodeId leader, Offset end)
     {
         foreach (var member in Decision?.Members ?? [])
@@ -35,6 +35,6 @@ internal sealed class TracedTerm
         return null;
     }
 
-    /// <summary>Whether the follower may come into the ISR.</summary>
+    /// <summary>Whether the follower has reached the start of the epoch, and so may join the ISR.</summary>
     public bool HasCaughtUp(NodeId follower) => Start is { } start && Fetched(follower) >= start;
 }

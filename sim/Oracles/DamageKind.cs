@@ -1,14 +1,14 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a disk has lost, at most.</summary>
+/// <summary>The most data that a damaged disk may have lost.</summary>
 public enum DamageKind
 {
-    /// <summary>Anything that it was given.</summary>
+    /// <summary>Any data may be lost, even synced data.</summary>
     Anything,
 
-    /// <summary>One bit has turned over.</summary>
+    /// <summary>One bit was flipped.</summary>
     OneBit,
 
-    /// <summary>What was not synced, where more was promised of it.</summary>
+    /// <summary>Unsynced data may be lost in a situation where it should have survived.</summary>
     Unsynced,
 }

@@ -4,21 +4,21 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Disks that do not keep what they are given: bits rot on them, or they say that they have synced and have
-/// not. Whoever damages a disk notes it here; from then on oracles ask of it only what still holds.
+/// Records which simulated disks are damaged, for example by bit flips or by syncs that falsely report
+/// success. A fault registers the damage here, and oracles then skip the checks that can no longer hold.
 /// </summary>
 public sealed class DamageLedger
 {
     private readonly SortedDictionary<(int Node, string Disk), (Instant At, int Bits, bool Forgets)> _disks =
         [];
 
-    /// <summary>Some disk of the world is not to be relied on.</summary>
+    /// <summary>Whether any disk in the simulation is damaged.</summary>
     public bool IsAny => _disks.Count > 0;
 
-    /// <summary>Something happens now to the disk that makes it unreliable, from now on.</summary>
-    /// <param name="disk">The disk.</param>
-    /// <param name="now">Of the world.</param>
-    /// <param name="kind">What it loses.</param>
+    /// <summary>Marks a disk as damaged for the rest of the run.</summary>
+    /// <param name="disk">The damaged disk.</param>
+    /// <param name="now">The current simulated time.</param>
+    /// <param name="kind">The data that the disk may lose.</param>
     public void Add(SimDisk disk, Instant now, DamageKind kind = DamageKind.Anything)
     {
         var key = (disk.Node.Value, disk.Name);
@@ -27,7 +27,10 @@ public sealed class DamageLedger
         _disks[key] = (now, bits, known.Forgets || kind == DamageKind.Anything);
     }
 
-    /// <summary>What lies on one disk is known to the metadata on another.</summary>
+    /// <summary>
+    /// Whether any disk of the node is damaged. This affects the whole node, because metadata on one disk
+    /// describes the logs on the others.
+    /// </summary>
     public bool HasAnyOf(SimNode node)
     {
         foreach (var disk in node.Disks)
@@ -42,13 +45,13 @@ public sealed class DamageLedger
 
     public bool Has(SimDisk disk) => LatestOf(disk) is not null;
 
-    /// <summary>Anything that it was given may be gone, synced or not.</summary>
+    /// <summary>Whether the disk may have lost any data, even synced data.</summary>
     public bool Forgets(SimDisk disk) => Of(disk).Forgets;
 
-    /// <summary>Bits that have turned over on it, at most.</summary>
+    /// <summary>Returns an upper bound for the number of flipped bits on the disk.</summary>
     public int BitsRotten(SimDisk disk) => Of(disk).Bits;
 
-    /// <summary>When it was damaged last; null for a sound disk.</summary>
+    /// <summary>Returns the time of the latest damage, or null for an undamaged disk.</summary>
     public Instant? LatestOf(SimDisk disk) =>
         _disks.Count > 0 && _disks.TryGetValue((disk.Node.Value, disk.Name), out var known) ? known.At : null;
 

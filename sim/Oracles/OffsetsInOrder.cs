@@ -3,13 +3,13 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The offsets of a partition stand in order: its start, the last stable one, the high watermark, the end.
+/// Checks that log start offset &lt;= last stable offset &lt;= high watermark &lt;= log end offset.
 /// </summary>
 public static class OffsetsInOrder
 {
     public const string PromiseId = "L6";
 
-    /// <summary>Null when they do, or when the log is offline.</summary>
+    /// <summary>Returns null if the offsets are in order or the log is offline.</summary>
     public static BrokenPromise? Check(in PartitionView view) =>
         view.Role == "offline"
         || (view.Start <= view.LastStable

@@ -6,11 +6,10 @@ using Testbed.Node.Controller;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// All oracles that watch a world by themselves, and the calls by which its clients tell what they were told.
+/// Attaches all oracles (invariant checkers) to a simulation. Simulated clients report the responses that
+/// they receive through the methods of this class.
 /// </summary>
-/// <remarks>
-/// What each knows is in its own type; <see cref="PromiseCatalogue"/> has the list.
-/// </remarks>
+/// <remarks><see cref="PromiseCatalogue"/> lists the guarantees that each oracle checks.</remarks>
 public sealed class OracleSet
 {
     private readonly World _world;
@@ -76,10 +75,10 @@ public sealed class OracleSet
     }
 
     /// <summary>
-    /// Has everything in a world watched, from its beginning. <paramref name="isSyncedTopic"/> tells which
-    /// topics are synced before they acknowledge (durability=fsync, flush.messages=1); all when it is null.
-    /// <paramref name="voters"/> are the controllers; node 1 alone when it is null. <paramref
-    /// name="unsyncedLimit"/> has flush.messages and flush.ms of a topic; no topic has them when it is null.
+    /// Attaches the oracles; call it before the simulation starts. <paramref name="isSyncedTopic"/> selects
+    /// the topics that sync before they acknowledge (durability=fsync, flush.messages=1); null means all
+    /// topics. <paramref name="voters"/> are the controllers; null means node 1 only.
+    /// <paramref name="unsyncedLimit"/> returns a topic's flush.messages and flush.ms; null means no limits.
     /// </summary>
     public static OracleSet AddTo(
         World world,
@@ -91,19 +90,21 @@ public sealed class OracleSet
             voters ?? [new NodeId(1)],
             unsyncedLimit ?? (static _ => UnsyncedLimit.None));
 
-    /// <summary>A producer hears that the broker has stored a record at this offset.</summary>
+    /// <summary>Call when a producer receives the acknowledgement for the record at this offset.</summary>
     public void OnAcknowledged(NodeId broker, TopicPartition partition, Offset offset) =>
         _acknowledged.Check(_world, broker, partition, offset);
 
-    /// <summary>A consumer is handed the record at this offset, which the broker has sent.</summary>
+    /// <summary>Call when a consumer receives the record at this offset from the broker.</summary>
     public void OnRead(NodeId broker, TopicPartition partition, Offset offset) =>
         _committed.Check(_world, broker, partition, offset);
 
-    /// <summary>A client hears that this is the latest offset.</summary>
+    /// <summary>Call when a client receives the latest offset from ListOffsets.</summary>
     public void OnEndTold(NodeId broker, TopicPartition partition, Offset end) =>
         _end.Check(_world, broker, partition, end);
 
-    /// <summary>A client hears that all records below <paramref name="begin"/> are deleted.</summary>
+    /// <summary>
+    /// Call when a client learns that all records below <paramref name="begin"/> are deleted.
+    /// </summary>
     public void OnDeleted(NodeId broker, TopicPartition partition, Offset begin)
     {
         _deleted.Check(_world, broker, partition, begin);
@@ -111,16 +112,17 @@ public sealed class OracleSet
     }
 
     /// <summary>
-    /// A client that has asked then hears that a group is at this offset; -1 when it is nowhere.
+    /// Call when a client receives a group's committed offset, or -1 for none. <paramref name="asked"/> is
+    /// the time of the request.
     /// </summary>
     public void OnCommittedTold(
         NodeId broker, string group, TopicPartition partition, long offset, Instant asked) =>
         _groups.OnOffsetTold(_world, broker, group, partition, offset, asked);
 
-    /// <summary>The newest metadata that any node has had.</summary>
+    /// <summary>The latest metadata image that any node has applied.</summary>
     public MetadataImage NewestMetadata => _brokers.Newest;
 
-    /// <summary>A node has applied more of the metadata log, or has taken a snapshot in its place.</summary>
+    /// <summary>Call when a node has applied metadata records or loaded a metadata snapshot.</summary>
     public void OnMetadata(NodeId node, MetadataImage image)
     {
         _stops.OnApplied(_world, node);
@@ -131,10 +133,14 @@ public sealed class OracleSet
         _steps.OnMetadata(_world, node, image);
     }
 
-    /// <summary>Every replica of every partition is in sync, and has as much as its leader.</summary>
+    /// <summary>
+    /// Whether all replicas of all partitions are in the ISR and have caught up completely.
+    /// </summary>
     internal bool AreReplicasTogether => _alike.AreTogether(_world);
 
-    /// <summary>All faults are over and clients have stopped: looks at everything that is stored.</summary>
+    /// <summary>
+    /// Checks all stored data. Call after all faults have ended and the clients have stopped.
+    /// </summary>
     public void OnRest()
     {
         _looks.Look(_world);

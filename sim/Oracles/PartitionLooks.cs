@@ -4,13 +4,13 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Looks at what a node shows of a partition after it has reported something about it: not at once, amid its
-/// work, but when the next fact comes from a later event.
+/// Checks a partition's offsets after a node has emitted a trace event about its log. The check waits for a
+/// later scheduler event, because the node may be in the middle of an update.
 /// </summary>
 internal sealed class PartitionLooks(ReadIsCommitted committed) : IOracle
 {
     private readonly List<(NodeId Node, TopicPartition Partition)> _waiting = [];
-    private long _since;    // the event in which they were told of
+    private long _since;    // the scheduler event that queued the waiting partitions
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

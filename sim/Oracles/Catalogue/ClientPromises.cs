@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about what clients are told and read, under Jepsen's names where it has one.</summary>
+/// <summary>
+/// Guarantees about the responses and records that clients receive. The ids are Jepsen's names where it has
+/// one.
+/// </summary>
 internal static class ClientPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

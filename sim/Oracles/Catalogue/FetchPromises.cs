@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about what readers of a partition get.</summary>
+/// <summary>Guarantees about fetch responses and offset lookups.</summary>
 internal static class FetchPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about consumer groups and their offsets.</summary>
+/// <summary>Guarantees about consumer groups and their offsets.</summary>
 internal static class GroupPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

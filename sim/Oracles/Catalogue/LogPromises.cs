@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about one partition's log, its compaction, its retention and its files.</summary>
+/// <summary>Guarantees about a partition's log, its compaction, its retention and its files.</summary>
 internal static class LogPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Every promise of the platform that somebody watches over, or will: the places that a later feature has to
-/// fill. An id that any oracle reports has its row here.
+/// Lists every promise (a guarantee with an id) and the code that checks it, including promises of features
+/// that do not exist yet. Every id that an oracle reports must have a row here.
 /// </summary>
 public static class PromiseCatalogue
 {

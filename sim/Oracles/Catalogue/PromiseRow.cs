@@ -1,10 +1,12 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>One promise: its id for ever, what it says, and who watches over it.</summary>
-/// <param name="Id">A letter for the area and a number, or a word.</param>
-/// <param name="Promise">One sentence.</param>
-/// <param name="Watch">What kind of thing <paramref name="By"/> names.</param>
-/// <param name="By">Types, rules or the missing feature, with commas in between.</param>
+/// <summary>An entry of the promise catalogue: a guarantee, its id, and the code that checks it.</summary>
+/// <param name="Id">A stable id, which is either a letter for the area plus a number, or a word.</param>
+/// <param name="Promise">The guarantee in one sentence.</param>
+/// <param name="Watch">
+/// How the guarantee is checked, which determines the meaning of <paramref name="By"/>.
+/// </param>
+/// <param name="By">Comma-separated names of the checking types or rules, or the missing feature.</param>
 public sealed record PromiseRow(string Id, string Promise, WatchKind Watch, string By)
 {
     internal static PromiseRow Oracle(string id, string promise, string types) =>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about the controllers and the metadata log.</summary>
+/// <summary>Guarantees about the controllers and the metadata log.</summary>
 internal static class QuorumPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

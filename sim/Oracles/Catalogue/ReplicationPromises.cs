@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about replicas, their leaders and the brokers they are on.</summary>
+/// <summary>Guarantees about replicas, partition leaders and brokers.</summary>
 internal static class ReplicationPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

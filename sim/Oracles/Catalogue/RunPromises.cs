@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about quotas, the simulator itself, and the node's program.</summary>
+/// <summary>Guarantees about quotas, the simulator itself, and assertions and exceptions in nodes.</summary>
 internal static class RunPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Promises about idempotent producers and transactions.</summary>
+/// <summary>Guarantees about idempotent producers and transactions.</summary>
 internal static class TransactionPromises
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =

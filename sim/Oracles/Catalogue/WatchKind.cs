@@ -1,19 +1,19 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Who watches over a promise.</summary>
+/// <summary>How a promise is checked.</summary>
 public enum WatchKind
 {
-    /// <summary>Types of the simulator, which report the promise by its id.</summary>
+    /// <summary>Simulator types check the promise and report violations under its id.</summary>
     Oracle,
 
     /// <summary>
-    /// The judges of what clients were told and read, or those of their rules that stand for the promise.
+    /// The checkers of client histories cover the promise, possibly under other rule names.
     /// </summary>
     Clients,
 
-    /// <summary>Tests with a model of their own.</summary>
+    /// <summary>Dedicated tests check the promise against their own model.</summary>
     Tests,
 
-    /// <summary>Nobody yet: a feature that is not there has to keep it.</summary>
+    /// <summary>The promise is not checked yet, because its feature is not implemented.</summary>
     Feature,
 }

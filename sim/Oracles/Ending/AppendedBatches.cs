@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>The batches that a log was given, without those that others have taken the offsets of.</summary>
+/// <summary>The batches that were appended to a log, except those whose offsets were later reused.</summary>
 internal sealed class AppendedBatches
 {
     private readonly List<BatchAppended> _batches = [];    // ascending, without overlap
@@ -17,7 +17,7 @@ internal sealed class AppendedBatches
         _batches.Add(batch);
     }
 
-    /// <summary>The batch that begins where this one does; null when there is none.</summary>
+    /// <summary>Returns the appended batch with the stored batch's base offset, or null.</summary>
     public BatchAppended? Find(in BatchHeader stored)
     {
         var (low, high) = (0, _batches.Count);

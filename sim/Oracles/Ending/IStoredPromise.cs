@@ -1,14 +1,13 @@
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// One promise about what lies in a log, judged batch by batch from the first to the last. A new one for each
-/// log.
+/// A check that is called for each batch in a log's files, in order. Each scan of a log uses a new instance.
 /// </summary>
 internal interface IStoredPromise
 {
-    /// <summary>Of its row in the catalogue.</summary>
+    /// <summary>The id in <see cref="PromiseCatalogue"/>.</summary>
     string Id { get; }
 
-    /// <summary>In words what is wrong, without place; null when all is well.</summary>
+    /// <summary>Describes the violation, or returns null. The caller adds the file and offset.</summary>
     string? Judge(in StoredBatchView batch);
 }

@@ -7,16 +7,20 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Reads everything that is stored, and has it judged: in a log when it was opened, and on all nodes when a
-/// run has come to rest. Remembers until then what nodes have appended and which logs were compacted.
+/// Reads and checks all segment files of a log when it is opened, and of all logs at the end of a run. For
+/// comparison, it tracks which batches the nodes have appended and which logs were compacted.
 /// </summary>
 public sealed class LogInspection : IOracle, IDiskWatcher
 {
     private const string Draft = ".log.cleaned";
 
     private readonly SortedDictionary<(int Node, TopicPartition Partition), AppendedBatches> _appended = [];
-    private readonly SortedSet<(int Node, TopicPartition Partition)> _replaced = [];    // by a copy, ever
-    private readonly SortedSet<string> _compacted = new(StringComparer.Ordinal);    // on any node
+
+    // The logs that were ever replaced by an older copy.
+    private readonly SortedSet<(int Node, TopicPartition Partition)> _replaced = [];
+
+    // The partitions that were compacted on any node.
+    private readonly SortedSet<string> _compacted = new(StringComparer.Ordinal);
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -4,7 +4,7 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Reads the segments of one log, in order, and has each batch judged by all promises.</summary>
+/// <summary>Reads the segments of one log in order, and runs all checks on each batch.</summary>
 internal sealed class LogReading(AppendedBatches appended, bool isCompacted)
 {
     private readonly IReadOnlyList<IStoredPromise> _promises =
@@ -15,7 +15,7 @@ internal sealed class LogReading(AppendedBatches appended, bool isCompacted)
 
     private readonly StoredSum _sum = new();
 
-    /// <summary>Null when all is well.</summary>
+    /// <summary>Returns the first violation in the segment, or null.</summary>
     public BrokenPromise? Read(FileNode segment, Offset first)
     {
         for (var position = 0L; position < segment.Length;)

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Segments follow one another without gap or overlap, and so do the batches in them, but for what compaction
-/// has taken.
+/// Checks that segments and their batches follow each other without overlaps, and without gaps other than
+/// those from compaction.
 /// </summary>
 internal sealed class SegmentsFollow : IStoredPromise
 {

@@ -3,8 +3,9 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// An idempotent producer's sequences stand in the log without gap or repetition, from 0 in each of its
-/// epochs. What comes first of a producer may be anything: retention may have taken the rest.
+/// Checks that an idempotent producer's stored sequences have no gaps or duplicates, and restart at 0 in each
+/// producer epoch. Its first stored batch may have any sequence, because retention may have deleted earlier
+/// batches.
 /// </summary>
 internal sealed class SequencesHaveNoGap : IStoredPromise
 {

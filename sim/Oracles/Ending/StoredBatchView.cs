@@ -3,13 +3,13 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>A batch as it was found in a file.</summary>
-/// <param name="Header">What it says of itself.</param>
-/// <param name="Crc">The checksum of its bytes, whatever the header says.</param>
-/// <param name="SegmentBase">Where its segment begins, by the file's name.</param>
-/// <param name="IsFirst">It is the first in its segment.</param>
-/// <param name="IsCompacted">The log was compacted: batches may be gone or emptied.</param>
-/// <param name="Appended">What the leader gave that offset to last; null when nothing is known of it.</param>
+/// <summary>A batch read from a segment file, with the context needed to check it.</summary>
+/// <param name="Header">The stored batch header.</param>
+/// <param name="Crc">The checksum computed from the stored bytes.</param>
+/// <param name="SegmentBase">The segment's base offset, from the file name.</param>
+/// <param name="IsFirst">Whether this is the first batch of its segment.</param>
+/// <param name="IsCompacted">Whether the log was compacted, so that batches may be missing or empty.</param>
+/// <param name="Appended">The batch that the node last appended at this offset, or null if unknown.</param>
 internal readonly record struct StoredBatchView(
     BatchHeader Header,
     uint Crc,

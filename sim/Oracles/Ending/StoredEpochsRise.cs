@@ -1,6 +1,6 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Leader epochs rise along the stored log.</summary>
+/// <summary>Checks that leader epochs never decrease from one stored batch to the next.</summary>
 internal sealed class StoredEpochsRise : IStoredPromise
 {
     public const string PromiseId = "L3";

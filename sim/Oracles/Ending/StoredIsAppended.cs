@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What is stored at an offset is what the node put there last: nothing that was lost or cut off comes back
-/// behind or between newer batches.
+/// Checks that each stored batch is the one that the node last appended at that offset. Lost or truncated
+/// batches must not reappear after or between newer batches.
 /// </summary>
 internal sealed class StoredIsAppended : IStoredPromise
 {

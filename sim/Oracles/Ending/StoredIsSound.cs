@@ -1,6 +1,6 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Every stored batch has the checksum of its bytes.</summary>
+/// <summary>Checks that each stored batch has a valid checksum.</summary>
 internal sealed class StoredIsSound : IStoredPromise
 {
     public const string PromiseId = "L2";

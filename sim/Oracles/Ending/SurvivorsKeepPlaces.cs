@@ -1,6 +1,6 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Batches that survive a compaction keep their offsets, first and last.</summary>
+/// <summary>Checks that compaction preserves the first and last offset of each batch that it keeps.</summary>
 internal sealed class SurvivorsKeepPlaces : IStoredPromise
 {
     public const string PromiseId = "P2";

@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Compaction knows of no more than is written.</summary>
+/// <summary>Checks that compaction never advances beyond the written end of the log.</summary>
 internal sealed class CleaningStaysInLog : ILogPromise
 {
     public const string PromiseId = "P7";

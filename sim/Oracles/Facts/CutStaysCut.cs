@@ -4,8 +4,8 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What was cut off a log, or never got into it, does not come back when it is opened. One that has nothing
-/// may begin further on: a crash came when a snapshot had just taken its place.
+/// Checks that a reopened log has no records that were truncated or never appended. An empty log may start at
+/// a higher offset, because the node may have crashed just after replacing the log with a snapshot.
 /// </summary>
 internal sealed class CutStaysCut : ILogPromise
 {

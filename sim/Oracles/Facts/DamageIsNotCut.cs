@@ -8,10 +8,10 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A log that finds damage in what it had synced stays away, or keeps all that is sound: it never cuts off
-/// synced batches because an earlier one is rotten. The newest group alone may go, as nobody can tell rot in
-/// it from a torn write. A log that syncs only at times cannot tell its synced batches from others, and is
-/// not judged.
+/// Checks that recovery never truncates synced batches because an earlier batch is corrupt. The log must stay
+/// offline or keep all intact batches. Only the batches of the last sync may be dropped, because corruption
+/// there looks like a torn write. Logs that do not sync every write are exempt, because they cannot tell
+/// which batches were synced.
 /// </summary>
 internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool> isSyncedTopic) : IOracle
 {
@@ -47,8 +47,8 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
             _synced[(node.Id.Value, opened.Partition)] = groups;
         }
         var lost = groups.Ends.RemoveAll(one => one > end);
-        // Each rotten bit may have hit another group; of a disk that forgets nothing can be asked, what it
-        // had may begin anew on another.
+        // Each flipped bit may have hit the batches of a different sync. A disk that loses synced data
+        // excuses any loss, because its logs may be recreated on another disk.
         var isExcused = LogPlace.Find(node, opened.Partition) is not { } place
             || node.Disks.Any(world.Damage.Forgets)
             || lost <= world.Damage.BitsRotten(place.Disk);
@@ -70,7 +70,7 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
         return groups;
     }
 
-    /// <summary>Where each group of batches ends that was synced at once.</summary>
+    /// <summary>The end offset of each group of batches that were synced together.</summary>
     private sealed class SyncedGroups(string identity)
     {
         public string Identity => identity;

@@ -3,7 +3,9 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>A log's start moves up only, also over a crash: deleted records do not come back.</summary>
+/// <summary>
+/// Checks that the log start offset never decreases, even across a crash, so deleted records do not reappear.
+/// </summary>
 internal sealed class DeletedStaysDeleted : ILogPromise
 {
     public const string PromiseId = "R2";
@@ -12,7 +14,7 @@ internal sealed class DeletedStaysDeleted : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) => happened switch
     {
-        // A power cut may have taken all that was left, where nothing was synced.
+        // A power cut may lose all remaining unsynced records, so the log may end below its old start.
         LogOpened opened => Compare(Offset.Min(log.Start, opened.EndOffset), opened.StartOffset),
         SegmentsDeleted deleted => Compare(log.SegmentStart, deleted.StartOffset),
         _ => null,

@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Retention deletes what is in the log, and nothing that is still to be written.</summary>
+/// <summary>Checks that retention never moves the log start beyond the written end of the log.</summary>
 internal sealed class DeletionStaysInLog : ILogPromise
 {
     public const string PromiseId = "R1";

@@ -4,8 +4,10 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What each leader epoch of one partition has given offsets to, on whichever nodes.</summary>
-/// <param name="topicId">Of the partition's topic; one that is made anew under its name has another.</param>
+/// <summary>
+/// Records the batches that were appended in each leader epoch of a partition, on any node.
+/// </summary>
+/// <param name="topicId">The topic id, which changes if the topic is deleted and recreated.</param>
 internal sealed class EpochLedger(string topicId)
 {
     private readonly SortedDictionary<int, Offset> _starts = [];
@@ -14,19 +16,21 @@ internal sealed class EpochLedger(string topicId)
 
     public string TopicId => topicId;
 
-    /// <summary>Followers may get batches from which records were taken out.</summary>
+    /// <summary>
+    /// Whether the partition was compacted, so followers may get batches with records removed.
+    /// </summary>
     public bool IsCompacted { get; set; }
 
-    /// <summary>The first offset that the epoch has not given; zero when it has given none.</summary>
+    /// <summary>Returns the end offset of the epoch, or zero if it has no batches.</summary>
     public Offset EndOf(LeaderEpoch epoch) => _ends.GetValueOrDefault(epoch.Value);
 
     /// <summary>
-    /// The first offset of the epoch that this ledger knows of. One that was begun after a loss lacks those
-    /// before, which others may still copy.
+    /// Returns the epoch's first offset in this ledger. A ledger that was reset after data loss lacks earlier
+    /// batches, which followers may still replicate.
     /// </summary>
     public Offset StartOf(LeaderEpoch epoch) => _starts.GetValueOrDefault(epoch.Value);
 
-    /// <summary>A batch that some node has appended before.</summary>
+    /// <summary>Whether any node has appended this batch before.</summary>
     public bool Has(in BatchAppended batch) =>
         _checksums.TryGetValue((batch.Epoch.Value, batch.BaseOffset.Value), out var crc)
         && (crc == batch.Crc || IsCompacted);

@@ -4,13 +4,13 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Leader epoch and offset name one batch for ever, in the whole cluster, whatever was lost meanwhile: no
-/// epoch gives an offset twice; followers append what their leader has. Otherwise a record that a power
-/// cut has taken is mistaken for the one that took its offset later (KAFKA-10527).
+/// Checks that a leader epoch and an offset always identify the same batch on all nodes, even after data
+/// loss. A leader must not reuse an offset within its epoch, and followers must append the leader's batches.
+/// Otherwise a record lost in a power cut is mistaken for a later record at the same offset (KAFKA-10527).
 /// </summary>
 /// <remarks>
-/// Epochs of partitions are durable in the metadata before they are used. Followers of the metadata log
-/// append the same batches as their leader: what is in them <see cref="MetadataIsTheSame"/> knows.
+/// This holds because a leader epoch is durable in the metadata log before it is used.
+/// <see cref="MetadataIsTheSame"/> makes the same check for the metadata log itself.
 /// </remarks>
 internal sealed class EpochNamesOneBatch : ILogPromise
 {

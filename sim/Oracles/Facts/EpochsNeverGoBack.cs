@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Leader epochs rise along a log, also from one life of a node to the next.</summary>
+/// <summary>Checks that the leader epochs of appended batches never decrease, even across restarts.</summary>
 internal sealed class EpochsNeverGoBack : ILogPromise
 {
     public const string PromiseId = "L3";

@@ -3,13 +3,13 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// One promise about a log, judged by what its node reports: a pure function of a fact and all before it.
+/// A stateless check that is called for each trace event of a log, with the log's state before the event.
 /// </summary>
 internal interface ILogPromise
 {
-    /// <summary>Of its row in the catalogue.</summary>
+    /// <summary>The id in <see cref="PromiseCatalogue"/>.</summary>
     string Id { get; }
 
-    /// <summary>In words what is wrong, without the log's name; null when all is well.</summary>
+    /// <summary>Describes the violation, or returns null. The caller adds the partition name.</summary>
     string? Judge(LogLedger log, ITraceEvent happened);
 }

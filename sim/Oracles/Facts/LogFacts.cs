@@ -3,10 +3,10 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>The facts that are about one log.</summary>
+/// <summary>Recognizes the trace events of a partition's log that oracles check.</summary>
 internal static class LogFacts
 {
-    /// <summary>Null for a fact about something else.</summary>
+    /// <summary>Returns the partition of such an event, or null for any other event.</summary>
     public static TopicPartition? PartitionOf(ITraceEvent happened) => happened switch
     {
         BatchAppended fact => fact.Partition,

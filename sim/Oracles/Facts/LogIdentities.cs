@@ -5,15 +5,18 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Tells which log of a node is another than the one that it had under the same name: of a topic that was
-/// made anew, or of a partition that was left to others and has come back.
+/// Distinguishes a node's successive logs with the same partition name. A log is new if the topic was
+/// recreated, or if the partition was reassigned away from the node and back.
 /// </summary>
 public sealed class LogIdentities
 {
-    private readonly SortedDictionary<TopicPartition, IReadOnlyList<int>> _replicas = [];    // decided last
-    private readonly SortedSet<(TopicPartition Partition, int Node)> _left = [];    // at any time
+    // The latest replica assignment of each partition.
+    private readonly SortedDictionary<TopicPartition, IReadOnlyList<int>> _replicas = [];
 
-    /// <summary>The controllers have decided who has the partition: others give up their logs.</summary>
+    // The replicas that were ever reassigned away or replaced.
+    private readonly SortedSet<(TopicPartition Partition, int Node)> _left = [];
+
+    /// <summary>Records a new replica assignment. Nodes that are no longer in it delete their logs.</summary>
     public void OnReplicas(TopicPartition partition, IReadOnlyList<int> replicas)
     {
         if (_replicas.TryGetValue(partition, out var before))
@@ -27,8 +30,9 @@ public sealed class LogIdentities
     public void OnReplaced(TopicPartition partition, NodeId node) => _left.Add((partition, node.Value));
 
     /// <summary>
-    /// The same as long as it is the same log. Its directory counts only where the partition may have been
-    /// given up: elsewhere a directory that is gone is a loss.
+    /// Returns a string that changes only if the log was legitimately replaced. It includes the directory
+    /// only for a replica that was reassigned away or replaced. For other replicas, a missing directory is
+    /// data loss.
     /// </summary>
     public string Of(SimNode node, TopicPartition partition)
     {

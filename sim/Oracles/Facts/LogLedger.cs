@@ -3,23 +3,23 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What an observer knows of one log of one node, from what the node has reported.</summary>
+/// <summary>The state of one log on one node, reconstructed from the node's trace events.</summary>
 internal sealed class LogLedger(EpochLedger epochs, string identity)
 {
-    /// <summary>The partition's on all nodes.</summary>
+    /// <summary>The partition's leader epochs, shared by the ledgers of all nodes.</summary>
     public EpochLedger Epochs => epochs;
 
-    /// <summary>By <see cref="LogIdentities"/>; empty until it is known.</summary>
+    /// <summary>The identity from <see cref="LogIdentities"/>, or empty until it is known.</summary>
     public string Identity => identity;
 
     /// <summary>False until the log was opened.</summary>
     public bool IsOpen { get; private set; }
 
-    /// <summary>Everything below is deleted, durably.</summary>
+    /// <summary>The offset below which records are durably deleted.</summary>
     public Offset Start { get; private set; }
 
     /// <summary>
-    /// Where the oldest segment begins, at least: lower than the log where a client has deleted records.
+    /// A lower bound for the oldest segment's base offset. It can be below the log start after DeleteRecords.
     /// </summary>
     public Offset SegmentStart { get; private set; }
 
@@ -27,23 +27,25 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
 
     public Offset WrittenEnd { get; private set; }
 
-    /// <summary>Everything below was synced, and not cut off since.</summary>
+    /// <summary>The offset below which records were synced and have not been truncated since.</summary>
     public Offset SyncedEnd { get; private set; }
 
-    /// <summary>Of the batch appended last, in any incarnation.</summary>
+    /// <summary>The leader epoch of the last appended batch, kept across restarts.</summary>
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.None;
 
-    /// <summary>Somebody was told so: from now on it holds over any crash.</summary>
+    /// <summary>
+    /// Records a deletion that was acknowledged to a client, and so must survive any crash.
+    /// </summary>
     public void OnDeleted(Offset begin) => Start = Offset.Max(Start, begin);
 
-    /// <summary>Takes in a fact after it was judged.</summary>
+    /// <summary>Applies an event after it has been checked.</summary>
     public void Add(ITraceEvent happened)
     {
         switch (happened)
         {
             case LogOpened log:
                 IsOpen = true;
-                // A power cut has taken the last ones.
+                // If a crash lost the last batches, the last epoch is no longer known.
                 Epoch = log.EndOffset < End ? LeaderEpoch.None : Epoch;
                 MoveTo(log.StartOffset, log.EndOffset);
                 break;
@@ -52,7 +54,7 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
                 break;
             case LogTruncated log:
                 MoveTo(log.StartOffset, log.EndOffset);
-                Epoch = LeaderEpoch.None;    // what is left may be of an older one
+                Epoch = LeaderEpoch.None;    // the remaining batches may have an older epoch
                 break;
             case BatchAppended batch:
                 (End, Epoch) = (batch.EndOffset, batch.Epoch);

@@ -7,7 +7,7 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Keeps a ledger of every log of every node, and has the promises about single logs judge each fact by it.
+/// Tracks the state of every log on every node, and checks each log event against that state.
 /// </summary>
 public sealed class LogOracle(LogIdentities identities) : IOracle
 {
@@ -37,7 +37,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         }
         if (happened is CleanedSegmentWritten)
         {
-            EpochsOf(partition).IsCompacted = true;    // also for nodes that were met later
+            EpochsOf(partition).IsCompacted = true;    // also applies to nodes that open the log later
         }
         if (Check(node, happened) is { } broken)
         {
@@ -45,7 +45,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         }
     }
 
-    /// <summary>Judges a fact and takes it in. Null when it breaks no promise.</summary>
+    /// <summary>Checks an event and then applies it. Returns the violation, or null.</summary>
     public BrokenPromise? Check(NodeId node, ITraceEvent happened)
     {
         if (LogFacts.PartitionOf(happened) is not { } partition)
@@ -66,13 +66,12 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         return broken;
     }
 
-    /// <summary>A client was told that the node's log begins here from now on.</summary>
+    /// <summary>Call when the node has acknowledged a new log start offset to a client.</summary>
     public void OnDeleted(NodeId node, TopicPartition partition, Offset begin) =>
         Of(node, partition).OnDeleted(begin);
 
     /// <summary>
-    /// A log with another identity than before is another log. So is, for all that is promised, one whose
-    /// node has lost data.
+    /// Discards the tracked state if the opened log has a new identity, or if its node has a damaged disk.
     /// </summary>
     private void Meet(World world, SimNode node, TopicPartition partition)
     {

@@ -5,8 +5,9 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Offsets rise, and in the metadata log without gap. A follower's copy has the gaps that compaction has left
-/// in its leader's; that leaders leave none <see cref="PartitionSteps"/> sees, who knows who leads.
+/// Checks that appended offsets increase, and that the metadata log has no gaps. Followers of other logs may
+/// copy gaps from a compacted leader. <see cref="PartitionSteps"/> knows which node leads, and checks that
+/// leaders leave no gaps.
 /// </summary>
 internal sealed class OffsetsHaveNoGap : ILogPromise
 {

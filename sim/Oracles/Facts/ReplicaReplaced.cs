@@ -2,8 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>An older copy has taken the place of a partition's directory, or nothing has.</summary>
-/// <param name="Partition">Whose.</param>
+/// <summary>A trace event for a partition directory that was replaced by an older copy, or removed.</summary>
 public readonly record struct ReplicaReplaced(TopicPartition Partition) : ITraceEvent
 {
     public string Name => "replica-replaced";

@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What a node said it had synced is there whenever the log is opened.</summary>
+/// <summary>Checks that a reopened log has all records that the node reported as synced.</summary>
 internal sealed class SyncedIsKept : ILogPromise
 {
     public const string PromiseId = "S1";

@@ -3,7 +3,9 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>The end of what is written rises, and never passes what is appended.</summary>
+/// <summary>
+/// Checks that each write advances the written end offset, but not beyond the appended end.
+/// </summary>
 internal sealed class WrittenNeverGoesBack : ILogPromise
 {
     public const string PromiseId = "S9";

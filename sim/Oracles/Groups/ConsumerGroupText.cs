@@ -4,8 +4,8 @@ using Testbed.Node.Groups;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Who is in a consumer group, has what and is to have what (KIP-848), as text: groups that are the same have
-/// the same.
+/// Serializes the members and the current and target assignments of a KIP-848 group for comparison. Equal
+/// groups give equal text.
 /// </summary>
 internal sealed class ConsumerGroupText
 {
@@ -27,7 +27,7 @@ internal sealed class ConsumerGroupText
         return string.Join('\n', records.Select(_copies.Of).Select(static one => $"{one.Name} {one.Bytes}"));
     }
 
-    /// <summary>Of the group that the log says.</summary>
+    /// <summary>Serializes the group that results from replaying the log records.</summary>
     public string Of(LoggedGroup logged)
     {
         var group = new ConsumerGroup("");

@@ -3,8 +3,8 @@ using System.Linq;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Generations of a classic group never go back while there is such a group; nor do epochs of a group whose
-/// coordinator assigns, and of its members.
+/// Checks that a classic group's generation never decreases while the group exists. The same applies to the
+/// group epoch and member epochs of a KIP-848 group.
 /// </summary>
 internal sealed class GenerationsRise : IGroupPromise
 {

@@ -5,7 +5,7 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Where the coordinator assigns, a partition is one member's until that has given it up (KIP-848).
+/// Checks that a partition is assigned to a member only after its previous owner has revoked it (KIP-848).
 /// </summary>
 internal sealed class GivenUpFirst : IGroupPromise
 {

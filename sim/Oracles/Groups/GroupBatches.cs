@@ -5,8 +5,8 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Which records are in which batch of __consumer_offsets: coordinators tell what they write, and their logs
-/// tell what is appended, in the same order. So the records of every replica are known.
+/// Tracks the records in each batch of __consumer_offsets, so that every replica's content is known.
+/// Coordinators report records and logs report batches in the same order, so the two can be matched.
 /// </summary>
 internal sealed class GroupBatches(ReplicaLogs replicas)
 {
@@ -29,7 +29,7 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
         }
     }
 
-    /// <summary>What was not appended by now never is.</summary>
+    /// <summary>The node has stopped coordinating, so its pending records will never be appended.</summary>
     public void OnLeft(NodeId node, TopicPartition partition) => _waiting.Remove((node.Value, partition));
 
     public void OnAppended(NodeId node, in BatchAppended batch)
@@ -47,8 +47,8 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
     }
 
     /// <summary>
-    /// All records of a replica, in order. Null when some are not a coordinator's, as those of a transaction,
-    /// or were compacted away before there was the replica.
+    /// Returns all records of a replica, in order. Returns null if some did not come from a group coordinator
+    /// (such as those of a transaction), or were compacted before the replica was created.
     /// </summary>
     public IReadOnlyList<LoggedRecord>? Of(NodeId node, TopicPartition partition)
     {

@@ -6,11 +6,11 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The groups of one partition of __consumer_offsets, by their log: from when a node has loaded them until it
-/// has left them.
+/// The groups of one __consumer_offsets partition according to its log, from the time a node loads the
+/// partition until it unloads it.
 /// </summary>
-/// <param name="loaded">When the node had loaded them.</param>
-/// <param name="earlier">Of the same node, when it had them before; null for the first time.</param>
+/// <param name="loaded">The time at which the node finished loading.</param>
+/// <param name="earlier">The ledger of the node's previous term as coordinator, or null.</param>
 internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
 {
     public const long Nowhere = -1;
@@ -22,7 +22,7 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
     private Instant _left = Instant.Never;
     private GroupLedger? _earlier = earlier;
 
-    /// <summary>Not all records are known, so nothing can be judged.</summary>
+    /// <summary>True if some records are unknown, so that the groups cannot be checked.</summary>
     public bool IsPartial { get; init; }
 
     public bool IsLeft => _left != Instant.Never;
@@ -31,7 +31,10 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
 
     public LoggedGroup Of(string group) => _groups.GetValueOrDefault(group) ?? LoggedGroup.Empty;
 
-    /// <summary>Takes all records that the node has read; what they said once it has never known.</summary>
+    /// <summary>
+    /// Applies the loaded records. Only each final offset counts as known to the node, not the values that it
+    /// replaced.
+    /// </summary>
     public void Load(IEnumerable<LoggedRecord> records)
     {
         foreach (var record in records)
@@ -62,12 +65,16 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
         }
     }
 
-    /// <summary>Nobody waits any more for what the node said when it had them before.</summary>
+    /// <summary>
+    /// Drops the previous term's ledger, once no response from that term can still be in flight.
+    /// </summary>
     public void ForgetEarlier() => _earlier = null;
 
     public void Leave(Instant now) => _left = IsLeft ? _left : now;
 
-    /// <summary>Whether the node knew this offset of the group at some time since then.</summary>
+    /// <summary>
+    /// Whether this was the group's committed offset on the node at any time after <paramref name="since"/>.
+    /// </summary>
     public bool HasKnown(string group, TopicPartition partition, long offset, Instant since)
     {
         if (_left < since)
@@ -90,7 +97,7 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
             }
             if (offsets[i].At < since)
             {
-                return false;    // it was there all the time
+                return false;    // older values were replaced before the request
             }
         }
         return false;

@@ -11,8 +11,8 @@ using Testbed.Node.Groups;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Replays the log of groups beside every node that coordinates them, and has each change judged by all
-/// promises.
+/// Replays __consumer_offsets independently of each group coordinator, and runs all group checks after every
+/// change.
 /// </summary>
 public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest) : IOracle
 {
@@ -57,7 +57,8 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     }
 
     /// <summary>
-    /// A client that has asked then hears now that a group is at this offset; -1 when it is nowhere.
+    /// Checks a committed offset that a client has just received (-1 for none). <paramref name="asked"/> is
+    /// the time of the request.
     /// </summary>
     public void OnOffsetTold(
         World world, NodeId node, string group, TopicPartition partition, long offset, Instant asked)
@@ -127,7 +128,9 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         }
     }
 
-    /// <summary>A group is on one partition, so one ledger at most has it.</summary>
+    /// <summary>
+    /// Tries all ledgers of the node. At most one has the group, because a group maps to one partition.
+    /// </summary>
     private void Judge(World world, NodeId node, in OffsetCommitAccepted accepted)
     {
         foreach (var (place, ledger) in _ledgers)
@@ -140,7 +143,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         }
     }
 
-    /// <summary>Words of null are a kept promise. The first that is broken ends the run.</summary>
+    /// <summary>Fails the run, unless <paramref name="words"/> is null or a disk is damaged.</summary>
     private static void Report(World world, NodeId node, string id, string group, string? words)
     {
         if (words is not null && !world.Damage.IsAny)

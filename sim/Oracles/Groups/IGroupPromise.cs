@@ -1,11 +1,11 @@
 namespace Testbed.Sim.Oracles;
 
-/// <summary>One promise about a group, judged whenever the group has changed.</summary>
+/// <summary>A check that is called whenever a coordinator has loaded or changed a group.</summary>
 internal interface IGroupPromise
 {
-    /// <summary>Of its row in the catalogue.</summary>
+    /// <summary>The id in <see cref="PromiseCatalogue"/>.</summary>
     string Id { get; }
 
-    /// <summary>In words what is wrong, without the group's name; null when all is well.</summary>
+    /// <summary>Describes the violation, or returns null. The caller adds the group id.</summary>
     string? Judge(in GroupChange change);
 }

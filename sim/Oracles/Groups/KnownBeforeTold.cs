@@ -3,18 +3,22 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A node that has not loaded a group yet, or has left it, neither changes it nor tells of its offsets: there
-/// would seem to be none.
+/// Checks that a node changes a group or serves its offsets only while it has the group loaded. Otherwise a
+/// client would conclude that the group has no committed offsets.
 /// </summary>
 internal static class KnownBeforeTold
 {
     public const string PromiseId = "G7";
 
-    /// <summary>In words what is wrong with a change; null when all is well.</summary>
+    /// <summary>
+    /// Returns a violation if the node has not loaded the group that it changes, otherwise null.
+    /// </summary>
     public static string? JudgeChange(GroupLedger? ledger) =>
         ledger is { IsLeft: false } ? null : "it is changed by a node that has not loaded it";
 
-    /// <summary>The same for an offset that a client has asked for then, and was told now.</summary>
+    /// <summary>
+    /// Returns a violation unless the coordinator had this offset at some time between the request and now.
+    /// </summary>
     public static string? JudgeOffset(
         GroupLedger? ledger, string group, TopicPartition partition, long offset, Instant asked) =>
         ledger?.HasKnown(group, partition, offset, asked) == true

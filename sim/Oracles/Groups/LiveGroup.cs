@@ -5,26 +5,28 @@ using Testbed.Node.Groups;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>A group as its coordinator has it, in the words of the log.</summary>
-/// <param name="Offsets">All that it has committed, in the order of their keys.</param>
+/// <summary>
+/// A group's state in the coordinator's memory, in a form that can be compared with the log.
+/// </summary>
+/// <param name="Offsets">The committed offsets as records, sorted by key.</param>
 /// <param name="Members">
-/// Of the classic protocol; null while it is between two generations, or never had any.
+/// The classic group's metadata record. Null during a rebalance, or if the group never had classic members.
 /// </param>
-/// <param name="Consumers">Whom the coordinator assigns to (KIP-848); null in other groups.</param>
+/// <param name="Consumers">The KIP-848 group, or null for other group types.</param>
 internal sealed record LiveGroup(
     IReadOnlyList<LoggedRecord> Offsets, LoggedRecord? Members, ConsumerGroup? Consumers)
 {
     /// <summary>
-    /// Whether the group is between two generations of the classic protocol. Its members send their
-    /// subscriptions again then, so the coordinator does not know yet which topics they read.
+    /// Whether a classic group is rebalancing. Its members then resend their subscriptions, so the
+    /// coordinator does not know yet which topics they read.
     /// </summary>
     public bool IsRebalancing { get; private init; }
 
-    /// <summary>Members of the classic protocol by id, with the topics that they read.</summary>
+    /// <summary>The ids and subscribed topics of the members of a classic group.</summary>
     public IReadOnlyList<(string Id, IReadOnlyList<string> Topics)> Readers { get; private init; } = [];
 
     /// <param name="group">Null when the coordinator knows no such group.</param>
-    /// <param name="copies">To copy with.</param>
+    /// <param name="copies">Makes the copies of the records.</param>
     public static LiveGroup Of(Group? group, RecordCopies copies)
     {
         if (group is null)

@@ -8,27 +8,28 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What the log says of a group: the last record of each key, and so the same whatever compaction has left.
+/// A group according to __consumer_offsets. Only the last record of each key counts, so compaction does not
+/// change the result.
 /// </summary>
 internal sealed record LoggedGroup(ImmutableSortedDictionary<string, LoggedRecord> Records)
 {
     public static LoggedGroup Empty =>
         new(ImmutableSortedDictionary.Create<string, LoggedRecord>(StringComparer.Ordinal));
 
-    /// <summary>Null when it has no members by the classic protocol, and never had.</summary>
+    /// <summary>The classic group metadata, or null if the group never had classic members.</summary>
     public GroupMetadataValue? Classic => Values<GroupMetadataValue>().FirstOrDefault();
 
-    /// <summary>Of a group whose coordinator assigns (KIP-848); null for others.</summary>
+    /// <summary>The group epoch of a KIP-848 group, or null for other group types.</summary>
     public int? Epoch => Values<ConsumerGroupMetadataValue>().FirstOrDefault()?.Epoch;
 
-    /// <summary>Members of such a group, by id.</summary>
+    /// <summary>The ids and current assignments of the members of a KIP-848 group.</summary>
     public IEnumerable<(string Id, ConsumerGroupCurrentMemberAssignmentValue Has)> Consumers =>
         Records.Values.Select(static record => record.Key is ConsumerGroupCurrentMemberAssignmentKey key
                 ? (key.MemberId, (ConsumerGroupCurrentMemberAssignmentValue)record.Value!)
                 : default)
             .Where(static one => one.Item2 is not null);
 
-    /// <summary>The same, with the topics that they read.</summary>
+    /// <summary>The ids and subscribed topics of the members of a KIP-848 group.</summary>
     public IEnumerable<(string Id, IReadOnlyList<string> Topics)> Readers =>
         Records.Values.Select(record => record.Key is ConsumerGroupMemberMetadataKey key
                 ? (key.MemberId, TopicsOf((ConsumerGroupMemberMetadataValue)record.Value!))

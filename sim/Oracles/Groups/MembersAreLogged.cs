@@ -4,8 +4,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A group is what its log says, but for a classic one between two generations: whoever coordinates next has
-/// the same members with the same parts.
+/// Checks that a group's members and assignments in memory match its log, so that the next coordinator loads
+/// the same state. A classic group is exempt while it rebalances.
 /// </summary>
 internal sealed class MembersAreLogged : IGroupPromise
 {

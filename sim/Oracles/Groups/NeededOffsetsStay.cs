@@ -5,16 +5,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Committed offsets expire only after the retention time, and never while a member of the group reads the
-/// topic or the group rebalances (KIP-211). The retention time begins when the last member of a classic group
-/// leaves, or with the commit if that came later. Offsets of deleted topics go at once. A commit may name its
-/// own expiry.
+/// Checks that committed offsets expire only after the retention time, and never while a member subscribes to
+/// the topic or the group rebalances (KIP-211). The retention time starts when the last member of a classic
+/// group leaves, or at the commit if that is later. Offsets of deleted topics may be removed at once. A
+/// commit may set its own expiry time.
 /// </summary>
 internal sealed class NeededOffsetsStay : IGroupPromise
 {
     public const string PromiseId = "G8";
 
-    private const long RetentionMsMin = 60_000;    // offsets.retention.minutes is 1 at least
+    private const long RetentionMsMin = 60_000;    // the minimum of offsets.retention.minutes
 
     public string Id => PromiseId;
 
@@ -58,7 +58,9 @@ internal sealed class NeededOffsetsStay : IGroupPromise
             : null;
     }
 
-    /// <summary>How long a classic group has had no members; null for one that never had any.</summary>
+    /// <summary>
+    /// Returns how long a classic group has been empty, or null if it has members or never had any.
+    /// </summary>
     private static long? EmptyForMs(in GroupChange change) =>
         change.Before?.Classic is { CurrentStateTimestamp: >= 0, Members.Count: 0 } empty
             ? change.NowMs - empty.CurrentStateTimestamp

@@ -4,8 +4,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What a group has committed is what its log says, last record by last record: on the node that wrote it and
-/// on each that loads it later. That the log keeps what is committed is a promise about replicas.
+/// Checks that a coordinator's committed offsets match the latest records in its log, after each write and
+/// each load. The replication oracles check that the log itself keeps committed records.
 /// </summary>
 internal sealed class OffsetsAreLogged : IGroupPromise
 {

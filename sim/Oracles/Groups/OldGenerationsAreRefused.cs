@@ -6,20 +6,20 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Only members of a group commit for it, while it has any, and in no generation before the one that is
-/// there. An instance that was replaced is no member.
+/// Checks that a non-empty group accepts offset commits only from its members, and not from an older
+/// generation. A static member that was replaced is no longer a member.
 /// </summary>
 internal static class OldGenerationsAreRefused
 {
     public const string PromiseId = "G4";
 
-    /// <summary>In words what is wrong with a commit that was accepted; null when all is well.</summary>
+    /// <summary>Explains why an accepted commit should have been rejected, or returns null.</summary>
     public static string? Judge(LoggedGroup group, in OffsetCommitAccepted accepted)
     {
         var (id, generation) = (accepted.MemberId, accepted.Generation);
         if (group.Classic is { Members.Count: > 0 } classic)
         {
-            // A generation that was never assigned is not in the log; members have been told of it.
+            // A newer generation is legal. Members learn of it before its assignment is written to the log.
             return generation < classic.Generation
                 || (generation == classic.Generation && classic.Members.All(one => one.MemberId != id))
                 ? $"it is in generation {classic.Generation}, and {id} commits in generation {generation}"
@@ -45,7 +45,9 @@ internal static class OldGenerationsAreRefused
         return null;
     }
 
-    /// <summary>The epoch in which the member got the partition; null for one that it has not.</summary>
+    /// <summary>
+    /// Returns the epoch in which the member got the partition, or null if it does not own it.
+    /// </summary>
     private static int? SinceWhen(
         ConsumerGroupCurrentMemberAssignmentValue member, TopicIdPartition partition) =>
         member.AssignedPartitions.Concat(member.PartitionsPendingRevocation)

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A generation of a classic group is assigned once, and nobody in it has what another has. Which member id
-/// an instance has may change.
+/// Checks that each generation of a classic group has one assignment, in which no partition has two owners. A
+/// static member's id may change within a generation.
 /// </summary>
 internal sealed class OneOwnerInGeneration : IGroupPromise
 {
@@ -49,7 +49,7 @@ internal sealed class OneOwnerInGeneration : IGroupPromise
         .Select(static member => Convert.ToHexString(member.Assignment.Span))
         .Order(StringComparer.Ordinal);
 
-    /// <summary>None where a client says something else than consumers do.</summary>
+    /// <summary>Returns an empty list if the assignment is not in the consumer protocol's format.</summary>
     private static List<TopicPartition> PartitionsOf(ReadOnlyMemory<byte> assignment)
     {
         try

@@ -5,7 +5,9 @@ using Testbed.Wire;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Copies records of groups by writing and reading them, as the log would.</summary>
+/// <summary>
+/// Copies group records by serializing and parsing them, like a round trip through the log.
+/// </summary>
 internal sealed class RecordCopies
 {
     private readonly WireWriter _writer = new(new BufferPool(retainedBytesMax: 1 << 20, poison: false));

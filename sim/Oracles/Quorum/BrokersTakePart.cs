@@ -8,29 +8,30 @@ using Testbed.Node.Controller;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What holds of brokers and partitions on every image of the metadata, one after another, as the first node
-/// that gets there sees them.
+/// Checks the brokers and partitions of each metadata image against the previous image, when the first node
+/// reaches it.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   C1   a leader epoch of a partition has one leader
-///   C2   epochs of partitions and of their leaders never go back
-///   C4   a broker has a new epoch in each life
-///   C5   whoever is fenced, or on its way out, leads nothing and is in sync with nothing that is led; nor is
-///        a replica whose log directory does not work
-///   C9   a broker takes part only when it has applied its own registration
+///   C2   partition epochs and leader epochs never decrease
+///   C4   each incarnation of a broker has a new broker epoch
+///   C5   if a partition has a leader, neither the leader nor an ISR member is fenced, shutting down,
+///        or in an offline log directory
+///   C9   a broker is unfenced only after it has applied its own registration
 /// </code>
 /// </remarks>
 public sealed class BrokersTakePart
 {
-    private readonly SortedDictionary<int, Offset> _applied = [];    // by node
+    private readonly SortedDictionary<int, Offset> _applied = [];    // applied metadata offset by node id
 
-    /// <summary>What was checked last: nobody has newer metadata.</summary>
+    /// <summary>The last image that was checked, which is the latest that any node has applied.</summary>
     public MetadataImage Newest { get; private set; } = new();
 
     public void Check(World world, NodeId node, MetadataImage image)
     {
-        // In any of its lives: no earlier one can have known of a later registration.
+        // The maximum over all incarnations is safe, because an earlier incarnation cannot have applied a
+        // later registration.
         _applied[node.Value] = Offset.Max(_applied.GetValueOrDefault(node.Value), image.AppliedEnd);
         if (image.AppliedEnd <= Newest.AppliedEnd || world.Damage.IsAny)
         {
@@ -50,7 +51,7 @@ public sealed class BrokersTakePart
             {
                 Fail("C4", $"broker {broker.Id} goes from epoch {before.Epoch} to {broker.Epoch}");
             }
-            // Its epoch is the offset of its registration.
+            // The broker epoch is the offset of the broker's registration record.
             var applied = _applied.GetValueOrDefault(broker.Id.Value);
             if (before.IsFenced && !broker.IsFenced && applied.Value <= broker.Epoch)
             {

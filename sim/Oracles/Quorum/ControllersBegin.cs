@@ -8,14 +8,14 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A controller begins to decide when it has applied everything that was in the log before its epoch, and the
-/// epoch's own first record (KAFKA-15345).
+/// Checks that a controller becomes active only after it has applied all records of earlier epochs and the
+/// first record of its own epoch (KAFKA-15345).
 /// </summary>
 public sealed class ControllersBegin : IOracle
 {
     public const string PromiseId = "K10";
 
-    private readonly SortedDictionary<int, Offset> _starts = [];    // of epochs: their first batch
+    private readonly SortedDictionary<int, Offset> _starts = [];    // the start offset of each epoch
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

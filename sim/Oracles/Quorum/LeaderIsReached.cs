@@ -8,23 +8,23 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A leader of the quorum that nothing reaches from a majority of the voters steps down in bounded time
-/// (KAFKA-15489). What reaches it the network tells, not the leader.
+/// Checks that a quorum leader resigns in bounded time if it receives nothing from a majority of the voters
+/// (KAFKA-15489). Delivery times come from the simulated network, not from the leader.
 /// </summary>
-/// <param name="voters">The nodes whose votes count, until the log names others.</param>
+/// <param name="voters">The initial voters. Records in the metadata log may change them.</param>
 public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
 {
     public const string PromiseId = "K14";
 
     /// <summary>
-    /// Three seconds with Kafka's timeouts, and as much again for slow disks: it writes down that it leads no
-    /// more before it says so.
+    /// Resigning takes three seconds with Kafka's timeouts. The rest allows for slow disks, because the
+    /// leader saves its resignation before it reports it.
     /// </summary>
     private const long LimitMs = 10_000;
 
     private const long PauseMs = 250;
 
-    private readonly SortedDictionary<int, Instant> _leaders = [];    // since when
+    private readonly SortedDictionary<int, Instant> _leaders = [];    // node id to time of election
     private IReadOnlyList<NodeId> _voters = voters;
     private Instant _lookedAt;
 

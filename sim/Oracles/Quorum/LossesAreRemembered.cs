@@ -8,19 +8,19 @@ using Testbed.Node.Metadata;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A broker may lack records when one of its volumes was mounted again without a clean stop before: after a
-/// power cut, or because the volume was detached. So may one whose log directory a snapshot has replaced.
-/// Such a broker is neither in sync with any partition nor eligible until it has caught up (KIP-966).
+/// Checks that a broker that may have lost records leaves every ISR and ELR until it has caught up (KIP-966).
+/// It may have lost records if a volume was remounted without a clean shutdown, after a power cut or a
+/// detach. The same applies if a log directory was restored from a snapshot.
 /// </summary>
 public sealed class LossesAreRemembered : IOracle
 {
     public const string PromiseId = "I10";
 
-    /// <summary>As they were at the last start.</summary>
+    /// <summary>How often each disk had been mounted and restored when its node last started.</summary>
     private readonly SortedDictionary<(int Node, string Disk), (int Mounts, int Copies)> _files = [];
 
-    private readonly SortedSet<int> _incomplete = [];    // nodes whose life now may lack records
-    private readonly SortedSet<Uuid> _registering = [];    // such lives, not seen in metadata yet
+    private readonly SortedSet<int> _incomplete = [];    // nodes whose current incarnation may lack records
+    private readonly SortedSet<Uuid> _registering = [];    // those incarnations, until they are registered
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -53,7 +53,8 @@ public sealed class LossesAreRemembered : IOracle
     }
 
     /// <summary>
-    /// Looks at brokers when metadata have them for the first time: fenced, they cannot catch up.
+    /// Checks an incarnation when it first appears in the metadata. While it is still fenced, it cannot have
+    /// caught up.
     /// </summary>
     public void Check(World world, NodeId node, MetadataImage image)
     {
@@ -71,7 +72,10 @@ public sealed class LossesAreRemembered : IOracle
         }
     }
 
-    /// <summary>Without eligible leader replicas an ISR keeps whoever was in it last.</summary>
+    /// <summary>
+    /// Returns a partition with the broker in its ISR or ELR, or null. Skipped without the ELR feature,
+    /// because an ISR then always keeps its last member.
+    /// </summary>
     private static string? FirstTrusting(MetadataImage image, int broker) =>
         image.FeatureLevel(Features.EligibleLeaderReplicas) == 0 ? null
         : image.Topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.Name, one))

@@ -7,8 +7,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// All nodes that have come to the same offset of the metadata log have the same metadata, whether they read
-/// it record by record, from a snapshot, or both.
+/// Checks that all nodes have the same metadata image at the same offset, whether they built it from log
+/// records, from a snapshot, or from both.
 /// </summary>
 public sealed class MetadataImages
 {
@@ -32,7 +32,7 @@ public sealed class MetadataImages
         }
     }
 
-    /// <summary>Of the records that make the image anew.</summary>
+    /// <summary>Returns a checksum of the records that would rebuild the image.</summary>
     private uint DigestOf(MetadataImage image)
     {
         var writer = new WireWriter(_buffers);

@@ -7,8 +7,8 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Epoch and offset name one batch of the metadata log, the same bytes on every node and for ever: whoever
-/// has applied it has applied what all others have.
+/// Checks that an epoch and an offset always identify the same metadata batch, with the same bytes on every
+/// node.
 /// </summary>
 public sealed class MetadataIsTheSame : IOracle
 {

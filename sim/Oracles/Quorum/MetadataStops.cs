@@ -6,14 +6,14 @@ using Testbed.Node.Metadata;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A process that could not apply a record of the metadata applies none after it, and never becomes the
-/// controller (KAFKA-14275).
+/// Checks that a process that failed to apply a metadata record applies no later record, and never becomes
+/// the active controller (KAFKA-14275).
 /// </summary>
 public sealed class MetadataStops : IOracle
 {
     public const string PromiseId = "K12";
 
-    private readonly SortedSet<int> _stopped = [];    // nodes, until they start again
+    private readonly SortedSet<int> _stopped = [];    // ids of failed nodes, until they restart
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -31,7 +31,7 @@ public sealed class MetadataStops : IOracle
         }
     }
 
-    /// <summary>The node has applied something.</summary>
+    /// <summary>Call when the node has applied metadata.</summary>
     public void OnApplied(World world, NodeId node) => Check(world, node, "goes on applying it");
 
     private void Check(World world, NodeId node, string deed)

@@ -8,15 +8,15 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Holds what the replicas of the metadata log report against the specification of the quorum: every vote,
-/// election, append, cut and commit has to be one of its steps (K1 to K6, K11).
+/// Passes the trace events of the metadata log's replicas to <see cref="QuorumTrace"/>. Every vote, election,
+/// append, truncation and commit must be a legal Raft step (promises K1 to K6).
 /// </summary>
-/// <param name="voters">The nodes whose votes count, the same for the whole run.</param>
+/// <param name="voters">The voters, which must not change during the run.</param>
 public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
 {
     private readonly QuorumTrace _trace = new(voters);
-    private readonly SortedDictionary<int, Offset> _starts = [];    // of the log, by node
-    private NodeId _leader = NodeId.None;                            // elected last
+    private readonly SortedDictionary<int, Offset> _starts = [];    // log start offset by node id
+    private NodeId _leader = NodeId.None;                            // the most recently elected leader
     private bool _isLeading;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
@@ -29,7 +29,7 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
         {
             _isLeading = false;
         }
-        // A disk that forgets what it has synced takes votes and committed entries with it.
+        // Skip the checks after disk damage, because synced votes and committed entries may be lost.
         if (!world.Damage.IsAny && Tell(node, happened) is { } broken)
         {
             world.Fail(broken, node);
@@ -56,13 +56,16 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
     private BrokenPromise? Tell(NodeId node, ITraceEvent happened) => happened switch
     {
         QuorumStateSaved saved => TellOfState(node, saved.State),
-        QuorumStateRead read => TellOfVote(node, read.State),    // a crash may have kept it from saying so
+        // The node may have crashed after saving its vote but before reporting it.
+        QuorumStateRead read => TellOfVote(node, read.State),
         QuorumRoleChanged { Role: not RaftRole.Leader } => _trace.OnResigned(node),
         QuorumCommitted committed => _trace.OnCommitted(node, committed.End),
         _ => LogFacts.PartitionOf(happened)?.Topic == MetadataQuorum.Topic ? TellOfLog(node, happened) : null,
     };
 
-    /// <summary>A leader writes its name down before its first record.</summary>
+    /// <summary>
+    /// A node counts as elected when it saves itself as leader, which precedes its first append.
+    /// </summary>
     private BrokenPromise? TellOfState(NodeId node, Testbed.Node.Quorum.QuorumState state)
     {
         var broken = TellOfVote(node, state);
@@ -87,7 +90,8 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
                 _trace.OnTruncating(node, cut.EndOffset);
                 return null;
             case LogTruncated cut:
-                // A snapshot leaves an empty log. Other logs may have moved their start before.
+                // Loading a snapshot leaves an empty log. A higher start offset alone does not prove a
+                // snapshot, because the start may have advanced earlier.
                 var isSnapshot = cut.StartOffset == cut.EndOffset
                     && cut.StartOffset > _starts.GetValueOrDefault(node.Value);
                 _starts[node.Value] = cut.StartOffset;

@@ -8,9 +8,9 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Where the metadata log begins later than at 0 there is a durable snapshot of all records before it
-/// (KAFKA-14238). This is checked whenever a segment is created, renamed or deleted, so that a wrong order of
-/// these steps shows without a crash between them.
+/// Checks that a durable snapshot covers all records below the start of the metadata log (KAFKA-14238). The
+/// check runs whenever a segment is created, renamed or deleted, so it finds a wrong order of operations
+/// without needing a crash.
 /// </summary>
 public sealed class SnapshotBeforeLog : IDiskWatcher
 {
@@ -18,7 +18,7 @@ public sealed class SnapshotBeforeLog : IDiskWatcher
 
     private const string Directory = MetadataQuorum.Directory;
     private const string Segment = ".log";
-    private const string Snapshot = ".checkpoint";    // end offset - epoch
+    private const string Snapshot = ".checkpoint";    // the file name is ENDOFFSET-EPOCH.checkpoint
 
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {

@@ -8,8 +8,8 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A replica of the metadata log has its epoch and vote on the disk before it speaks of them (Raft 5.2). A
-/// power cut at any later moment would otherwise let it vote twice.
+/// Checks that a quorum node has synced its epoch and vote before it announces them (Raft 5.2). Otherwise it
+/// could vote twice after a power cut.
 /// </summary>
 public sealed class VoteIsDurable : IOracle
 {

@@ -8,8 +8,9 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The voters of the quorum change one at a time, each change committed before the next begins, and only once
-/// the leader has committed something of its own epoch (KIP-853; the bug that Raft's authors found in 2015).
+/// Checks that voters are added or removed one at a time, and that each change is committed before the next
+/// starts (KIP-853). The leader must first commit a record of its own epoch, which avoids the Raft membership
+/// bug found in 2015.
 /// </summary>
 public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
 {
@@ -17,10 +18,10 @@ public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
 
     private static readonly TopicPartition Metadata = new(MetadataQuorum.Topic, 0);
 
-    private readonly SortedDictionary<int, Offset> _starts = [];       // of epochs: their first batch
-    private readonly SortedDictionary<int, Offset> _committed = [];    // by node, as it says
-    private readonly List<VotersAppended> _open = [];                  // neither committed nor overwritten
-    private VoterSet? _voters;                                         // as committed last
+    private readonly SortedDictionary<int, Offset> _starts = [];       // the start offset of each epoch
+    private readonly SortedDictionary<int, Offset> _committed = [];    // high watermark by node id
+    private readonly List<VotersAppended> _open = [];    // changes neither committed nor overwritten
+    private VoterSet? _voters;                                         // the last committed voter set
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -46,7 +47,10 @@ public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
         }
     }
 
-    /// <summary>Of what is below, what the node has is committed, and nothing else ever will be.</summary>
+    /// <summary>
+    /// Resolves the pending changes below the node's high watermark. A change is committed if it is in the
+    /// node's log; otherwise it was overwritten.
+    /// </summary>
     private void Settle(NodeId node, Offset end)
     {
         for (var i = 0; i < _open.Count; i++)

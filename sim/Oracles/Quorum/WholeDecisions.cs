@@ -8,14 +8,14 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What one request has made of the metadata is one batch, and seen whole or not at all: no node ever has the
-/// metadata up to a place within one (KAFKA-12376).
+/// Checks that a node's metadata image always ends at a batch boundary (KAFKA-12376). The records of one
+/// request form one batch, and must become visible atomically.
 /// </summary>
 public sealed class WholeDecisions : IOracle
 {
     public const string PromiseId = "C6";
 
-    private readonly SortedSet<long> _ends = [];    // of batches, on any node
+    private readonly SortedSet<long> _ends = [];    // end offsets of the metadata batches of all nodes
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -7,8 +7,8 @@ using Testbed.Node.Replication;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What belongs to a leader epoch is made with the epoch, once in the life of a replica: where it begins,
-/// what followers have in it. Another ISR in the same epoch changes none of it (KAFKA-13790).
+/// Checks that an open replica starts each leader epoch only once. An ISR change within the epoch must not
+/// reset the epoch's start offset or the followers' progress (KAFKA-13790).
 /// </summary>
 public sealed class EpochStateStays : IOracle
 {
@@ -23,10 +23,10 @@ public sealed class EpochStateStays : IOracle
             case NodeStarted:
                 Forget(node);
                 break;
-            case PartitionOpened opened:    // one that was left to others, and has come back, begins anew
+            case PartitionOpened opened:    // a replica that is reassigned back starts fresh
                 _epochs.Remove((node.Value, opened.Partition));
                 break;
-            case LogWentOffline offline:    // it may come back like this, too
+            case LogWentOffline offline:    // an offline replica may also start fresh
                 _epochs.Remove((node.Value, offline.Partition));
                 break;
             case LeadershipBegan began:

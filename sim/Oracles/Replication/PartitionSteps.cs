@@ -10,19 +10,20 @@ using Testbed.Node.Replication;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Holds what controllers decide about partitions, and what brokers do with them, against the specification
-/// of replication: I1 to I6, I8, I9 and I12 to I14.
+/// Passes each partition's metadata changes and broker events to a <see cref="ReplicationTrace"/>, which
+/// checks the rules of replication (promises I1 to I6, I8, I9 and I12 to I14).
 /// </summary>
 internal sealed class PartitionSteps(LogIdentities identities) : IOracle
 {
     private readonly SortedDictionary<(Uuid Topic, int Index), (ReplicationTrace Trace, int Epoch)> _traces =
         [];
 
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), Uuid> _topics = [];    // by name
+    // The topic id that a partition name currently has on each node.
+    private readonly SortedDictionary<(int Node, TopicPartition Partition), Uuid> _topics = [];
 
-    private Offset _seenEnd;    // of the metadata
+    private Offset _seenEnd;    // the highest metadata offset processed
 
-    /// <summary>Looks at it if no node has had as much before.</summary>
+    /// <summary>Processes the image, unless some node has already reached its offset.</summary>
     public void OnMetadata(World world, NodeId node, MetadataImage image)
     {
         if (image.AppliedEnd <= _seenEnd)
@@ -52,7 +53,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        // One whose log cannot be made is not opened, and has a role all the same.
+        // A replica whose log cannot be created is never opened, but still becomes leader or follower.
         (TopicPartition Name, Uuid Topic)? made = happened switch
         {
             PartitionOpened one => (one.Partition, one.Topic),

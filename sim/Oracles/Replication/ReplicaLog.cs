@@ -5,20 +5,18 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>
-/// The batches of one replica, as its node has told of them. Compaction takes none away here.
-/// </summary>
+/// <summary>The batches of one replica according to its node's trace events. Compaction is ignored.</summary>
 public sealed class ReplicaLog
 {
     private readonly SortedList<long, BatchAppended> _batches = [];    // by base offset
 
     public Offset End { get; private set; }
 
-    /// <summary>From some offset on, in order.</summary>
+    /// <summary>Returns the batches that start at or above the offset, in order.</summary>
     public IEnumerable<BatchAppended> From(Offset start) =>
         _batches.Values.Where(batch => batch.BaseOffset >= start);
 
-    /// <summary>The batch that has the record at this offset; null when there is none.</summary>
+    /// <summary>Returns the batch that contains the offset, or null.</summary>
     public BatchAppended? Find(Offset offset)
     {
         var (low, high) = (0, _batches.Count - 1);
@@ -39,7 +37,7 @@ public sealed class ReplicaLog
         End = batch.EndOffset;
     }
 
-    /// <summary>The log was opened, or cut: it ends here.</summary>
+    /// <summary>Sets the log end offset after the log was opened or truncated.</summary>
     public void EndAt(Offset end)
     {
         End = end;

@@ -4,14 +4,14 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Keeps what every node has of every partition.</summary>
+/// <summary>Tracks the batches of every replica on every node, for use by other oracles.</summary>
 public sealed class ReplicaLogs : IOracle
 {
     private readonly SortedDictionary<(int Node, TopicPartition Partition), ReplicaLog> _logs = [];
 
     private readonly SortedSet<TopicPartition> _compacted = [];
 
-    /// <summary>Some node has taken records out.</summary>
+    /// <summary>Whether any node has compacted the partition.</summary>
     public bool IsCompacted(TopicPartition partition) => _compacted.Contains(partition);
 
     public ReplicaLog Of(NodeId node, TopicPartition partition)

@@ -7,14 +7,17 @@ using Testbed.Node.Controller;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// When nobody writes any more all replicas come into sync, and have the same batches. What retention has
-/// deleted on some of them does not count, nor what compaction has taken out.
+/// Checks that all replicas catch up and have the same batches after producers have stopped. Batches that
+/// retention has deleted on any replica are not compared, and neither are compacted partitions.
 /// </summary>
 internal sealed class ReplicasAreAlike(ReplicaLogs logs, Func<MetadataImage> newest)
 {
     public const string PromiseId = "L5";
 
-    /// <summary>Nothing is being reassigned; every replica is in sync, with as much as its leader.</summary>
+    /// <summary>
+    /// Whether no reassignment is running, and all replicas are in the ISR with equal log end offsets and
+    /// high watermarks.
+    /// </summary>
     public bool AreTogether(World world) => newest().Topics.All(topic => topic.Partitions.All(partition =>
         !partition.IsReassigned
         && partition.Isr.Count == partition.Replicas.Count

@@ -4,16 +4,14 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A record is stored when its producer hears so, as safely as its topic's durability says: a sync that is
-/// missing shows at once, without any crash.
+/// Checks that an acknowledged record is already written or synced, as its topic's durability setting
+/// requires. This finds a missing sync without needing a crash.
 /// </summary>
 public sealed class AcknowledgedIsStored(StoredLogs logs)
 {
     public const string PromiseId = "S1";
 
-    /// <summary>
-    /// A producer was told just now that <paramref name="broker"/> has stored a record at this offset.
-    /// </summary>
+    /// <summary>Call when a producer receives the acknowledgement for the record at this offset.</summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset offset)
     {
         if (logs.MissingAnywhere(world, broker, partition, offset) is { } problem)

@@ -5,10 +5,10 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What the header of a stored batch says, read without the engine's help.
+/// The header of a stored record batch, parsed independently of the broker's code. The byte positions are:
 /// <code>
-///  0 base offset  8 length behind it  12 leader epoch  16 format  17 checksum  21 attributes
-/// 23 last offset - base offset  35 largest timestamp  43 producer  51 its epoch  53 first sequence
+///  0 base offset   8 length of the rest   12 leader epoch   16 magic   17 CRC   21 attributes
+/// 23 last offset delta   35 max timestamp   43 producer id   51 producer epoch   53 base sequence
 /// </code>
 /// </summary>
 internal readonly record struct BatchHeader(
@@ -26,15 +26,15 @@ internal readonly record struct BatchHeader(
     private const int FormatPosition = 16;
     private const int Format = 2;
 
-    /// <summary>Where the bytes begin that the checksum covers.</summary>
+    /// <summary>The position of the first byte that the checksum covers.</summary>
     public const int CrcStart = 21;
 
-    /// <summary>The sequence behind the batch's last one; they wrap from the largest int to 0.</summary>
+    /// <summary>The sequence after the batch's last record. Sequences wrap from int.MaxValue to 0.</summary>
     public int NextSequence => (int)((Sequence + (End - Base)) & int.MaxValue);
 
     /// <summary>
-    /// The header of the batch that begins there; null where none does that is in the file as a whole. With
-    /// <paramref name="isDurable"/> the file is as a power cut would leave it.
+    /// Returns the header at the position, or null if no complete batch starts there. With
+    /// <paramref name="isDurable"/>, reads only the content that would survive a power cut.
     /// </summary>
     public static BatchHeader? At(FileNode file, long position, bool isDurable = false)
     {
@@ -44,7 +44,7 @@ internal readonly record struct BatchHeader(
         return Read(bytes[..count]) is { } batch && position + batch.SizeBytes <= length ? batch : null;
     }
 
-    /// <summary>Null where no batch can begin.</summary>
+    /// <summary>Returns null if the bytes are not a valid header.</summary>
     private static BatchHeader? Read(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes || bytes[FormatPosition] != Format)

@@ -8,15 +8,15 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Kafka's checkpoints of an offset a partition, read without the engine's help: a version, a count, then
-/// lines of topic, partition and offset.
+/// Parses Kafka's offset checkpoint files independently of the broker's code. A file has a version line, a
+/// count line, and then lines of topic, partition and offset.
 /// </summary>
 internal static class CheckpointLines
 {
     private const int HeaderLines = 2;
 
     /// <summary>
-    /// The partition's offset that a power cut would leave in such a file of a log directory; 0 when there is
+    /// Returns the partition's offset from the file content that would survive a power cut, or 0 if there is
     /// none.
     /// </summary>
     public static Offset Durable(SimDisk disk, string fileName, TopicPartition partition)
@@ -31,7 +31,9 @@ internal static class CheckpointLines
         return Read(content).FirstOrDefault(line => line.Name == name).Offset;
     }
 
-    /// <summary>Partitions as their directories are called, topic-7.</summary>
+    /// <summary>
+    /// Returns all entries. Partitions are named like their directories, for example topic-7.
+    /// </summary>
     public static IEnumerable<(string Name, Offset Offset)> Read(byte[] content)
     {
         var lines = Encoding.UTF8.GetString(content).Split('\n', StringSplitOptions.RemoveEmptyEntries);

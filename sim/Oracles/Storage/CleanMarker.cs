@@ -6,13 +6,13 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The marker of a clean stop tells the truth: when it appears, every log in the directory is synced and has
-/// a snapshot of its end, and the directory has not failed. No log is written while the marker is there, and
-/// the next start removes it, durably, before it opens a log. Otherwise a crash during that start leaves a
-/// torn log that counts as clean (KAFKA-10471).
+/// Checks the use of the clean shutdown marker. When it is created, the log directory must not have failed,
+/// and each log must be synced and have a producer snapshot at its end. No log may be written while the
+/// marker exists. The next start must durably remove it before opening a log. Otherwise a crash during that
+/// start leaves a torn log that counts as clean (KAFKA-10471).
 /// </summary>
 /// <remarks>
-/// Logs that went offline are left out, because they are examined at the next start whatever the marker says.
+/// Logs that went offline need no snapshot, because the next start recovers them regardless of the marker.
 /// </remarks>
 public sealed class CleanMarker : IOracle, IDiskWatcher
 {
@@ -20,8 +20,11 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     private const string FileName = ".kafka_cleanshutdown";
     private const string Draft = FileName + ".tmp";
 
-    private readonly SortedSet<(int Node, string Disk)> _leftOver = [];    // by an earlier incarnation
-    private readonly SortedSet<(int Node, string Name)> _offline = [];     // logs and disks, in this one
+    // The disks that have a marker from an earlier incarnation of the node.
+    private readonly SortedSet<(int Node, string Disk)> _leftOver = [];
+
+    // The logs and disks that went offline in the current incarnation.
+    private readonly SortedSet<(int Node, string Name)> _offline = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -82,7 +85,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         }
     }
 
-    /// <summary>As programs see it, or after a power cut.</summary>
+    /// <summary>Whether the marker exists now, or would exist after a power cut.</summary>
     internal static bool IsThere(SimDisk disk) =>
         disk.Tree.Root.Live.ContainsKey(FileName) || disk.Tree.Root.Durable.ContainsKey(FileName);
 
@@ -110,7 +113,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         return null;
     }
 
-    /// <summary>Null when there is a durable snapshot, or nothing to have one of.</summary>
+    /// <summary>Returns the log end offset, or null if it is 0 or has a durable producer snapshot.</summary>
     private static Offset? EndWithoutSnapshot(SimNode node, string name, DirectoryNode directory)
     {
         var walk = new LogWalk(node, name, isDurable: false);

@@ -4,7 +4,7 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Compaction leaves the segment alone that is written to: the newest file.</summary>
+/// <summary>Checks that compaction never touches the active segment.</summary>
 public sealed class CleaningLeavesActive : IOracle
 {
     public const string PromiseId = "P3";

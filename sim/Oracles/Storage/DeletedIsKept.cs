@@ -5,14 +5,16 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Records that a client was told are deleted stay deleted: a power cut now would leave a log start at least
-/// as high, written down or by the oldest segment.
+/// Checks that an acknowledged DeleteRecords would survive a power cut. Either the durable checkpoint or the
+/// oldest durable segment must be at or above the new log start offset.
 /// </summary>
 internal sealed class DeletedIsKept
 {
     private const string FileName = "log-start-offset-checkpoint";
 
-    /// <summary>A client was told that the log begins at <paramref name="begin"/> from now on.</summary>
+    /// <summary>
+    /// Call when a client learns that the log start offset is now <paramref name="begin"/>.
+    /// </summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset begin)
     {
         if (LogPlace.Find(world.Node(broker), partition) is not { } place || world.Damage.Has(place.Disk))

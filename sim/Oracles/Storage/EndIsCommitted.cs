@@ -3,12 +3,15 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>The latest offset that a client is told (ListOffsets) is that of what is committed.</summary>
+/// <summary>
+/// Checks that the latest offset from ListOffsets covers only records that are stored as durably as their
+/// topic requires.
+/// </summary>
 internal sealed class EndIsCommitted(StoredLogs logs)
 {
     public const string PromiseId = "F8";
 
-    /// <summary>A client was told just now that the log ends at <paramref name="end"/>.</summary>
+    /// <summary>Call when a client receives <paramref name="end"/> as the latest offset.</summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset end)
     {
         if (end > Offset.Zero && logs.MissingAnywhere(world, broker, partition, end - 1) is { } problem)

@@ -8,8 +8,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// The leader epochs of all records below a recovery point are durable before the point is. Recovery reads
-/// the epochs of later records from the log, and believes leader-epoch-checkpoint for the others (KIP-101).
+/// Checks that leader-epoch-checkpoint has the epochs of all records below a recovery point before that point
+/// is saved. Recovery trusts the file for those records, and reads only later epochs from the log (KIP-101).
 /// </summary>
 public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
 {
@@ -69,7 +69,10 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
         }
     }
 
-    /// <summary>Of the last line; 0 without one. The file is only ever replaced as a whole.</summary>
+    /// <summary>
+    /// Returns the epoch on the file's last line, or 0 if there is none. The file is always replaced
+    /// atomically.
+    /// </summary>
     private static int NewestSaved(SimDisk disk, string log)
     {
         var text = Encoding.UTF8.GetString(disk.Contents($"{log}/{EpochFile}") ?? []).TrimEnd('\n');
@@ -91,7 +94,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
     {
         public List<(Offset Start, int Epoch)> Starts { get; } = [];
 
-        /// <summary>Records below are deleted, and their epochs may be forgotten.</summary>
+        /// <summary>The log start offset. Epochs below it need not be in the file.</summary>
         public Offset Begin { get; set; }
 
         public int Newest => Starts.Count == 0 ? -1 : Starts[^1].Epoch;

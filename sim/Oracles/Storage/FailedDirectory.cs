@@ -7,26 +7,27 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A device that has failed to write or sync batches is given no more of them: none is written to any log of
-/// that directory, and none counts as written, until the node starts again. After a failed sync no later life
-/// of the node may use the directory either, until its volume is mounted again. Operations that began before
-/// the node heard of the failure may end.
+/// Checks that a node stops using a log directory after a segment write or sync has failed there. Until the
+/// node restarts, it must not write batches to any log in that directory, or report them as written. After a
+/// failed sync, even a restarted node must not use the directory until the volume is remounted. Operations
+/// that started before the node learned of the failure may complete.
 /// </summary>
 /// <remarks>
-/// Other files are left to the node: indexes can be made anew, and a compaction that finds no room is given
-/// up, as is a replica's move.
+/// Failures of other files are ignored, because the node can handle them. It rebuilds indexes, and aborts a
+/// compaction or replica move that runs out of space.
 /// </remarks>
 public sealed class FailedDirectory : IOracle, IDiskWatcher
 {
     public const string PromiseId = "S4";
 
-    /// <summary>In the path of a replica that is being moved.</summary>
+    /// <summary>Appears in the path of a replica that is being moved to another log directory.</summary>
     private const string Move = "-future/";
 
-    /// <summary>A node hears of a failure after at most so many of its posts.</summary>
+    /// <summary>A node must learn of a failure within the delay of this many posted work items.</summary>
     private const int PostsMax = 16;
 
-    private readonly SortedDictionary<(int Node, string Disk), Instant> _heard = [];    // at the latest
+    // For each failed disk, the time by which its node must know of the failure.
+    private readonly SortedDictionary<(int Node, string Disk), Instant> _heard = [];
     private readonly SortedDictionary<(int Node, string Disk), SyncFailure> _unsynced = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
@@ -86,7 +87,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
         }
     }
 
-    /// <summary>A new life begins.</summary>
+    /// <summary>Forgets a node's write failures when it restarts.</summary>
     private void Forgive(SimNode node)
     {
         foreach (var disk in node.Disks)
@@ -96,7 +97,8 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
     }
 
     /// <summary>
-    /// The page cache shows what the disk does not have, and another life of the node runs.
+    /// Whether the node has restarted since a failed sync without a remount. The page cache may then show
+    /// data that is not on the disk.
     /// </summary>
     private bool IsStale(SimNode node, SimDisk disk) =>
         _unsynced.TryGetValue((node.Id.Value, disk.Name), out var failure)
@@ -109,6 +111,6 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
     private static void Fail(World world, NodeId node, string problem) => world.Fail(
         new BrokenPromise(PromiseId, $"a log directory that has failed is left alone: {problem}"), node);
 
-    /// <summary>In which life of the node, and on which mount of the volume.</summary>
+    /// <summary>The node's incarnation and the volume's mount count at the time of a failed sync.</summary>
     private readonly record struct SyncFailure(int Incarnation, int Mounts);
 }

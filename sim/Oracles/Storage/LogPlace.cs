@@ -6,10 +6,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Where the files of a log lie.</summary>
+/// <summary>The simulated disk and the directory that contain a partition's log.</summary>
 internal sealed record LogPlace(SimDisk Disk, DirectoryNode Directory)
 {
-    /// <summary>The partition whose directory is called like this, topic-7; null when it is none.</summary>
+    /// <summary>
+    /// Parses a directory name such as topic-7. Returns null if it is not a partition name.
+    /// </summary>
     public static TopicPartition? PartitionOf(string name)
     {
         var dash = name.LastIndexOf('-');
@@ -20,13 +22,13 @@ internal sealed record LogPlace(SimDisk Disk, DirectoryNode Directory)
             : null;
     }
 
-    /// <summary>Null when the node has no directory of that partition.</summary>
+    /// <summary>Returns null if the node has no directory for the partition.</summary>
     public static LogPlace? Find(SimNode node, TopicPartition partition) => Find(node, partition.ToString());
 
     /// <summary>
-    /// The same for a partition by the name of its directory. For a moment there may be two. Where a topic
-    /// was made anew while the node was away, the newest is the partition's; where a move was cut short when
-    /// all had been copied, the one that is written.
+    /// Finds a log by its directory name, which two disks may have for a short time. If the topic was
+    /// recreated while the node was down, the newer directory wins. If a move between disks was interrupted
+    /// after copying, the directory written last wins.
     /// </summary>
     public static LogPlace? Find(SimNode node, string name)
     {
@@ -42,17 +44,21 @@ internal sealed record LogPlace(SimDisk Disk, DirectoryNode Directory)
         return place;
     }
 
-    /// <summary>What partition.metadata says of the topic; empty without it.</summary>
+    /// <summary>
+    /// Returns the topic_id line of partition.metadata, or an empty string if there is none.
+    /// </summary>
     public static string TopicIdOf(SimNode node, TopicPartition partition) =>
         Find(node, partition)?.TopicId(partition.ToString()) ?? "";
 
-    /// <summary>A node does not use a disk after a failed sync.</summary>
+    /// <summary>
+    /// Whether to prefer this directory. A disk with a failed sync loses, because the node no longer uses it.
+    /// </summary>
     private bool Replaces(LogPlace other, string name) =>
         Disk.HasFailedSync != other.Disk.HasFailedSync ? other.Disk.HasFailedSync
         : TopicId(name) == other.TopicId(name) ? WrittenMs() > other.WrittenMs()
         : Directory.MadeAt > other.Directory.MadeAt;
 
-    /// <summary>When a segment was written last.</summary>
+    /// <summary>Returns the latest modification time of any segment.</summary>
     private long WrittenMs() => Directory.Live
         .Where(static entry => entry.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))
         .Max(static entry => (entry.Value as FileNode)?.ModifiedMs) ?? 0;

@@ -6,9 +6,9 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Segments go one after another, from the oldest or from the newest on, so that a power cut never leaves a
-/// hole in the log. Before the newest goes, the recovery point is lowered: it would say that records are
-/// stored which are gone. A segment that compaction replaces may go from anywhere.
+/// Checks that segments are deleted one at a time from either end of the log, so that a power cut never
+/// leaves a gap. The recovery point must be lowered before the newest segment is deleted; otherwise it would
+/// cover missing records. Compaction may replace a segment at any position.
 /// </summary>
 public sealed class LogShrinksAtItsEnds : IDiskWatcher
 {

@@ -4,26 +4,26 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// How far one log is there, by its files alone: as programs see them, or as a power cut would leave them.
-/// Goes from batch to batch and from segment to segment, and looks at each batch once.
+/// Finds a log's end offset from its files alone. It reads either their current content or only the content
+/// that would survive a power cut. The scan is incremental, so each batch is read once.
 /// </summary>
 internal sealed class LogWalk(SimNode node, string name, bool isDurable)
 {
     private DirectoryNode? _directory;
     private FileNode? _segment;
     private string _segmentName = "";
-    private long _position;    // in the segment; a batch begins here, or will
+    private long _position;    // byte position of the next batch in the segment
 
-    /// <summary>All below is there, or was deleted.</summary>
+    /// <summary>The offset reached so far. All records below it are in the files or were deleted.</summary>
     public Offset End { get; private set; }
 
     /// <summary>
-    /// Whether the log has, or had, the record at an offset. True for a log that is not there any more: its
+    /// Whether the log has or had a record at the offset. Also true if the log no longer exists, because its
     /// topic was deleted.
     /// </summary>
     public bool Reaches(Offset offset) => offset < End || !GoOn() || offset < End;
 
-    /// <summary>False when the log's directory is gone.</summary>
+    /// <summary>Continues the scan. Returns false if the log's directory no longer exists.</summary>
     private bool GoOn()
     {
         if (LogPlace.Find(node, name) is not { } place)
@@ -33,7 +33,7 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
         var durable = place.Disk.Tree.Root.Durable.GetValueOrDefault(name);
         if (isDurable && !ReferenceEquals(durable, place.Directory))
         {
-            return true;    // a power cut would take it as a whole
+            return true;    // a power cut would lose the whole directory
         }
         if (!ReferenceEquals(_directory, place.Directory))
         {
@@ -67,7 +67,9 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
         }
     }
 
-    /// <summary>False when it ends with less than a batch, which may be torn or still be growing.</summary>
+    /// <summary>
+    /// Returns false if the segment ends with a partial batch, which is torn or still being written.
+    /// </summary>
     private bool WalkSegment()
     {
         var length = isDurable ? _segment!.DurableLength : _segment!.Length;

@@ -7,8 +7,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A replica that moves to another log directory is whole and durable there when it gets its name (KIP-113),
-/// because the files that it leaves are deleted from then on.
+/// Checks that a replica moved to another log directory is complete and synced when its -future directory is
+/// renamed (KIP-113). The source files are deleted after that rename.
 /// </summary>
 public sealed class MovedIsWhole : IDiskWatcher
 {
@@ -37,7 +37,9 @@ public sealed class MovedIsWhole : IDiskWatcher
         }
     }
 
-    /// <summary>The first segment that is not as long there as here; null when all are.</summary>
+    /// <summary>
+    /// Describes the first segment with fewer durable bytes in the copy than in the source, or returns null.
+    /// </summary>
     private static string? Missing(DirectoryNode left, DirectoryNode moved)
     {
         foreach (var (name, node) in left.Live)

@@ -5,18 +5,20 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// What consumers are given is committed: on one node, stored as safely as its topic's durability says.
-/// Watched where the broker says how far they may read, when bytes leave it, and when a consumer has them.
+/// Checks that consumers get only records that some node has written or synced, as the topic's durability
+/// setting requires. The check runs on the high watermark, when a broker sends from a file, and when a
+/// consumer receives a record.
 /// </summary>
 /// <remarks>
-/// The last look comes late, when more may be committed; it also sees what was not sent from a file.
+/// The check at the consumer is the weakest, because more may be stored by then. However, it also covers
+/// records that were not sent from a file.
 /// </remarks>
 public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
 {
     public const string PromiseId = "F1";
 
     /// <summary>
-    /// A consumer was given the record at this offset just now, by <paramref name="broker"/>.
+    /// Call when a consumer receives the record at this offset from <paramref name="broker"/>.
     /// </summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset offset)
     {
@@ -26,7 +28,7 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
         }
     }
 
-    /// <summary>Consumers may read up to the high watermark, whether or not one does.</summary>
+    /// <summary>Checks the high watermark even without a consumer, because one could read up to it.</summary>
     internal void CheckHighWatermark(World world, NodeId broker, in PartitionView view)
     {
         if (view.HighWatermark > view.Start
@@ -50,7 +52,8 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
         world.Fail(new BrokenPromise(PromiseId, $"consumers read what is committed: {problem}"), broker);
 
     /// <summary>
-    /// The directory is named topic-partition, and was topic-partition.UUID-future while the log was copied.
+    /// The directory is named topic-partition, or topic-partition.UUID-future during a move between log
+    /// directories.
     /// </summary>
     private bool IsSyncedLog(string path)
     {

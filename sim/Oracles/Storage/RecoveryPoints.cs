@@ -5,8 +5,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A recovery point says that nothing below has to be examined after a crash. So whenever a node writes its
-/// recovery points down, all below them is on the disk for good.
+/// Checks that all records below a recovery point are synced when the node saves that point, because recovery
+/// does not examine them after a crash.
 /// </summary>
 public sealed class RecoveryPoints : IDiskWatcher
 {
@@ -19,7 +19,7 @@ public sealed class RecoveryPoints : IDiskWatcher
         {
             if (LogPlace.Find(world.Node(disk.Node), name)?.Disk != disk)
             {
-                continue;    // it is being deleted, and its line goes next
+                continue;    // the log is being deleted, and its entry is removed next
             }
             var walk = new LogWalk(world.Node(disk.Node), name, isDurable: true);
             if (point > Offset.Zero && !walk.Reaches(point - 1))
@@ -32,7 +32,8 @@ public sealed class RecoveryPoints : IDiskWatcher
     }
 
     /// <summary>
-    /// The recovery points by log when the request has just replaced their file; none after other requests.
+    /// Returns each log's recovery point if the disk request has just replaced the checkpoint file, otherwise
+    /// nothing.
     /// </summary>
     internal static IEnumerable<(string Log, Offset Point)> Saved(
         World world, SimDisk disk, in DiskRequest request, IoStatus status) =>

@@ -7,15 +7,16 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Files that are replaced as a whole (checkpoints, snapshots, properties, compacted segments) are written
-/// beside, synced and renamed, which syncs their directory (see <see cref="IDisk.Rename"/>). So a power cut
-/// leaves the old content or the new; what is wrong shows without one.
+/// Checks that checkpoints, snapshots, properties files and compacted segments are replaced atomically. They
+/// must be written to a temporary file, synced and renamed; <see cref="IDisk.Rename"/> syncs the directory. A
+/// power cut then leaves either the old or the new content. The check finds mistakes without needing a power
+/// cut.
 /// </summary>
 public sealed class ReplacedWhole : IDiskWatcher
 {
     public const string PromiseId = "S5";
 
-    /// <summary>Endings of files that are never written in place.</summary>
+    /// <summary>The suffixes of files that must never be written in place.</summary>
     private static readonly ImmutableArray<string> WholeEndings =
     [
         "-checkpoint", ".checkpoint", ".snapshot", "meta.properties", "partition.metadata", "quorum-state",
@@ -54,7 +55,7 @@ public sealed class ReplacedWhole : IDiskWatcher
         }
     }
 
-    /// <summary>The name that a finished draft gets; null for another kind of file.</summary>
+    /// <summary>Returns the name that a temporary file is renamed to, or null for any other file.</summary>
     private static string? TargetOf(string path)
     {
         if (path.EndsWith(".cleaned", StringComparison.Ordinal))

@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Names of segments in a partition's directory: the first offset in twenty digits, then `.log`, or
-/// `.log.swap` while a compacted one takes its place.
+/// Formats and parses segment file names. A name is the base offset in twenty digits plus `.log`, or plus
+/// `.log.swap` while a compacted segment replaces the original.
 /// </summary>
 internal static class SegmentNames
 {
@@ -17,12 +17,12 @@ internal static class SegmentNames
 
     public static string Of(Offset first) => Digits(first) + Suffix;
 
-    /// <summary>The snapshot of producers at an offset.</summary>
+    /// <summary>Returns the file name of the producer snapshot at the offset.</summary>
     public static string SnapshotOf(Offset end) => Digits(end) + ".snapshot";
 
     private static string Digits(Offset offset) => offset.Value.ToString("D20", CultureInfo.InvariantCulture);
 
-    /// <summary>The first offset; null for another file.</summary>
+    /// <summary>Returns the offset in the name, or null if the name has another format or suffix.</summary>
     public static Offset? Read(string name, string suffix) =>
         name.Length == OffsetDigits + suffix.Length
         && name.EndsWith(suffix, StringComparison.Ordinal)
@@ -31,7 +31,7 @@ internal static class SegmentNames
             ? new Offset(first)
             : null;
 
-    /// <summary>Where the newest segment begins; null when there is none.</summary>
+    /// <summary>Returns the base offset of the newest segment, or null if there is none.</summary>
     public static Offset? Last(SortedDictionary<string, DiskNode> names)
     {
         Offset? last = null;
@@ -42,7 +42,7 @@ internal static class SegmentNames
         return last;
     }
 
-    /// <summary>Bytes of all segments that a program sees; 0 where there is no log.</summary>
+    /// <summary>Returns the total bytes of all segments, synced or not, or 0 if there is no log.</summary>
     public static long SizeOf(LogPlace? place)
     {
         var sizeBytes = 0L;
@@ -54,8 +54,8 @@ internal static class SegmentNames
     }
 
     /// <summary>
-    /// The segment where a walk that has come to <paramref name="offset"/> goes on: the last one that begins
-    /// there or before, or else the first. Null when there is none.
+    /// Returns the last segment that starts at or below <paramref name="offset"/>, or else the first segment.
+    /// Returns null if there are no segments.
     /// </summary>
     public static string? Find(SortedDictionary<string, DiskNode> names, Offset offset)
     {

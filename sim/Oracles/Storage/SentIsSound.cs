@@ -6,8 +6,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// L2 for readers: a batch that a disk has changed is given to nobody. A broker examines what it has not seen
-/// since it was started, so only damage from before that counts.
+/// Checks that a broker never sends a batch that the disk has corrupted (promise L2). A broker verifies only
+/// data that it has not seen since its start, so only damage from before that start counts.
 /// </summary>
 public sealed class SentIsSound : IOracle, ISendWatcher
 {
@@ -35,8 +35,8 @@ public sealed class SentIsSound : IOracle, ISendWatcher
     }
 
     /// <summary>
-    /// Where the first batch with a wrong checksum begins, of those that are sent. Null also where batches
-    /// before them cannot be told apart any more.
+    /// Returns the position of the first corrupt batch in the sent range, or null. Also returns null if
+    /// corruption before the range hides the batch boundaries.
     /// </summary>
     private long? FindRotten(in FileSend send)
     {

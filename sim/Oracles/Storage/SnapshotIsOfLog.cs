@@ -7,12 +7,12 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// A snapshot of producers says what the batches before its offset say, and nothing of later ones
-/// (KAFKA-6683). Looked at whenever one is written, beside the segment that ends there.
+/// Checks that a producer snapshot reflects the batches below its offset and no later batches (KAFKA-6683).
+/// Each new snapshot is compared with the segment that ends at its offset.
 /// </summary>
 /// <remarks>
-/// Rows of the file, from byte 10 on, 46 bytes each: producer 8, epoch 2, last sequence 4, last offset 8, and
-/// more that is not looked at. Their count stands at byte 6.
+/// The entry count is at byte 6. Entries start at byte 10 and have 46 bytes each: producer id (8), epoch (2),
+/// last sequence (4), last offset (8), and fields that are not checked.
 /// </remarks>
 internal sealed class SnapshotIsOfLog : IDiskWatcher
 {
@@ -64,7 +64,9 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
         return null;
     }
 
-    /// <summary>A later batch may have been there, and have gone with compaction.</summary>
+    /// <summary>
+    /// Whether the entry matches the batch. It may also name a later batch that compaction removed.
+    /// </summary>
     private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch) =>
         last > batch.End - 1
         || (last == batch.End - 1

@@ -2,16 +2,20 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>What of one log of one node is where its topic's durability wants it.</summary>
+/// <summary>
+/// Tracks how far one replica's log is synced, or written if its topic does not require syncs.
+/// </summary>
 internal sealed class StoredLog(SimNode node, string name, bool isSynced)
 {
-    /// <summary>The longest that an answer may be on its way, in virtual milliseconds.</summary>
+    /// <summary>The longest time that a response may be in flight, in simulated milliseconds.</summary>
     private const long AnswerMsMax = 30_000;
 
     private LogWalk _walk = new(node, name, isSynced);
     private long _directoryId;
     private Offset _writtenEnd;
-    private Offset _lostEnd;       // until _lostUntil, clients may hear of records below that are gone
+
+    // Until _lostUntil, responses in flight may still refer to lost records below this offset.
+    private Offset _lostEnd;
     private Instant _lostUntil;
 
     public bool IsSynced => isSynced;
@@ -21,10 +25,14 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
     public bool Reaches(Offset offset, Instant now) =>
         (offset < _lostEnd && now < _lostUntil) || _walk.Reaches(offset);
 
-    /// <summary>The node says that it has written so far. Used for nothing but to excuse it.</summary>
+    /// <summary>
+    /// Notes the written offset that the node reports. It is used only to excuse a later loss.
+    /// </summary>
     public void OnWritten(Offset end) => _writtenEnd = end;
 
-    /// <summary>The files may have been cut, or be those of a new topic of the same name.</summary>
+    /// <summary>
+    /// Restarts the scan, because the files may be truncated or belong to a recreated topic.
+    /// </summary>
     public void OnOpened(Instant now)
     {
         _walk = new LogWalk(node, name, isSynced);

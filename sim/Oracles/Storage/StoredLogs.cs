@@ -7,12 +7,12 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Knows by the disks alone how far every log is stored: on the disk for good where its topic is
-/// synced before it acknowledges (durability=fsync, flush.messages=1), in the file elsewhere.
+/// Determines from the simulated disks how far each log is stored. Stored means synced for topics that sync
+/// before they acknowledge (durability=fsync, flush.messages=1), and written to the file for all others.
 /// </summary>
 /// <remarks>
-/// What is acknowledged without a sync may be lost with the power while the answer is still on its way; only
-/// for that does it listen to what nodes say.
+/// A power cut may lose an unsynced record while its acknowledgement is in flight. The offsets that nodes
+/// report are used only to allow for this case.
 /// </remarks>
 public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
 {
@@ -22,8 +22,8 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
     public bool IsSynced(string topic) => isSyncedTopic(topic);
 
     /// <summary>
-    /// Null when a record is where it must be; otherwise how far the log is there. Also null for a topic that
-    /// was deleted, and for a damaged disk.
+    /// Returns null if the record is stored, its topic was deleted, or the disk is damaged. Otherwise
+    /// describes how far the log is stored.
     /// </summary>
     public string? Missing(World world, NodeId broker, TopicPartition partition, Offset offset)
     {
@@ -41,8 +41,8 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
     }
 
     /// <summary>
-    /// The same of a record that a client was told of: who leads may have changed while the answer was on its
-    /// way, so any replica will do.
+    /// Like <see cref="Missing"/>, but accepts the record on any replica, because the leader may have changed
+    /// while the response was in flight.
     /// </summary>
     public string? MissingAnywhere(World world, NodeId broker, TopicPartition partition, Offset offset) =>
         world.Nodes.Any(node => LogPlace.Find(node, partition) is not null

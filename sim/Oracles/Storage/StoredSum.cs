@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Makes the checksums of batches in files anew, whatever their headers say.</summary>
+/// <summary>Computes a batch's checksum from the bytes in its segment file.</summary>
 internal sealed class StoredSum
 {
     private byte[] _bytes = new byte[16 * 1024];

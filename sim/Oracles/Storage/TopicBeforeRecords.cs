@@ -6,8 +6,8 @@ using Testbed.Node.Quorum;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Before a partition's log is used, its directory names the topic's id durably. After a power cut the
-/// records could otherwise be taken for those of a later topic with the same name.
+/// Checks that partition.metadata, which has the topic id, is durable before a segment is opened. Otherwise,
+/// after a power cut, the records could be mistaken for those of a later topic with the same name.
 /// </summary>
 public sealed class TopicBeforeRecords : IDiskWatcher
 {

@@ -7,12 +7,10 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Logs with flush.messages or flush.ms have no more unsynced records than these settings allow. The disks
-/// tell what is synced; the nodes only tell what they count as written.
+/// Checks that a log has no more unsynced records than flush.messages and flush.ms allow. Written offsets
+/// come from the nodes' trace events, and synced offsets from the simulated disks.
 /// </summary>
-/// <remarks>
-/// A sync may have to wait for a slow disk. So flush.ms is judged with a tolerance.
-/// </remarks>
+/// <remarks>flush.ms is checked with a tolerance, because a sync may have to wait for a slow disk.</remarks>
 public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOracle
 {
     public const string PromiseId = "S10";
@@ -66,7 +64,8 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
     {
         while (times.TakeOlder(ToleranceMs) is { } old)
         {
-            // A replica that has left the node owes nothing, also while its successor's files are made.
+            // A replica that was removed from the node is exempt, even while the files of a new replica with
+            // the same name are being created.
             var isThere = world.Node(node).View is not { } view || view.Find(old.Partition) is not null;
             if (isThere && _durable.Missing(world, node, old.Partition, old.End - 1) is { } problem)
             {

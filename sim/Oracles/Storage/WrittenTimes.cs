@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// When the logs of one node were written, in milliseconds in which the node was at work. A long silence of
-/// the node counts as a short one, because its process may have been paused.
+/// Records when a node wrote to its logs, on a clock that counts only the node's active time. Long gaps
+/// between its events are capped, because the process may have been paused.
 /// </summary>
 internal sealed class WrittenTimes
 {
@@ -21,7 +21,9 @@ internal sealed class WrittenTimes
         _last = time;
     }
 
-    /// <summary>Records below <paramref name="end"/> have to be synced within this time.</summary>
+    /// <summary>
+    /// Notes that the records below <paramref name="end"/> must be synced within the given time.
+    /// </summary>
     public void Add(TopicPartition partition, Offset end, long withinMs)
     {
         if (withinMs == long.MaxValue)
@@ -37,8 +39,8 @@ internal sealed class WrittenTimes
     }
 
     /// <summary>
-    /// Takes out one entry that should have been synced more than <paramref name="toleranceMs"/> ago; null
-    /// when there is none.
+    /// Removes and returns a write whose sync was due more than <paramref name="toleranceMs"/> ago, or
+    /// returns null.
     /// </summary>
     public (TopicPartition Partition, Offset End, long AgeMs)? TakeOlder(long toleranceMs)
     {
