@@ -11,7 +11,7 @@ internal sealed class FingerprintSet
     private const int StartBits = 10;
 
     // The length is a power of two. An empty slot has the default value.
-    private Fingerprint[] _places = new Fingerprint[1 << StartBits];
+    private Fingerprint[] _slots = new Fingerprint[1 << StartBits];
 
     public int Count { get; private set; }
 
@@ -19,42 +19,42 @@ internal sealed class FingerprintSet
     public bool Add(Fingerprint one)
     {
         Invariant.Assert(one != default);
-        if (Count >= _places.Length / 3 * 2)
+        if (Count >= _slots.Length / 3 * 2)
         {
             Grow();
         }
-        var place = PlaceOf(one);
-        if (_places[place] == one)
+        var slot = SlotOf(one);
+        if (_slots[slot] == one)
         {
             return false;
         }
-        _places[place] = one;
+        _slots[slot] = one;
         Count++;
         return true;
     }
 
     private void Grow()
     {
-        var old = _places;
-        _places = new Fingerprint[old.Length * 2];
+        var old = _slots;
+        _slots = new Fingerprint[old.Length * 2];
         foreach (var one in old)
         {
             if (one != default)
             {
-                _places[PlaceOf(one)] = one;
+                _slots[SlotOf(one)] = one;
             }
         }
     }
 
     /// <summary>Returns the slot that contains the fingerprint, or else the free slot to put it in.</summary>
-    private int PlaceOf(Fingerprint one)
+    private int SlotOf(Fingerprint one)
     {
-        var last = _places.Length - 1;
-        var place = (int)(one.Low & (ulong)last);
-        while (_places[place] != default && _places[place] != one)
+        var last = _slots.Length - 1;
+        var slot = (int)(one.Low & (ulong)last);
+        while (_slots[slot] != default && _slots[slot] != one)
         {
-            place = (place + 1) & last;
+            slot = (slot + 1) & last;
         }
-        return place;
+        return slot;
     }
 }

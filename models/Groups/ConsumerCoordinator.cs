@@ -36,9 +36,9 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
         }
         var stays = known.Assigned.Common(target);
         var leaves = known.Assigned.Except(target);
-        var hasLetGo = known.Revoking.Count > 0 && !rules.StaysInEpoch;
+        var hasRevoked = known.Revoking.Count > 0 && !rules.StaysInEpoch;
         var next = leaves.Common(kept).Count > 0
-            ? new ConsumerMember(known.Epoch + (hasLetGo ? 1 : 0), stays, leaves)
+            ? new ConsumerMember(known.Epoch + (hasRevoked ? 1 : 0), stays, leaves)
             : new ConsumerMember(content.Epoch, stays.Union(target.Except(Taken(content, member))), default);
         return next == known ? content : content with { Members = content.Members.SetItem(member, next) };
     }

@@ -66,9 +66,9 @@ internal sealed class GroupEncoding(int members, int partitions)
 
     private bool IsRising(ImmutableArray<int> order)
     {
-        for (var place = 1; place < order.Length; place++)
+        for (var position = 1; position < order.Length; position++)
         {
-            if (Members[order[place - 1]] > Members[order[place]])
+            if (Members[order[position - 1]] > Members[order[position]])
             {
                 return false;
             }

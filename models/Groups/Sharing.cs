@@ -47,8 +47,8 @@ internal sealed class Sharing
         IEnumerable<ImmutableArray<int>> ways = [None];
         for (var partition = 0; partition < None.Length && members.Count > 0; partition++)
         {
-            var place = partition;
-            ways = ways.SelectMany(owners => members.All.Select(member => owners.SetItem(place, member)));
+            var index = partition;
+            ways = ways.SelectMany(owners => members.All.Select(member => owners.SetItem(index, member)));
         }
         return [.. ways.Where(owners => IsFair(owners, members))];
     }

@@ -11,7 +11,7 @@ public sealed class GroupHistory
 {
     private readonly string _group;
     private readonly bool _isKept;
-    private readonly List<GroupPlace> _places = [];
+    private readonly List<GroupPlace> _partitions = [];
     private readonly SortedDictionary<(int Generation, int Partition), string> _owners = [];
     private readonly SortedDictionary<int, (int Generation, string Member)> _newestOwners = [];
 
@@ -24,7 +24,7 @@ public sealed class GroupHistory
         (_group, Topic, _isKept) = (group, topic, isKept);
         for (var i = 0; i < partitions; i++)
         {
-            _places.Add(new GroupPlace());
+            _partitions.Add(new GroupPlace());
         }
     }
 
@@ -33,7 +33,7 @@ public sealed class GroupHistory
     /// <summary>
     /// Returns the offset below which every record of the partition was read by some member.
     /// </summary>
-    public long ReadEnd(int partition) => _places[partition].ReadEnd;
+    public long ReadEnd(int partition) => _partitions[partition].ReadEnd;
 
     /// <summary>Checks promise G1: a generation assigns each partition to only one member.</summary>
     /// <param name="member">The member's group.instance.id, or its member id if it has none.</param>
@@ -41,7 +41,7 @@ public sealed class GroupHistory
     /// <param name="partition">The assigned partition.</param>
     public BrokenPromise? OnAssigned(string member, int generation, int partition)
     {
-        _places[partition].OnAssigned();
+        _partitions[partition].OnAssigned();
         if (!_newestOwners.TryGetValue(partition, out var newest) || generation > newest.Generation)
         {
             _newestOwners[partition] = (generation, member);
@@ -68,20 +68,20 @@ public sealed class GroupHistory
     /// <param name="start">Records below this offset may have been deleted.</param>
     public BrokenPromise? OnRead(int partition, long first, long next, bool isBeginning, long start)
     {
-        var place = _places[partition];
-        if (_isKept && isBeginning && !place.MayBegin(first))
+        var progress = _partitions[partition];
+        if (_isKept && isBeginning && !progress.MayBegin(first))
         {
             return new BrokenPromise(
                 "G5",
-                $"{_group} goes on at {place.Owed} in partition {partition}: got {first}");
+                $"{_group} goes on at {progress.Owed} in partition {partition}: got {first}");
         }
-        if (first > Math.Max(place.ReadEnd, start))
+        if (first > Math.Max(progress.ReadEnd, start))
         {
             return new BrokenPromise(
                 "G10",
-                $"{_group} reads all of partition {partition}: got {first} when {place.ReadEnd} was next");
+                $"{_group} reads all of partition {partition}: got {first} when {progress.ReadEnd} was next");
         }
-        place.ReadEnd = Math.Max(place.ReadEnd, next);
+        progress.ReadEnd = Math.Max(progress.ReadEnd, next);
         return null;
     }
 
@@ -100,14 +100,14 @@ public sealed class GroupHistory
     /// <summary>
     /// An offset commit was sent. Until its result is known, it may take effect at any time.
     /// </summary>
-    public void OnCommitting(int partition, long offset) => _places[partition].Unsure.Add(offset);
+    public void OnCommitting(int partition, long offset) => _partitions[partition].Unsure.Add(offset);
 
     /// <summary>The coordinator has acknowledged the offset commit.</summary>
     public void OnCommitted(int partition, long offset, int generation) =>
-        _places[partition].OnCommitted(offset, generation);
+        _partitions[partition].OnCommitted(offset, generation);
 
     /// <summary>The coordinator has legitimately removed the partition's committed offset.</summary>
-    public void OnForgotten(int partition) => _places[partition].OnForgotten();
+    public void OnForgotten(int partition) => _partitions[partition].OnForgotten();
 
     /// <summary>The group no longer exists. A new group with the same id may reuse generation ids.</summary>
     public void BeginAnew()
@@ -117,5 +117,5 @@ public sealed class GroupHistory
     }
 
     /// <summary>The coordinator rejected the offset commit, or the commit was never sent.</summary>
-    public void OnRefused(int partition, long offset) => _places[partition].Unsure.Remove(offset);
+    public void OnRefused(int partition, long offset) => _partitions[partition].Unsure.Remove(offset);
 }

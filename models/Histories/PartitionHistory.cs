@@ -51,7 +51,7 @@ public sealed class PartitionHistory(string name)
 
     /// <summary>A consumer has read this record at this offset.</summary>
     public BrokenPromise? OnRead(long offset, RecordIdentity record) =>
-        CheckContent(offset, record) ?? CheckPlace(offset, record);
+        CheckContent(offset, record) ?? CheckOffset(offset, record);
 
     /// <summary>
     /// Checks that a consumed record was sent with these bytes, and that its send did not definitely fail.
@@ -78,7 +78,7 @@ public sealed class PartitionHistory(string name)
         return null;
     }
 
-    private BrokenPromise? CheckPlace(long offset, RecordIdentity record)
+    private BrokenPromise? CheckOffset(long offset, RecordIdentity record)
     {
         if (_acknowledged.TryGetValue(offset, out var acknowledged) && acknowledged != record)
         {

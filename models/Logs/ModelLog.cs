@@ -18,7 +18,7 @@ public sealed class ModelLog
     // Every epoch with every offset at which it could have started. After a crash, the epoch cache may list
     // an epoch that has no records left.
     private readonly SortedSet<(Offset Start, LeaderEpoch Epoch)> _begun = [];
-    private ModelCut? _cut;                   // the truncation in progress
+    private ModelCut? _truncation;                   // the truncation in progress
     private ModelCompaction? _compaction;     // the compaction in progress
     private Offset? _baseMost;                // the base offset that running retention may reach
 
@@ -104,34 +104,34 @@ public sealed class ModelLog
     /// Starts a truncation. If a crash interrupts it, fewer batches than requested may have been removed, but
     /// never more.
     /// </summary>
-    public void BeginTruncation(Offset target) => _cut = ModelCut.At(target, this);
+    public void BeginTruncation(Offset target) => _truncation = ModelCut.At(target, this);
 
     /// <summary>
     /// Starts a truncation of the whole log, after which the next record gets the given offset.
     /// </summary>
     public void BeginEmptying(Offset start, bool knowsProducers) =>
-        _cut = ModelCut.Whole(start, knowsProducers);
+        _truncation = ModelCut.Whole(start, knowsProducers);
 
     /// <summary>Call when the truncation is complete and durable.</summary>
     /// <param name="known">The producer state that the real log reports now.</param>
     public string? EndTruncation(IReadOnlyList<ModelKnown> known)
     {
-        var cut = _cut!;
-        _cut = null;
-        if (cut.IsWhole)
+        var truncation = _truncation!;
+        _truncation = null;
+        if (truncation.IsWhole)
         {
-            Clear(cut.End, cut.KnowsProducers);
-            Start = cut.End;
+            Clear(truncation.End, truncation.KnowsProducers);
+            Start = truncation.End;
         }
         else
         {
-            Cut(cut.End);
+            Cut(truncation.End);
             Start = Offset.Min(Start, End);
         }
         Election = LeaderEpoch.None;
         Written = End;
-        Durable = cut.ChangesNothing ? Durable : End;
-        return cut.ChangesNothing ? null : Relearn(known);
+        Durable = truncation.ChangesNothing ? Durable : End;
+        return truncation.ChangesNothing ? null : Relearn(known);
     }
 
     /// <summary>
@@ -179,16 +179,18 @@ public sealed class ModelLog
     public string? Recover(ModelCrash crash, ModelFinding found)
     {
         var (end, epochs) = (found.End, found.Epochs);
-        var isEmptied = found.IsEmpty && _cut is { IsWhole: true } && (end == _cut.End || end == Offset.Zero);
+        var isEmptied = found.IsEmpty
+            && _truncation is { IsWhole: true }
+            && (end == _truncation.End || end == Offset.Zero);
         if (!isEmptied && ProblemOfEnd(crash, end) is { } problem)
         {
             return problem;
         }
         if (isEmptied)
         {
-            Clear(end, _cut!.KnowsProducers);
+            Clear(end, _truncation!.KnowsProducers);
         }
-        _cut = null;
+        _truncation = null;
         Cut(end);
         if (ProblemOfPieces(found) is { } broken)
         {
@@ -295,9 +297,9 @@ public sealed class ModelLog
     private string? ProblemOfEnd(ModelCrash crash, Offset end)
     {
         var least = crash == ModelCrash.Process ? Written : Durable;
-        if (_cut is { } cut)
+        if (_truncation is { } truncation)
         {
-            least = cut.IsWhole ? Base : Offset.Min(least, cut.End);
+            least = truncation.IsWhole ? Base : Offset.Min(least, truncation.End);
         }
         if (end < least || end > End)
         {

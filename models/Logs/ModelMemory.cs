@@ -63,9 +63,9 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         }
         // Compaction may have removed the transaction's first batch because of a marker that was later
         // truncated.
-        var isCut = left.All(batch => batch.BaseOffset != producer.OpenSince)
+        var isStartRemoved = left.All(batch => batch.BaseOffset != producer.OpenSince)
             && (known?.OpenSince is not { } since || since > producer.OpenSince);
-        return known?.OpenSince == producer.OpenSince || isCut
+        return known?.OpenSince == producer.OpenSince || isStartRemoved
             ? null
             : $"the transaction of producer {producer.Id} is not open since {producer.OpenSince}";
     }

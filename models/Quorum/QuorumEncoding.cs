@@ -21,7 +21,7 @@ internal sealed class QuorumEncoding(int voters)
         [.. Enumerable.Range(0, voters).Select(static _ => new byte[NodeSizeMax])];
     private readonly int[] _sizes = new int[voters];
     private readonly int[] _order = new int[voters];      // the node at each position
-    private readonly int[] _places = new int[voters];     // the position of each node
+    private readonly int[] _positions = new int[voters];     // the position of each node
     private readonly byte[] _relations = new byte[voters * (voters + 2)];
 
     public int Encode(QuorumState state, Span<byte> bytes)
@@ -56,22 +56,22 @@ internal sealed class QuorumEncoding(int voters)
         for (var node = 0; node < voters; node++)
         {
             _sizes[node] = Write(state.Nodes[node], _nodes[node]);
-            var place = node;
-            for (; place > 0 && Compare(_order[place - 1], node) is >= 0 and var difference; place--)
+            var position = node;
+            for (; position > 0 && Compare(_order[position - 1], node) is >= 0 and var difference; position--)
             {
                 hasEquals |= difference == 0;
-                _order[place] = _order[place - 1];
+                _order[position] = _order[position - 1];
             }
-            _order[place] = node;
+            _order[position] = node;
         }
         return hasEquals;
     }
 
     private bool IsRising()
     {
-        for (var place = 1; place < voters; place++)
+        for (var position = 1; position < voters; position++)
         {
-            if (Compare(_order[place - 1], _order[place]) > 0)
+            if (Compare(_order[position - 1], _order[position]) > 0)
             {
                 return false;
             }
@@ -120,16 +120,16 @@ internal sealed class QuorumEncoding(int voters)
 
     private void WriteRelations(QuorumState state, Span<byte> bytes)
     {
-        for (var place = 0; place < voters; place++)
+        for (var position = 0; position < voters; position++)
         {
-            _places[_order[place]] = place;
+            _positions[_order[position]] = position;
         }
         var size = 0;
         foreach (var number in _order)
         {
             var node = state.Nodes[number];
-            bytes[size++] = PlaceOf(node.Vote);
-            bytes[size++] = PlaceOf(node.VoteGiven);
+            bytes[size++] = PositionOf(node.Vote);
+            bytes[size++] = PositionOf(node.VoteGiven);
             foreach (var other in _order)
             {
                 bytes[size++] = node.Role == QuorumRole.Leader
@@ -139,5 +139,5 @@ internal sealed class QuorumEncoding(int voters)
         }
     }
 
-    private byte PlaceOf(NodeId node) => node == NodeId.None ? byte.MaxValue : (byte)_places[node.Value];
+    private byte PositionOf(NodeId node) => node == NodeId.None ? byte.MaxValue : (byte)_positions[node.Value];
 }

@@ -74,7 +74,7 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         var matches = leader.Log.HasEndOf(node.Log);
         var log = matches || rules.AppendsToDivergingLogs
             ? WithNext(node.Log, leader.Log)
-            : CutToward(node.Log, leader.Log);
+            : TruncateDiverging(node.Log, leader.Log);
         var committed = matches || rules.BelievesBeforeTruncating
             ? Offset.Min(leader.HighWatermark, log.End)
             : Offset.Zero;
@@ -98,7 +98,7 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
     /// for the closest earlier epoch that it has. The follower removes everything after that. Several rounds
     /// may be needed.
     /// </summary>
-    private static QuorumLog CutToward(QuorumLog log, QuorumLog leader)
+    private static QuorumLog TruncateDiverging(QuorumLog log, QuorumLog leader)
     {
         var known = leader.UpTo(log.Epoch);
         return log.UpTo(known.Epoch).Cut(known.End);

@@ -14,7 +14,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     private LeaderEpoch _committedIn = LeaderEpoch.None;
     private LeaderEpoch _valid = new(0);    // the epoch of the last unclean election
     private bool _isLost;                   // true from an unclean election until its leader takes over
-    private bool _isAnew;                   // true from then until that leader commits a new record
+    private bool _awaitsFirstCommit;                   // true from then until that leader commits a new record
 
     public Offset End => _log.End;
 
@@ -43,7 +43,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
         }
         if (_isLost)
         {
-            (_isLost, _isAnew, _committedIn) = (false, true, LeaderEpoch.None);
+            (_isLost, _awaitsFirstCommit, _committedIn) = (false, true, LeaderEpoch.None);
             _log.EndAt(Offset.Min(End, leader.Agreed));
             foreach (var (_, replica) in replicas)
             {
@@ -91,7 +91,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     /// </summary>
     public Offset? FirstUnknown(TracedReplica replica, Offset end)
     {
-        var known = _isAnew ? replica.Agreed : Offset.Min(replica.Agreed, End);
+        var known = _awaitsFirstCommit ? replica.Agreed : Offset.Min(replica.Agreed, End);
         return known < end ? known : null;
     }
 
@@ -114,7 +114,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
             }
             _log.EndAt(end);
             _committedIn = leader.Epoch > _committedIn ? leader.Epoch : _committedIn;
-            _isAnew = false;
+            _awaitsFirstCommit = false;
         }
         return null;
     }

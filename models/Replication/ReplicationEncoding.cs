@@ -58,9 +58,9 @@ internal sealed class ReplicationEncoding
 
     private bool IsRising(ImmutableArray<int> order)
     {
-        for (var place = 1; place < order.Length; place++)
+        for (var position = 1; position < order.Length; position++)
         {
-            if (_nodes[order[place - 1]] > _nodes[order[place]])
+            if (_nodes[order[position - 1]] > _nodes[order[position]])
             {
                 return false;
             }
@@ -99,12 +99,12 @@ internal sealed class ReplicationEncoding
     /// </summary>
     private static ulong Of(QuorumLog log)
     {
-        var (bits, place) = (0UL, 0);
+        var (bits, position) = (0UL, 0);
         for (; log.End > Offset.Zero; log = log.Cut(log.End - 1))
         {
-            bits += (ulong)log.Epoch.Value << (Bits * place++);
+            bits += (ulong)log.Epoch.Value << (Bits * position++);
         }
-        Invariant.Assert(place <= 7);
+        Invariant.Assert(position <= 7);
         return bits;
     }
 
@@ -114,9 +114,9 @@ internal sealed class ReplicationEncoding
         foreach (var node in order)
         {
             var leading = state.Nodes[node].Leading;
-            _relations[size++] = Places(leading?.Isr ?? default, order);
-            _relations[size++] = Places(leading?.Proposed ?? default, order);
-            _relations[size++] = Places(leading?.Asked ?? default, order);
+            _relations[size++] = Positions(leading?.Isr ?? default, order);
+            _relations[size++] = Positions(leading?.Proposed ?? default, order);
+            _relations[size++] = Positions(leading?.Asked ?? default, order);
             foreach (var other in order)
             {
                 _relations[size++] = (byte)((leading?.Fetched[other].Value ?? 0) + 1);
@@ -124,7 +124,7 @@ internal sealed class ReplicationEncoding
         }
     }
 
-    private static byte Places(ReplicaSet set, ImmutableArray<int> order)
+    private static byte Positions(ReplicaSet set, ImmutableArray<int> order)
     {
         var bits = 0;
         foreach (var node in order)

@@ -66,7 +66,7 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
         {
             HighWatermark = Offset.Max(node.HighWatermark, Offset.Min(leader.HighWatermark, node.Log.End)),
         };
-        var copied = !matches ? node with { Log = CutToward(node.Log, leader.Log) }
+        var copied = !matches ? node with { Log = TruncateDiverging(node.Log, leader.Log) }
             : node.Log.End == leader.Log.End ? believed
             : believed with { Log = node.Log.Append(leader.Log.EpochAt(node.Log.End)) };
         if (copied != node)
@@ -84,7 +84,7 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
     /// epoch, or for the closest earlier epoch that it has. The follower removes everything after that.
     /// Several rounds may be needed.
     /// </summary>
-    private static QuorumLog CutToward(QuorumLog log, QuorumLog leader)
+    private static QuorumLog TruncateDiverging(QuorumLog log, QuorumLog leader)
     {
         var known = leader.UpTo(log.Epoch);
         return log.UpTo(known.Epoch).Cut(known.End);

@@ -26,8 +26,8 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
             case LogWritten { IsSynced: true } written when isSyncedTopic(written.Partition.Topic):
                 Of(node, written.Partition).Ends.Add(written.EndOffset);
                 break;
-            case LogTruncating cut:
-                Of(node, cut.Partition).Ends.RemoveAll(end => end > cut.EndOffset);
+            case LogTruncating truncation:
+                Of(node, truncation.Partition).Ends.RemoveAll(end => end > truncation.EndOffset);
                 break;
             case LogOpened opened:
                 Judge(world, world.Node(node), opened);

@@ -33,7 +33,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         }
         if (happened is LogOpened)
         {
-            Meet(world, world.Node(node), partition);
+            ResetIfReplaced(world, world.Node(node), partition);
         }
         if (happened is CleanedSegmentWritten)
         {
@@ -73,7 +73,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
     /// <summary>
     /// Discards the tracked state if the opened log has a new identity, or if its node has a damaged disk.
     /// </summary>
-    private void Meet(World world, SimNode node, TopicPartition partition)
+    private void ResetIfReplaced(World world, SimNode node, TopicPartition partition)
     {
         var topicId = LogPlace.TopicIdOf(node, partition);
         var epochs = EpochsOf(partition);

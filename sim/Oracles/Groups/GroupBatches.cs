@@ -55,8 +55,8 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
         var (all, next) = (new List<LoggedRecord>(), Offset.Zero);
         foreach (var batch in replicas.Of(node, partition).From(Offset.Zero))
         {
-            var place = (partition, batch.Epoch.Value, batch.BaseOffset.Value);
-            if (batch.BaseOffset != next || !_batches.TryGetValue(place, out var records))
+            var key = (partition, batch.Epoch.Value, batch.BaseOffset.Value);
+            if (batch.BaseOffset != next || !_batches.TryGetValue(key, out var records))
             {
                 return null;
             }

@@ -55,11 +55,11 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
         _groups[record.Group] = Of(record.Group).With(record);
         if (record.Key is OffsetCommitKey key)
         {
-            var place = (key.Group, new TopicPartition(key.Topic, key.Partition));
-            if (!_offsets.TryGetValue(place, out var offsets))
+            var offsetKey = (key.Group, new TopicPartition(key.Topic, key.Partition));
+            if (!_offsets.TryGetValue(offsetKey, out var offsets))
             {
                 offsets = [(loaded, Nowhere)];
-                _offsets.Add(place, offsets);
+                _offsets.Add(offsetKey, offsets);
             }
             offsets.Add((now, (record.Value as OffsetCommitValue)?.Offset ?? Nowhere));
         }

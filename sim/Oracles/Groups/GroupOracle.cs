@@ -46,9 +46,9 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
                 Leave(world, node, left.Partition);
                 break;
             case NodeCrashed:
-                foreach (var place in _ledgers.Keys.Where(place => place.Node == node.Value).ToList())
+                foreach (var key in _ledgers.Keys.Where(key => key.Node == node.Value).ToList())
                 {
-                    Leave(world, node, place.Partition);
+                    Leave(world, node, key.Partition);
                 }
                 break;
             default:
@@ -64,21 +64,21 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         World world, NodeId node, string group, TopicPartition partition, long offset, Instant asked)
     {
         var count = newest().Topic(GroupCoordinator.Topic)?.Partitions.Count ?? 1;
-        var place = new TopicPartition(GroupCoordinator.Topic, GroupCoordinator.PartitionOf(group, count));
-        var ledger = _ledgers.GetValueOrDefault((node.Value, place));
+        var key = new TopicPartition(GroupCoordinator.Topic, GroupCoordinator.PartitionOf(group, count));
+        var ledger = _ledgers.GetValueOrDefault((node.Value, key));
         var words = KnownBeforeTold.JudgeOffset(ledger, group, partition, offset, asked);
         Report(world, node, KnownBeforeTold.PromiseId, group, words);
     }
 
     private void Load(World world, NodeId node, in GroupsLoaded loaded)
     {
-        var place = (node.Value, loaded.Partition);
-        var earlier = _ledgers.GetValueOrDefault(place);
+        var key = (node.Value, loaded.Partition);
+        var earlier = _ledgers.GetValueOrDefault(key);
         earlier?.ForgetEarlier();
         var records = _batches.Of(node, loaded.Partition);
         var ledger = new GroupLedger(world.Now, earlier) { IsPartial = records is null };
         ledger.Load(records ?? []);
-        _ledgers[place] = ledger;
+        _ledgers[key] = ledger;
         foreach (var group in ledger.Names.Union(loaded.Groups.All.Select(static group => group.Id)))
         {
             Judge(world, node, ledger, group, before: null, loaded.Groups);
@@ -133,9 +133,9 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     /// </summary>
     private void Judge(World world, NodeId node, in OffsetCommitAccepted accepted)
     {
-        foreach (var (place, ledger) in _ledgers)
+        foreach (var (key, ledger) in _ledgers)
         {
-            if (place.Node == node.Value && ledger is { IsLeft: false, IsPartial: false })
+            if (key.Node == node.Value && ledger is { IsLeft: false, IsPartial: false })
             {
                 var words = OldGenerationsAreRefused.Judge(ledger.Of(accepted.Group), accepted);
                 Report(world, node, OldGenerationsAreRefused.PromiseId, accepted.Group, words);

@@ -26,7 +26,7 @@ internal sealed class OneOwnerInGeneration : IGroupPromise
         }
         if (change.Before?.Classic is { } before
             && before.Generation == group.Generation
-            && !PartsOf(before).SequenceEqual(PartsOf(group)))
+            && !AssignmentsOf(before).SequenceEqual(AssignmentsOf(group)))
         {
             return $"generation {group.Generation} is assigned a second time";
         }
@@ -45,7 +45,7 @@ internal sealed class OneOwnerInGeneration : IGroupPromise
         return null;
     }
 
-    private static IEnumerable<string> PartsOf(GroupMetadataValue group) => group.Members
+    private static IEnumerable<string> AssignmentsOf(GroupMetadataValue group) => group.Members
         .Select(static member => Convert.ToHexString(member.Assignment.Span))
         .Order(StringComparer.Ordinal);
 

@@ -29,8 +29,8 @@ public sealed class LossesAreRemembered : IOracle
             case NodeStarted:
                 OnStarted(world.Node(node));
                 break;
-            case BrokerRegistering life when _incomplete.Remove(node.Value):
-                _registering.Add(life.Incarnation);
+            case BrokerRegistering registration when _incomplete.Remove(node.Value):
+                _registering.Add(registration.Incarnation);
                 break;
             default:
                 break;
@@ -42,13 +42,13 @@ public sealed class LossesAreRemembered : IOracle
         _incomplete.Remove(node.Id.Value);
         foreach (var disk in node.Disks)
         {
-            var place = (node.Id.Value, disk.Name);
+            var entry = (node.Id.Value, disk.Name);
             var files = (disk.Mounts, disk.Copies);
-            if (_files.GetValueOrDefault(place, files) != files && !CleanMarker.IsThere(disk))
+            if (_files.GetValueOrDefault(entry, files) != files && !CleanMarker.IsThere(disk))
             {
                 _incomplete.Add(node.Id.Value);
             }
-            _files[place] = files;
+            _files[entry] = files;
         }
     }
 
@@ -79,7 +79,7 @@ public sealed class LossesAreRemembered : IOracle
     private static string? FirstTrusting(MetadataImage image, int broker) =>
         image.FeatureLevel(Features.EligibleLeaderReplicas) == 0 ? null
         : image.Topics.SelectMany(static topic => topic.Partitions, static (topic, one) => (topic.Name, one))
-            .Where(place => place.one.Isr.Contains(broker) || place.one.Elr.Contains(broker))
-            .Select(static place => $"{place.Name}-{place.one.Index}")
+            .Where(entry => entry.one.Isr.Contains(broker) || entry.one.Elr.Contains(broker))
+            .Select(static entry => $"{entry.Name}-{entry.one.Index}")
             .FirstOrDefault();
 }

@@ -24,10 +24,10 @@ public sealed class MetadataIsTheSame : IOracle
         {
             return;
         }
-        var place = (batch.Epoch.Value, batch.BaseOffset.Value);
-        if (!_batches.TryGetValue(place, out var known))
+        var key = (batch.Epoch.Value, batch.BaseOffset.Value);
+        if (!_batches.TryGetValue(key, out var known))
         {
-            _batches.Add(place, (batch.Crc, node));
+            _batches.Add(key, (batch.Crc, node));
         }
         else if (known.Crc != batch.Crc)
         {

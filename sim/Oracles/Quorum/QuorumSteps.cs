@@ -86,18 +86,18 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
                     node, batch.BaseOffset, batch.Epoch, batch.EndOffset.Value - batch.BaseOffset.Value);
             case LogWritten { IsSynced: true } written:
                 return _trace.OnFlushed(node, written.EndOffset);
-            case LogTruncating cut:
-                _trace.OnTruncating(node, cut.EndOffset);
+            case LogTruncating truncation:
+                _trace.OnTruncating(node, truncation.EndOffset);
                 return null;
-            case LogTruncated cut:
+            case LogTruncated truncation:
                 // Loading a snapshot leaves an empty log. A higher start offset alone does not prove a
                 // snapshot, because the start may have advanced earlier.
-                var isSnapshot = cut.StartOffset == cut.EndOffset
-                    && cut.StartOffset > _starts.GetValueOrDefault(node.Value);
-                _starts[node.Value] = cut.StartOffset;
+                var isSnapshot = truncation.StartOffset == truncation.EndOffset
+                    && truncation.StartOffset > _starts.GetValueOrDefault(node.Value);
+                _starts[node.Value] = truncation.StartOffset;
                 return isSnapshot
-                    ? _trace.OnSnapshotLoaded(node, cut.EndOffset)
-                    : _trace.OnTruncated(node, cut.EndOffset);
+                    ? _trace.OnSnapshotLoaded(node, truncation.EndOffset)
+                    : _trace.OnTruncated(node, truncation.EndOffset);
             case LogOpened opened:
                 _starts[node.Value] = opened.StartOffset;
                 return opened.StartOffset == opened.EndOffset

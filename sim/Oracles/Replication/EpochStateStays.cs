@@ -41,24 +41,24 @@ public sealed class EpochStateStays : IOracle
     }
 
     private void Begin(
-        World world, NodeId node, (int Node, TopicPartition Partition) place, LeaderEpoch epoch)
+        World world, NodeId node, (int Node, TopicPartition Partition) key, LeaderEpoch epoch)
     {
-        if (_epochs.TryGetValue(place, out var known) && epoch <= known && !world.Damage.IsAny)
+        if (_epochs.TryGetValue(key, out var known) && epoch <= known && !world.Damage.IsAny)
         {
-            var words = $"{place.Partition} begins leader epoch {epoch} on a node that has had {known}";
+            var words = $"{key.Partition} begins leader epoch {epoch} on a node that has had {known}";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
-        _epochs[place] = epoch;
+        _epochs[key] = epoch;
     }
 
     private void Forget(NodeId node)
     {
-        var places = new List<(int Node, TopicPartition Partition)>(_epochs.Keys);
-        foreach (var place in places)
+        var keys = new List<(int Node, TopicPartition Partition)>(_epochs.Keys);
+        foreach (var key in keys)
         {
-            if (place.Node == node.Value)
+            if (key.Node == node.Value)
             {
-                _epochs.Remove(place);
+                _epochs.Remove(key);
             }
         }
     }

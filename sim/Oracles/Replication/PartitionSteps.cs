@@ -35,14 +35,14 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
         {
             foreach (var partition in topic.Partitions)
             {
-                var place = (topic.Id, partition.Index);
-                if (!_traces.TryGetValue(place, out var known))
+                var key = (topic.Id, partition.Index);
+                if (!_traces.TryGetValue(key, out var known))
                 {
                     known = (new ReplicationTrace(), -1);
                 }
                 if (partition.PartitionEpoch > known.Epoch)
                 {
-                    _traces[place] = (known.Trace, partition.PartitionEpoch);
+                    _traces[key] = (known.Trace, partition.PartitionEpoch);
                     var name = new TopicPartition(topic.Name, partition.Index);
                     identities.OnReplicas(name, partition.Replicas);
                     Judge(world, node, $"{name}", known.Trace.OnDecided(Of(partition)));
@@ -115,8 +115,8 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
                 return trace.OnAppended(node, batch.BaseOffset, batch.EndOffset, batch.Epoch, batch.Crc);
             case LogWritten written:
                 return trace.OnWritten(node, written.EndOffset);
-            case LogTruncated cut:
-                return trace.OnTruncated(node, cut.StartOffset, cut.EndOffset);
+            case LogTruncated truncation:
+                return trace.OnTruncated(node, truncation.StartOffset, truncation.EndOffset);
             case LogStartMoved moved:
                 return trace.OnDeletedBelow(node, moved.StartOffset);
             case CleanedSegmentWritten:

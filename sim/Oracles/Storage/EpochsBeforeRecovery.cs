@@ -31,15 +31,15 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
             case BatchAppended batch when log.Newest != batch.Epoch.Value:
                 log.Starts.Add((batch.BaseOffset, batch.Epoch.Value));
                 break;
-            case LogTruncating cut:
-                log.Starts.RemoveAll(epoch => epoch.Start >= cut.EndOffset);
+            case LogTruncating truncation:
+                log.Starts.RemoveAll(epoch => epoch.Start >= truncation.EndOffset);
                 break;
             case LogOpened opened:
                 log.Starts.RemoveAll(epoch => epoch.Start >= opened.EndOffset);
                 log.Begin = opened.StartOffset;
                 break;
-            case LogTruncated cut:
-                log.Begin = cut.StartOffset;
+            case LogTruncated truncation:
+                log.Begin = truncation.StartOffset;
                 break;
             case LogStartMoved moved:
                 log.Begin = moved.StartOffset;

@@ -38,7 +38,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
         }
         if (happened is NodeStarted)
         {
-            Forgive(world.Node(node));
+            ForgetFailures(world.Node(node));
         }
         if (happened is LogWritten written
             && LogPlace.Find(world.Node(node), written.Partition) is { } place
@@ -81,14 +81,14 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
             var isMove = request.Path.Contains(Move, StringComparison.Ordinal);
             if (request.Kind == DiskRequestKind.Sync && !isMove)
             {
-                var life = world.Node(disk.Node).Incarnation;
-                _unsynced[(disk.Node.Value, disk.Name)] = new SyncFailure(life, disk.Mounts);
+                var incarnation = world.Node(disk.Node).Incarnation;
+                _unsynced[(disk.Node.Value, disk.Name)] = new SyncFailure(incarnation, disk.Mounts);
             }
         }
     }
 
     /// <summary>Forgets a node's write failures when it restarts.</summary>
-    private void Forgive(SimNode node)
+    private void ForgetFailures(SimNode node)
     {
         foreach (var disk in node.Disks)
         {

@@ -27,7 +27,7 @@ public sealed class SentIsSound : IOracle, ISendWatcher
         if (world.Damage.LatestOf(disk) is { } damagedAt
             && damagedAt < _startedAt.GetValueOrDefault(disk.Node.Value)
             && send.Path.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal)
-            && FindRotten(send) is { } rotten)
+            && FindCorrupt(send) is { } rotten)
         {
             var words = $"a damaged batch is given to nobody: {send.Path} is sent with that at byte {rotten}";
             world.Fail(new BrokenPromise(StoredIsSound.PromiseId, words), disk.Node);
@@ -38,7 +38,7 @@ public sealed class SentIsSound : IOracle, ISendWatcher
     /// Returns the position of the first corrupt batch in the sent range, or null. Also returns null if
     /// corruption before the range hides the batch boundaries.
     /// </summary>
-    private long? FindRotten(in FileSend send)
+    private long? FindCorrupt(in FileSend send)
     {
         for (var position = 0L; position < send.EndBytes;)
         {
