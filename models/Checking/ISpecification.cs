@@ -28,3 +28,6 @@ public interface ISpecification<TState, TStep>
     /// </summary>
     int Encode(TState state, Span<byte> bytes);
 }
+
+/// <summary>A step and the state that it leads to.</summary>
+public readonly record struct Transition<TState, TStep>(TStep Step, TState After);

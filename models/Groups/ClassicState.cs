@@ -31,3 +31,34 @@ public sealed record ClassicState(
     internal ClassicState With(int member, ClassicClient client) =>
         this with { Clients = Clients.SetItem(member, client) };
 }
+
+/// <summary>The coordinator's phase in the classic group model.</summary>
+public enum ClassicPhase
+{
+    /// <summary>The coordinator is loading its log.</summary>
+    Loading,
+
+    /// <summary>Members must rejoin (PreparingRebalance in Kafka).</summary>
+    Joining,
+
+    /// <summary>
+    /// The new generation waits for its leader's assignment (CompletingRebalance in Kafka).
+    /// </summary>
+    Assigning,
+
+    /// <summary>Members can receive their assignments. An empty group is also in this phase.</summary>
+    Stable,
+}
+
+/// <summary>The group state that results from replaying the coordinator's log up to some record.</summary>
+/// <param name="Generation">The generation id, or 0 before the first generation.</param>
+/// <param name="Members">The members of this generation.</param>
+/// <param name="Owners">For each partition, the member that it is assigned to.</param>
+/// <param name="Offsets">For each partition, the number of the last offset commit, or 0 for none.</param>
+public sealed record ClassicContent(
+    int Generation, NumberSet Members, ImmutableArray<int> Owners, ImmutableArray<int> Offsets);
+
+/// <summary>A consumer's own view of its membership. It may not know yet that it was removed.</summary>
+/// <param name="Generation">The generation that the consumer believes it is in, or 0 for none.</param>
+/// <param name="Holds">The partitions that the consumer reads.</param>
+public readonly record struct ClassicClient(int Generation, NumberSet Holds);

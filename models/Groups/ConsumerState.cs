@@ -18,3 +18,41 @@ public sealed record ConsumerState(
     internal ConsumerState With(int member, ConsumerClient client) =>
         this with { Clients = Clients.SetItem(member, client) };
 }
+
+/// <summary>The group state that results from replaying the coordinator's log up to some record.</summary>
+/// <param name="Epoch">
+/// The group epoch. Each join or leave raises it and sets a new target assignment.
+/// </param>
+/// <param name="Target">The target assignment, as a member number for each partition.</param>
+/// <param name="Members">The members, indexed by member number.</param>
+public sealed record ConsumerContent(
+    int Epoch, ImmutableArray<int> Target, ImmutableArray<ConsumerMember> Members)
+{
+    internal NumberSet Present
+    {
+        get
+        {
+            var present = default(NumberSet);
+            for (var member = 0; member < Members.Length; member++)
+            {
+                present = Members[member].Epoch > 0 ? present.With(member) : present;
+            }
+            return present;
+        }
+    }
+}
+
+/// <summary>The coordinator's view of a member.</summary>
+/// <param name="Epoch">The member epoch, or 0 if the consumer is not a member.</param>
+/// <param name="Assigned">The partitions that the member may read.</param>
+/// <param name="Revoking">The partitions whose revocation the member has yet to acknowledge.</param>
+public readonly record struct ConsumerMember(int Epoch, NumberSet Assigned, NumberSet Revoking)
+{
+    /// <summary>The partitions that must not be given to another member.</summary>
+    internal NumberSet Kept => Assigned.Union(Revoking);
+}
+
+/// <summary>A consumer's own view of its membership. It may not know yet that it was removed.</summary>
+/// <param name="Epoch">The last member epoch that the consumer received, or 0 for none.</param>
+/// <param name="Holds">The partitions that the consumer reads.</param>
+public readonly record struct ConsumerClient(int Epoch, NumberSet Holds);

@@ -40,3 +40,21 @@ public sealed record ModelBatch(
 
     public bool IsOf(ProducerId id) => Stamp?.Id == id;
 }
+
+/// <summary>
+/// A record in a model batch. Key and value are strings that are equal when the real bytes are equal, or null
+/// when absent. The key and value of a transaction marker are not modelled.
+/// </summary>
+public sealed record ModelEntry(Offset Offset, long TimestampMs, string? Key = null, string? Value = null)
+{
+    public bool IsTombstone => Key is not null && Value is null;
+}
+
+/// <summary>
+/// The producer fields of a batch (KIP-98), with the sequences of its first and last record.
+/// </summary>
+public sealed record ModelStamp(
+    ProducerId Id, short Epoch, int FirstSequence, int LastSequence, bool IsTransactional);
+
+/// <summary>The commit or abort marker in a control batch.</summary>
+public sealed record ModelMarker(bool IsAbort, int CoordinatorEpoch);

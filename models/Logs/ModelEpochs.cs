@@ -82,3 +82,6 @@ public sealed class ModelEpochs
         }
     }
 }
+
+/// <summary>A range of offsets in one leader epoch. <paramref name="End"/> is exclusive.</summary>
+public readonly record struct ModelSpan(Offset Base, Offset End, LeaderEpoch Epoch);

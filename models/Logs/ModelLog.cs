@@ -313,3 +313,31 @@ public sealed class ModelLog
     private static string Text(IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> epochs) =>
         $"[{string.Join(", ", epochs.Select(start => $"{start.Epoch}@{start.Start}"))}]";
 }
+
+/// <summary>The kind of a crash, which determines the data that a log may lose.</summary>
+public enum ModelCrash
+{
+    /// <summary>The process dies. Data that was not yet written to the file may be lost.</summary>
+    Process,
+
+    /// <summary>The machine loses power. Data that was not synced may be lost.</summary>
+    PowerCut,
+}
+
+/// <summary>The state that the real log reports after it is opened, for comparison with the model.</summary>
+/// <param name="Start">The log start offset.</param>
+/// <param name="End">The log end offset.</param>
+/// <param name="IsEmpty">True if there are no batches, not even below the log start offset.</param>
+/// <param name="Epochs">The start offset of each leader epoch.</param>
+public sealed record ModelFinding(
+    Offset Start, Offset End, bool IsEmpty, IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> Epochs)
+{
+    /// <summary>The base offset of the first segment.</summary>
+    public required Offset Base { get; init; }
+
+    /// <summary>The producer states, in ascending order of producer id.</summary>
+    public required IReadOnlyList<ModelKnown> Producers { get; init; }
+
+    /// <summary>All segments except the active one, as read from their files.</summary>
+    public required IReadOnlyList<ModelSegment> Sealed { get; init; }
+}

@@ -22,3 +22,6 @@ public static class ModelLookup
             record => new ModelRecord(record.Offset, record.TimestampMs, batch.Epoch)))
         .Where(record => record.Offset >= start && record.Offset < bound);
 }
+
+/// <summary>The result of an offset lookup by timestamp.</summary>
+public sealed record ModelRecord(Offset Offset, long TimestampMs, LeaderEpoch Epoch);

@@ -97,3 +97,38 @@ public sealed class ModelProducer(ProducerId id)
     private static bool IsSame(ModelSent one, ModelStamp other) =>
         one.FirstSequence == other.FirstSequence && one.LastSequence == other.LastSequence;
 }
+
+/// <summary>
+/// The state that the real log reports for one producer. <see cref="ModelProducer"/> describes the fields.
+/// </summary>
+public sealed record ModelKnown(
+    ProducerId Id,
+    short Epoch,
+    int CoordinatorEpoch,
+    Offset? OpenSince,
+    long LastTimestampMs,
+    IReadOnlyList<ModelSent> Last);
+
+/// <summary>The metadata that the producer state keeps for a batch, to detect duplicates.</summary>
+public sealed record ModelSent(
+    int FirstSequence, int LastSequence, Offset BaseOffset, Offset EndOffset, long TimestampMs)
+{
+    public static ModelSent Of(ModelBatch batch) => new(
+        batch.Stamp!.FirstSequence,
+        batch.Stamp.LastSequence,
+        batch.BaseOffset,
+        batch.EndOffset,
+        batch.MaxTimestampMs);
+}
+
+/// <summary>The result of validating a batch. For a duplicate, it has the original's base offset.</summary>
+public readonly record struct ModelVerdict(ModelVerdictKind Kind, Offset? Known = null);
+
+/// <summary>The possible results of validating a batch's producer epoch and sequences (KIP-98).</summary>
+public enum ModelVerdictKind
+{
+    Append,
+    Duplicate,
+    OutOfOrder,
+    StaleEpoch,
+}

@@ -112,3 +112,10 @@ public sealed class ModelProducers
     private static Offset? Earlier(Offset? one, Offset? other) =>
         one is { } left && other is { } right ? Offset.Min(left, right) : one ?? other;
 }
+
+/// <summary>
+/// A completed transaction, with the offsets of its first record and its marker, and the last stable offset
+/// just after the marker.
+/// </summary>
+public sealed record ModelTransaction(
+    ProducerId Id, Offset First, Offset Marker, bool IsAborted, Offset LastStable);

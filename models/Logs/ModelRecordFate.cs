@@ -63,3 +63,15 @@ internal sealed class ModelRecordFate(
             && other.Offset < end)
         && history.IsCommitted(batch));
 }
+
+/// <summary>Whether compaction must keep or remove a record.</summary>
+public enum ModelFate
+{
+    Stays,
+    Goes,
+
+    /// <summary>
+    /// Both results are valid. For example, an earlier pass may or may not have kept the record.
+    /// </summary>
+    Either,
+}

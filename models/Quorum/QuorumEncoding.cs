@@ -139,5 +139,6 @@ internal sealed class QuorumEncoding(int voters)
         }
     }
 
-    private byte PositionOf(NodeId node) => node == NodeId.None ? byte.MaxValue : (byte)_positions[node.Value];
+    private byte PositionOf(NodeId node) =>
+        node == NodeId.None ? byte.MaxValue : (byte)_positions[node.Value];
 }

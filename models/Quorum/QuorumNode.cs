@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using Testbed.Foundation;
 
 namespace Testbed.Models.Quorum;
@@ -58,4 +59,40 @@ public sealed record QuorumNode
         Votes = default,
         Reported = [],
     };
+}
+
+/// <summary>
+/// A voter's role in its current epoch. The table shows which steps change the role.
+/// <code>
+///   from                      step             to
+///   Follower, Candidate       Ask              Prospective
+///   Prospective               Stand            Candidate, in the next epoch
+///   Candidate                 Lead             Leader
+///   Leader                    Resign, Crash    Follower
+///   Prospective, Candidate    Copy             Follower
+///   any                       Vote, Copy       Follower, if the peer is in a later epoch
+/// </code>
+/// </summary>
+public enum QuorumRole
+{
+    /// <summary>Follows a leader, or waits for one.</summary>
+    Follower,
+
+    /// <summary>Requests pre-votes before it starts an election.</summary>
+    Prospective,
+
+    /// <summary>Requests votes in its epoch.</summary>
+    Candidate,
+
+    Leader,
+}
+
+/// <summary>A bit set of voter ids from 0 to 31.</summary>
+public readonly record struct VoterSet(uint Bits)
+{
+    public int Count => BitOperations.PopCount(Bits);
+
+    public bool Has(NodeId node) => ((Bits >> node.Value) & 1) != 0;
+
+    public VoterSet With(NodeId node) => new(Bits | (1u << node.Value));
 }

@@ -14,7 +14,7 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     private LeaderEpoch _committedIn = LeaderEpoch.None;
     private LeaderEpoch _valid = new(0);    // the epoch of the last unclean election
     private bool _isLost;                   // true from an unclean election until its leader takes over
-    private bool _awaitsFirstCommit;                   // true from then until that leader commits a new record
+    private bool _awaitsFirstCommit;        // true from then until that leader commits a new record
 
     public Offset End => _log.End;
 

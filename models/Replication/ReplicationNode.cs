@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Testbed.Foundation;
 using Testbed.Models.Quorum;
 
@@ -28,4 +29,27 @@ public sealed record ReplicationNode
 
     /// <summary>On a leader, the start offset of its leader epoch.</summary>
     internal Offset EpochStart => Log.UpTo(new LeaderEpoch(Epoch.Value - 1)).End;
+}
+
+/// <summary>The state that a broker has only while it leads the partition.</summary>
+/// <param name="Decision">The latest partition epoch that the leader knows.</param>
+/// <param name="Isr">The ISR in that partition epoch.</param>
+/// <param name="Fetched">
+/// Each follower's fetch offset in this leader epoch, indexed by node id. None before its first fetch.
+/// </param>
+public sealed record ReplicationLeader(int Decision, ReplicaSet Isr, ImmutableArray<Offset> Fetched)
+{
+    /// <summary>The ISR that the leader has proposed, until it learns the result. Otherwise empty.</summary>
+    public ReplicaSet Proposed { get; init; }
+
+    /// <summary>
+    /// The ISR in the AlterPartition request in flight. Unless a bug is enabled, it equals
+    /// <see cref="Proposed"/> as long as the request can succeed.
+    /// </summary>
+    public ReplicaSet Asked { get; init; }
+
+    /// <summary>
+    /// All replicas that may be in the ISR, whether or not the proposal succeeds (KIP-497).
+    /// </summary>
+    public ReplicaSet MaximalIsr => Isr.Union(Proposed);
 }

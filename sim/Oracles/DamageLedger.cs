@@ -58,3 +58,16 @@ public sealed class DamageLedger
     private (Instant At, int Bits, bool Forgets) Of(SimDisk disk) =>
         _disks.GetValueOrDefault((disk.Node.Value, disk.Name));
 }
+
+/// <summary>The most data that a damaged disk may have lost.</summary>
+public enum DamageKind
+{
+    /// <summary>Any data may be lost, even synced data.</summary>
+    Anything,
+
+    /// <summary>One bit was flipped.</summary>
+    OneBit,
+
+    /// <summary>Unsynced data may be lost in a situation where it should have survived.</summary>
+    Unsynced,
+}

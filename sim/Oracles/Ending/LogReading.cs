@@ -48,3 +48,66 @@ internal sealed class LogReading(AppendedBatches appended, bool isCompacted)
         return null;
     }
 }
+
+/// <summary>Checks that each stored batch has a valid checksum.</summary>
+internal sealed class StoredIsSound : IStoredPromise
+{
+    public const string PromiseId = "L2";
+
+    public string Id => PromiseId;
+
+    public string? Judge(in StoredBatchView batch) => batch.Crc == batch.Header.Crc
+        ? null
+        : "its checksum is not that of its bytes";
+}
+
+/// <summary>Checks that leader epochs never decrease from one stored batch to the next.</summary>
+internal sealed class StoredEpochsRise : IStoredPromise
+{
+    public const string PromiseId = "L3";
+    private int _epoch = -1;
+
+    public string Id => PromiseId;
+
+    public string? Judge(in StoredBatchView batch)
+    {
+        var before = _epoch;
+        _epoch = batch.Header.Epoch;
+        return _epoch < before ? $"its leader epoch is {_epoch}, behind {before}" : null;
+    }
+}
+
+/// <summary>
+/// Checks that each stored batch is the one that the node last appended at that offset. Lost or truncated
+/// batches must not reappear after or between newer batches.
+/// </summary>
+internal sealed class StoredIsAppended : IStoredPromise
+{
+    public const string PromiseId = "S8";
+
+    public string Id => PromiseId;
+
+    public string? Judge(in StoredBatchView batch)
+    {
+        if (batch.Appended is not { } appended)
+        {
+            return "nothing was appended there";
+        }
+        var isSame = appended.Epoch == new LeaderEpoch(batch.Header.Epoch)
+            && (batch.IsCompacted || appended.Crc == batch.Header.Crc);
+        return isSame ? null : $"it is not the batch that was appended there last, in epoch {appended.Epoch}";
+    }
+}
+
+/// <summary>Checks that compaction preserves the first and last offset of each batch that it keeps.</summary>
+internal sealed class SurvivorsKeepPlaces : IStoredPromise
+{
+    public const string PromiseId = "P2";
+
+    public string Id => PromiseId;
+
+    public string? Judge(in StoredBatchView batch) =>
+        batch is { IsCompacted: true, Appended: { } appended } && appended.EndOffset != batch.Header.End
+            ? $"it ends at {batch.Header.End}, and ended at {appended.EndOffset} before the compaction"
+            : null;
+}

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Sim.Oracles;
@@ -56,3 +57,12 @@ internal sealed record LoggedGroup(ImmutableSortedDictionary<string, LoggedRecor
 
     private IEnumerable<T> Values<T>() => Records.Values.Select(static record => record.Value).OfType<T>();
 }
+
+/// <summary>A copy of a __consumer_offsets record, which stays valid after its node has crashed.</summary>
+/// <param name="Group">The group id.</param>
+/// <param name="Name">The serialized key, in hexadecimal.</param>
+/// <param name="Key">The parsed key, which determines the record type.</param>
+/// <param name="Value">The parsed value, or null for a tombstone.</param>
+/// <param name="Bytes">The serialized value, in hexadecimal.</param>
+internal sealed record LoggedRecord(
+    string Group, string Name, ICoordinatorKey Key, ICoordinatorValue? Value, string Bytes);
