@@ -1,6 +1,8 @@
 namespace Testbed.Log;
 
-/// <summary>Hears when a log directory fails. Called on its shard, after its logs have heard.</summary>
+/// <summary>
+/// Notified when a log directory fails. Called on the directory's shard after its logs have gone offline.
+/// </summary>
 public interface ILogDirectoryListener
 {
     void OnFailed(LogDirectory directory);

@@ -1,13 +1,17 @@
 namespace Testbed.Log;
 
-/// <summary>Hears how far a log has got. Called on the log's shard, never within a call to the log.</summary>
+/// <summary>
+/// Notified when a log completes a write or goes offline. Called on the log's shard, never from within a call
+/// to the log.
+/// </summary>
 public interface ILogListener
 {
     /// <summary>
-    /// The log's WrittenEnd has moved up, over <paramref name="addedBytes"/> of batches.
+    /// Called after a write of <paramref name="addedBytes"/> bytes has advanced
+    /// <see cref="PartitionLog.WrittenEnd"/>.
     /// </summary>
     void OnWritten(PartitionLog log, long addedBytes);
 
-    /// <summary>The log has gone offline; it stays so until the node starts again.</summary>
+    /// <summary>Called when the log goes offline. It stays offline until the node restarts.</summary>
     void OnOffline(PartitionLog log);
 }

@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One of log.dirs: what the logs in it share. It fails as a whole: a device that has lost one write can be
-/// trusted with none.
+/// One directory of log.dirs, with the checkpoint files and the segment cache that its logs share. All its
+/// logs go offline together, because a device that failed one write cannot be trusted with others.
 /// </summary>
 public sealed class LogDirectory
 {
@@ -35,43 +35,41 @@ public sealed class LogDirectory
     /// <summary>directory.id of its meta.properties.</summary>
     public Uuid Id { get; }
 
-    /// <summary>Below which offset nothing has to be examined after a crash.</summary>
+    /// <summary>The recovery point of each log. Recovery trusts the batches below it.</summary>
     public OffsetCheckpointFile RecoveryPoints { get; }
 
-    /// <summary>Where the partitions begin that DeleteRecords has shortened.</summary>
+    /// <summary>The log start offsets that DeleteRecords has advanced.</summary>
     public OffsetCheckpointFile LogStarts { get; }
 
     public OffsetCheckpointFile HighWatermarks { get; }
 
-    /// <summary>How far logs are compacted: the first offset that is not.</summary>
+    /// <summary>The cleaner checkpoint of each log: its first dirty offset.</summary>
     public OffsetCheckpointFile CleanerPoints { get; }
 
     /// <summary>
-    /// Below which offset logs may have gaps that the cleaner's checkpoint does not tell of: from where they
-    /// were copied, or from a cleaning that has begun.
+    /// For each log, the offset below which it may have gaps that the cleaner checkpoint does not cover. Such
+    /// gaps come from copying a compacted log or from an unfinished compaction.
     /// </summary>
     public OffsetCheckpointFile CopiedGaps { get; }
 
-    /// <summary>Those files that only save work: without them more is examined, or done again.</summary>
+    /// <summary>The checkpoint files that are only optimizations. Losing one causes repeated work.</summary>
     public IReadOnlyList<OffsetCheckpointFile> Hints => [RecoveryPoints, HighWatermarks, CleanerPoints];
 
     private IReadOnlyList<OffsetCheckpointFile> Checkpoints =>
         [RecoveryPoints, LogStarts, HighWatermarks, CleanerPoints, CopiedGaps];
 
-    /// <summary>
-    /// A sync has failed here in an earlier life of the node, on the same mount of the volume.
-    /// </summary>
+    /// <summary>Whether a sync failed here before the node restarted, with no remount since.</summary>
     public bool NeedsMount { get; init; }
 
-    /// <summary>Why the directory is offline, for people; null while it works.</summary>
+    /// <summary>The error message if the directory is offline, otherwise null.</summary>
     public string? OfflineReason { get; private set; }
 
     public bool IsOffline => OfflineReason is not null;
 
-    /// <summary>Bytes of segments that were read to be checked, since the start.</summary>
+    /// <summary>The segment bytes that recovery has scanned since the node started.</summary>
     public long ExaminedBytes { get; internal set; }
 
-    /// <summary>Logs that are open in it, or were when they went offline.</summary>
+    /// <summary>The number of open logs, including those that went offline.</summary>
     public int LogCount => _logs.Count;
 
     internal SegmentCache Cache { get; }
@@ -79,8 +77,8 @@ public sealed class LogDirectory
     internal FileDeletions Deletions { get; }
 
     /// <summary>
-    /// Says how to bring a directory back after a failed sync. Until then the kernel shows data that the disk
-    /// may not have, also to a new process.
+    /// Returns operator instructions for recovering from a failed sync. Until the volume is remounted, the
+    /// page cache may serve data that is not on disk, even to a new process.
     /// </summary>
     public static string MountAgain(string directory) =>
         "restart the machine, or unmount the volume and mount it again, then start the node; a restart of "
@@ -108,15 +106,15 @@ public sealed class LogDirectory
     }
 
     /// <summary>
-    /// Below it offsets of the partition may be missing, whatever its cleanup.policy is now; above it only
-    /// damage explains that.
+    /// Returns the offset below which the log may have gaps, regardless of its current cleanup.policy. A gap
+    /// above that offset means corruption.
     /// </summary>
     public Offset GapsEnd(TopicPartition partition) =>
         Offset.Max(CleanerPoints.Of(partition), CopiedGaps.Of(partition));
 
     /// <summary>
-    /// The files of the partition are an older copy, so records that the cleaner has removed may be there
-    /// again. The copy may have gaps all the same.
+    /// Removes the cleaner checkpoint of a log that was restored from an older copy, which may contain
+    /// uncompacted records again. Preserves <see cref="GapsEnd"/>, because the copy may still have gaps.
     /// </summary>
     public async EngineTask ForgetCompaction(TopicPartition partition)
     {
@@ -126,10 +124,10 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>Listeners are told in the order in which they came.</summary>
+    /// <summary>Adds a listener. Listeners are notified in the order they were added.</summary>
     public void Listen(ILogDirectoryListener listener) => _listeners.Add(listener);
 
-    /// <summary>Forgets the offsets of partitions that are none any more, durably.</summary>
+    /// <summary>Durably removes the matching partitions from all checkpoint files.</summary>
     public async EngineTask Forget(Predicate<TopicPartition> isGone)
     {
         foreach (var file in Checkpoints)
@@ -138,7 +136,10 @@ public sealed class LogDirectory
         }
     }
 
-    /// <summary>The same for one: a log that is made under its name has none of them.</summary>
+    /// <summary>
+    /// Durably removes a partition from all checkpoint files, so that a new log with the same name does not
+    /// inherit its offsets.
+    /// </summary>
     public async EngineTask Forget(TopicPartition partition)
     {
         foreach (var file in Checkpoints)

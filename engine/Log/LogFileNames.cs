@@ -14,19 +14,19 @@ public static class LogFileNames
     public const string AbortedIndexSuffix = ".txnindex";
     public const string SnapshotSuffix = ".snapshot";
 
-    /// <summary>Behind the name of a file that is no longer part of the log.</summary>
+    /// <summary>Appended to the name of a file that is waiting to be deleted.</summary>
     public const string DeletedSuffix = ".deleted";
 
     private const int OffsetDigits = 20;
 
-    /// <summary>Of the files that are made anew from the segment when they are lost.</summary>
+    /// <summary>The suffixes of the files that can be rebuilt from the segment.</summary>
     public static ImmutableArray<string> IndexSuffixes { get; } =
         [OffsetIndexSuffix, TimeIndexSuffix, AbortedIndexSuffix];
 
-    /// <summary>The offset in 20 digits, then the suffix.</summary>
+    /// <summary>Returns a segment's file name: the base offset in 20 digits, then `.log`.</summary>
     public static string Segment(Offset baseOffset) => OfSegment(baseOffset, SegmentSuffix);
 
-    /// <summary>A file that belongs to the segment beginning at this offset, or a snapshot of it.</summary>
+    /// <summary>Returns the name of the segment, index or snapshot file for an offset.</summary>
     public static string OfSegment(Offset baseOffset, string suffix) =>
         baseOffset.Value.ToString("D20", CultureInfo.InvariantCulture) + suffix;
 

@@ -2,22 +2,24 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What is known about a log before it is opened, from elsewhere than its own directory.</summary>
+/// <summary>The inputs for opening a log that come from outside the partition's directory.</summary>
 public sealed record LogOpening
 {
-    /// <summary>Records below are deleted (DeleteRecords), whether or not their bytes are there.</summary>
+    /// <summary>The log start offset (DeleteRecords). Records below it may still be on disk.</summary>
     public Offset StartOffset { get; init; }
 
     /// <summary>
-    /// All below was on the disk for good when this was noted; only what follows has to be examined. Means
-    /// nothing after a clean stop.
+    /// The checkpointed recovery point. Batches below it were synced, so recovery scans only later ones.
+    /// After a clean shutdown the scan does not depend on it.
     /// </summary>
     public Offset RecoveryPoint { get; init; }
 
-    /// <summary>Offsets below may be missing: the log was compacted so far, here or elsewhere.</summary>
+    /// <summary>The offset below which compaction, on this or another replica, may have left gaps.</summary>
     public Offset GapsEnd { get; init; }
 
-    /// <summary>The node has stopped cleanly: everything is on the disk, nothing is torn.</summary>
+    /// <summary>
+    /// Whether the node shut down cleanly, so that all data is synced and no write is torn.
+    /// </summary>
     public bool IsClean { get; init; }
 
     /// <summary>
@@ -25,6 +27,6 @@ public sealed record LogOpening
     /// </summary>
     public bool MayLackRecords { get; init; }
 
-    /// <summary>No batch can be of a later epoch.</summary>
+    /// <summary>The highest leader epoch that a valid batch can have.</summary>
     public LeaderEpoch NewestEpoch { get; init; } = new(int.MaxValue);
 }

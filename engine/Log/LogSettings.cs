@@ -2,31 +2,24 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// What a topic's settings say about its logs. Times are in milliseconds.
-/// </summary>
-/// <param name="SegmentBytes">
-/// segment.bytes: a segment grows to at most this, unless one batch alone is larger.
-/// </param>
+/// <summary>The topic settings that apply to a log. Times are in milliseconds.</summary>
+/// <param name="SegmentBytes">segment.bytes: the maximum segment size, unless one batch is larger.</param>
 /// <param name="IndexIntervalBytes">index.interval.bytes: one index entry for about this many bytes.</param>
 /// <param name="SyncBeforeAcknowledge">
-/// True for durability=fsync or flush.messages=1: an offset counts as written only once it survives a power
-/// cut.
+/// True for durability=fsync or flush.messages=1. A batch then counts as written only after it is synced.
 /// </param>
 public sealed record LogSettings(int SegmentBytes, int IndexIntervalBytes, bool SyncBeforeAcknowledge)
 {
-    /// <summary>
-    /// producer.id.expiration.ms: a producer that has appended nothing for so long is forgotten.
-    /// </summary>
+    /// <summary>producer.id.expiration.ms: a producer's state expires after this idle time.</summary>
     public int ProducerExpirationMs { get; init; } = 86_400_000;
 
-    /// <summary>segment.ms: a batch so much later than its segment's first begins another one.</summary>
+    /// <summary>segment.ms: the log rolls when a batch is this much newer than the segment's first.</summary>
     public long SegmentMs { get; init; } = 604_800_000;
 
-    /// <summary>segment.jitter.ms: at most so much earlier, so that logs do not roll all at once.</summary>
+    /// <summary>segment.jitter.ms: the maximum random reduction of segment.ms, to spread out rolls.</summary>
     public long SegmentJitterMs { get; init; }
 
-    /// <summary>segment.index.bytes: a segment ends when either of its indexes is this large.</summary>
+    /// <summary>segment.index.bytes: the log rolls when either index reaches this size.</summary>
     public int SegmentIndexBytes { get; init; } = 10_485_760;
 
     /// <summary>
@@ -37,52 +30,50 @@ public sealed record LogSettings(int SegmentBytes, int IndexIntervalBytes, bool 
     /// <summary>flush.ms: a written record is synced at most this much later.</summary>
     public long FlushMs { get; init; } = long.MaxValue;
 
-    /// <summary>Only so many records, or so recent ones, may be unsynced.</summary>
+    /// <summary>Whether flush.messages or flush.ms is set.</summary>
     public bool IsFlushLimited => FlushMessages < long.MaxValue || FlushMs < long.MaxValue;
 
-    /// <summary>preallocate: a new segment sets its space aside, where twice as much is free.</summary>
+    /// <summary>preallocate: reserve disk space for a new segment if twice that much is free.</summary>
     public bool IsPreallocated { get; init; }
 
     /// <summary>
-    /// cleanup.policy has compact: offsets may be missing anywhere, so that a segment that is lost does not
-    /// show as a gap.
+    /// Whether cleanup.policy includes "compact". Offset gaps are then legal anywhere, so a gap does not
+    /// reveal a lost segment.
     /// </summary>
     public bool IsCompacted { get; init; }
 
-    /// <summary>cleanup.policy has delete: old segments go.</summary>
+    /// <summary>Whether cleanup.policy includes "delete".</summary>
     public bool IsDeleted { get; init; } = true;
 
-    /// <summary>retention.ms: segments whose last record is older go; -1 is never.</summary>
+    /// <summary>retention.ms: segments whose newest record is older are deleted. -1 is unlimited.</summary>
     public long RetentionMs { get; init; } = -1;
 
-    /// <summary>retention.bytes: the oldest segments go while the log is larger; -1 is no bound.</summary>
+    /// <summary>retention.bytes: the log size above which segments are deleted. -1 is unlimited.</summary>
     public long RetentionBytes { get; init; } = -1;
 
     /// <summary>min.compaction.lag.ms: younger records are not compacted.</summary>
     public long MinCompactionLagMs { get; init; }
 
-    /// <summary>max.compaction.lag.ms: older records make the log due to be compacted.</summary>
+    /// <summary>max.compaction.lag.ms: an older dirty record triggers compaction.</summary>
     public long MaxCompactionLagMs { get; init; } = long.MaxValue;
 
-    /// <summary>
-    /// min.cleanable.dirty.ratio, in millionths: from this part on that is not compacted the log is due.
-    /// </summary>
+    /// <summary>min.cleanable.dirty.ratio in millionths: the dirty ratio that triggers compaction.</summary>
     public int MinDirtyPerMillion { get; init; } = 500_000;
 
     /// <summary>
-    /// delete.retention.ms: how long tombstones and markers stay once compaction has met them.
+    /// delete.retention.ms: how long tombstones and markers are kept after their first compaction.
     /// </summary>
     public long DeleteRetentionMs { get; init; } = 86_400_000;
 
-    /// <summary>file.delete.delay.ms: files that are no longer part of the log stay for so long.</summary>
+    /// <summary>file.delete.delay.ms: how long a removed segment's files stay on disk.</summary>
     public long FileDeleteDelayMs { get; init; } = 60_000;
 
     /// <summary>
-    /// Bytes of a log that syncs every group after which a recovery point is made without a new segment.
+    /// The bytes between recovery checkpoints within a segment. Applies only to logs that sync every write.
     /// </summary>
     public long RecoveredTailBytes { get; init; } = Limits.RecoveredTailBytes;
 
-    /// <summary>Records may be unsynced under <paramref name="other"/> that must be synced here.</summary>
+    /// <summary>Whether any flush limit is stricter than in <paramref name="other"/>.</summary>
     public bool IsFlushedSooner(LogSettings other) =>
         (SyncBeforeAcknowledge && !other.SyncBeforeAcknowledge)
         || FlushMessages < other.FlushMessages

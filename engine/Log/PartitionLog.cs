@@ -5,9 +5,10 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One partition's log: gives batches their offsets, brings them to the disk and finds them again. Owns the
-/// segments, the leader epochs and the producers' state; who leads, who waits and how far readers may read is
-/// its caller's. StartOffset, RecoveryPoint and SyncedEnd are at most WrittenEnd, which is at most EndOffset.
+/// The log of one partition. Assigns offsets to batches, writes them and reads them back. Owns the segments,
+/// the log's offsets, the leader epochs and the producer state. Leadership, waiting requests and the high
+/// watermark belong to the caller.
+/// Invariant: StartOffset, RecoveryPoint and SyncedEnd are at most WrittenEnd, which is at most EndOffset.
 /// </summary>
 public sealed class PartitionLog
 {
@@ -52,7 +53,7 @@ public sealed class PartitionLog
 
     public TopicPartition Partition { get; }
 
-    /// <summary>The log directory it lies in.</summary>
+    /// <summary>The log directory that contains this log.</summary>
     public LogDirectory Place => _store.Place;
 
     /// <summary>The partition's directory inside its log directory.</summary>
@@ -62,46 +63,46 @@ public sealed class PartitionLog
 
     public LogSettings Settings { get; private set; }
 
-    /// <summary>Records below are deleted, whether or not their bytes are still there.</summary>
+    /// <summary>The log start offset. Records below it are deleted but may still be on disk.</summary>
     public Offset StartOffset { get; private set; }
 
     /// <summary>Kafka's log end offset: the next record's offset.</summary>
     public Offset EndOffset { get; private set; }
 
-    /// <summary>Records below are in the file, and synced where the topic asks for that.</summary>
+    /// <summary>Records below this offset are written, and synced if the settings require it.</summary>
     public Offset WrittenEnd { get; private set; }
 
     /// <summary>All records below this offset are known to be synced.</summary>
     internal Offset SyncedEnd { get; private set; }
 
-    /// <summary>A power cut may take some of the written records.</summary>
+    /// <summary>Whether a power failure could lose written records.</summary>
     internal bool HasUnsynced => SyncedEnd < WrittenEnd;
 
-    /// <summary>After a crash, nothing below has to be examined.</summary>
+    /// <summary>Recovery after a crash does not need to scan the batches below this offset.</summary>
     public Offset RecoveryPoint { get; private set; }
 
-    /// <summary>It ended below its recovery point when it was opened.</summary>
+    /// <summary>Whether the log ended below its recovery point when it was opened.</summary>
     public bool LacksRecords { get; }
 
     public LeaderEpochs Epochs { get; }
 
     public ProducerStates Producers { get; private set; }
 
-    /// <summary>Why the log is offline, for people; null while it works.</summary>
+    /// <summary>The error message if the log is offline, otherwise null.</summary>
     public string? OfflineReason { get; private set; }
 
     public bool IsOffline => OfflineReason is not null;
 
-    /// <summary>DeleteRecords has left a segment that begins with deleted records.</summary>
+    /// <summary>Whether the first segment starts with records that DeleteRecords has deleted.</summary>
     public bool IsStartWithinSegment => _store.HasActive && StartOffset > _store.Segments[0].BaseOffset;
 
-    /// <summary>The log is, or is being, closed.</summary>
+    /// <summary>Whether the log is closed or closing.</summary>
     public bool IsRetired => _upkeep.IsRetired;
 
-    /// <summary>Its files may be changed.</summary>
+    /// <summary>Whether the log's files may be modified.</summary>
     internal bool IsUsable => !IsOffline && !IsRetired;
 
-    /// <summary>Bytes in the log's segments, also of records below StartOffset.</summary>
+    /// <summary>The size of all segments, including records below StartOffset.</summary>
     public long SizeBytes => _store.SizeBytes;
 
     public LogCompaction Compaction => field ??= new LogCompaction(_shard, this);
@@ -112,12 +113,12 @@ public sealed class PartitionLog
 
     internal SegmentLoader Loader => _loader;
 
-    /// <summary>The copy that is being made of this log, to go on elsewhere; usually null.</summary>
+    /// <summary>The running copy to another log directory, or null.</summary>
     internal LogCopy? Copy { get; set; }
 
     public void Listen(ILogListener listener) => _listener = listener;
 
-    /// <summary>Limits on unsynced records also hold for those that are written already.</summary>
+    /// <summary>Applies new settings. Stricter flush limits also cover records already written.</summary>
     public void Apply(LogSettings settings)
     {
         var isFlushedSooner = settings.IsFlushedSooner(Settings);
@@ -130,8 +131,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Decides on a batch by its producer's sequence; see <see cref="ProducerStates.CanAppend"/>. Producers
-    /// that have been idle for too long are forgotten first.
+    /// Expires idle producers, then checks the batch's producer epoch and sequence numbers. See
+    /// <see cref="ProducerStates.CanAppend"/>.
     /// </summary>
     public SequenceVerdict CanAppend(in SequencedBatch batch)
     {
@@ -140,9 +141,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Gives a checked batch the next offsets, patches them and the epoch into its header and hands it to the
-    /// writer. The bytes belong to the log until they are written; <paramref name="owner"/>, held once more
-    /// here, keeps them alive.
+    /// Appends a validated batch as leader: writes the next offset and the epoch into its header and queues
+    /// it for writing. The log owns the bytes and retains <paramref name="owner"/> until they are written.
     /// </summary>
     public AppendedBatch Append(Memory<byte> batch, Lease? owner, LeaderEpoch epoch)
     {
@@ -152,8 +152,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Appends a batch as its leader has it, with its offsets and epoch: a follower's log is the same,
-    /// byte by byte. Compaction may have left out the records before it.
+    /// Appends a batch as follower, unchanged, so that the log matches the leader's byte for byte. Compaction
+    /// on the leader may have left an offset gap before the batch.
     /// </summary>
     public AppendedBatch AppendCopy(Memory<byte> batch)
     {
@@ -183,8 +183,8 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Batches for a fetch; see <see cref="LogReader.Read"/>. The bound is at most <see cref="WrittenEnd"/>.
-    /// Whoever reads releases the slice.
+    /// Finds the batches for a fetch; see <see cref="LogReader.Read"/>. The bound must be at most
+    /// <see cref="WrittenEnd"/>. The caller must release the slice.
     /// </summary>
     public EngineTask<LogSlice> Read(Offset from, Offset bound, int maxBytes, bool atLeastOne)
     {
@@ -193,28 +193,22 @@ public sealed class PartitionLog
         return _reader.Read(from, bound, maxBytes, atLeastOne);
     }
 
-    /// <summary>
-    /// The first record below <paramref name="bound"/> that is at least as late, if there is one.
-    /// </summary>
+    /// <summary>Finds the first record below the bound with at least the given timestamp.</summary>
     public EngineTask<TimeSearchResult> FindByTimestamp(long timestampMs, Offset bound) =>
         new TimestampSearch(_shard, _store, _loader).First(timestampMs, StartOffset, bound);
 
-    /// <summary>
-    /// The first record below <paramref name="bound"/> with the largest timestamp, if there is any record.
-    /// </summary>
+    /// <summary>Finds the first record with the largest timestamp below the bound.</summary>
     public EngineTask<TimeSearchResult> FindMaxTimestamp(Offset bound) =>
         new TimestampSearch(_shard, _store, _loader).Latest(StartOffset, bound);
 
     /// <summary>
-    /// The aborted transactions with records in [<paramref name="from"/>, <paramref name="end"/>), for a
-    /// reader of committed records; null when an index cannot be read.
+    /// Returns the aborted transactions that overlap [<paramref name="from"/>, <paramref name="end"/>), for a
+    /// read_committed fetch. Returns null if an index is unreadable.
     /// </summary>
     public EngineTask<List<AbortedTransaction>?> AbortedTransactions(Offset from, Offset end) =>
         new AbortedSearch(_store, _loader).Find(from, end);
 
-    /// <summary>
-    /// Deletes the records below <paramref name="start"/> logically (DeleteRecords). Never moves back.
-    /// </summary>
+    /// <summary>Advances the log start offset (DeleteRecords) without deleting any file.</summary>
     public void AdvanceStart(Offset start)
     {
         Invariant.Assert(start <= WrittenEnd);
@@ -227,33 +221,31 @@ public sealed class PartitionLog
         Emit(new LogStartMoved(Partition, start));
     }
 
-    /// <summary>
-    /// Deletes the oldest segments that the settings let go, none above the high watermark; tells how many.
-    /// </summary>
+    /// <summary>Applies retention below the high watermark. Returns the number of deleted segments.</summary>
     public EngineTask<int> DeleteOldSegments(Offset highWatermark, long nowMs) =>
         new LogRetention(_shard, this).Run(highWatermark, nowMs);
 
-    /// <summary>Begins to sync all written records, if some are not.</summary>
+    /// <summary>Starts a sync if any written record is unsynced.</summary>
     internal void SyncWritten() => _ = _upkeep.SyncWritten();
 
-    /// <summary>Completes when nothing is on its way to the disk any more.</summary>
+    /// <summary>Completes when no writes are pending.</summary>
     public EngineOp<bool> Finish() => _writer.WhenIdle();
 
     /// <summary>
-    /// Cuts the log at the batch that holds <paramref name="target"/>, which goes too, durably; nothing may
-    /// be appended meanwhile. A target at or below the log's first batch leaves it empty, ending there.
+    /// Durably removes the batch that contains <paramref name="target"/> and all later batches. A target at
+    /// or below the first batch leaves an empty log that ends at the target. Do not append until this
+    /// completes.
     /// </summary>
     public EngineTask<IoStatus> TruncateTo(Offset target) =>
         new LogTruncation(_shard, this, _writer).To(target);
 
     /// <summary>
-    /// Empties the log, durably; the next record gets the offset <paramref name="start"/>, and the log goes
-    /// on with the producers that were known there.
+    /// Durably empties the log and restarts it at <paramref name="start"/> with the given producer state.
     /// </summary>
     public EngineTask<IoStatus> TruncateFully(Offset start, ProducerStates producers) =>
         new LogTruncation(_shard, this, _writer).Fully(start, producers);
 
-    /// <summary>Gives its directory another name, durably. Nobody may use the log yet.</summary>
+    /// <summary>Durably renames the partition's directory. The log must not be in use yet.</summary>
     public async EngineTask<bool> Rename(string directory)
     {
         var renamed = await Disk.Rename(Directory, directory);
@@ -262,23 +254,21 @@ public sealed class PartitionLog
     }
 
     /// <summary>
-    /// Brings everything to the disk for good, with indexes and snapshots, so that nothing has to be examined
-    /// when the log is opened next. False when the disk has failed.
+    /// Syncs all batches, the indexes and a producer snapshot, so that the next open needs no recovery.
+    /// Returns false if the disk failed.
     /// </summary>
     public EngineTask<bool> Flush() => _upkeep.Flush();
 
-    /// <summary>
-    /// Gives the files back, once those who read have let go of them. The log is not used afterwards.
-    /// </summary>
+    /// <summary>Closes the log. Each file is closed after its last reader releases it.</summary>
     public EngineTask Close() => _upkeep.Close();
 
     /// <summary>
-    /// Ends everything that is done to the files, and completes then: the directory may be renamed. Nothing
-    /// is appended any more; what is being read is read to its end.
+    /// Stops all changes to the files and completes when the directory can be renamed. No more appends are
+    /// allowed; running reads finish normally.
     /// </summary>
     public EngineTask Retire() => _upkeep.Retire();
 
-    /// <summary>Compaction may have left out the records before an offset.</summary>
+    /// <summary>Whether compaction may have left a gap just below the offset.</summary>
     internal bool MayHaveGap(Offset offset) =>
         Settings.IsCompacted || offset <= Place.GapsEnd(Partition);
 
@@ -296,7 +286,7 @@ public sealed class PartitionLog
         }
     }
 
-    /// <summary>The log now is what lies in [start, end).</summary>
+    /// <summary>Called after a truncation has left the offsets [start, end).</summary>
     internal void OnTruncated(Offset start, Offset end, ProducerStates producers, long firstTimestampMs)
     {
         Producers = producers;
@@ -314,8 +304,8 @@ public sealed class PartitionLog
     internal EngineTask<IoStatus> SaveEpochs() => _epochFile.Write();
 
     /// <summary>
-    /// Ends the active segment here, durably, and begins another; its caller has the turn. False when the
-    /// disk failed.
+    /// Syncs the active segment and starts a new one. The caller must hold <see cref="Turns"/>. Returns false
+    /// if the disk failed.
     /// </summary>
     internal EngineOp<bool> Roll()
     {
@@ -352,7 +342,7 @@ public sealed class PartitionLog
         RecoveryPoint = Offset.Max(RecoveryPoint, at);
     }
 
-    /// <summary>A disk that fails takes its whole directory along.</summary>
+    /// <summary>Takes the whole log directory offline after a disk error.</summary>
     internal void OnFailure(IoStatus status)
     {
         var name = Disk.Name;

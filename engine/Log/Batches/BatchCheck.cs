@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Whether bytes read back from a file are the batch that was written there. Nothing the header says is
-/// believed before it has been compared with what must be, or the checksum has vouched for it.
+/// Validates record batches that are read back from a file. A header field is trusted only after the CRC or a
+/// comparison with its expected value has confirmed it.
 /// </summary>
 internal static class BatchCheck
 {
@@ -16,8 +16,8 @@ internal static class BatchCheck
     private const byte Magic = 2;
 
     /// <summary>
-    /// Size the batch at the front claims, in bytes; 0 when not even its length is there, or the claim cannot
-    /// be.
+    /// Returns the size in bytes that the first batch declares, or 0 if its length field is incomplete or out
+    /// of range.
     /// </summary>
     public static long SizeOf(ReadOnlySpan<byte> bytes)
     {
@@ -28,27 +28,27 @@ internal static class BatchCheck
         return SizeFor(LengthField(bytes));
     }
 
-    /// <summary>Size of a batch with this length field; 0 when it cannot be.</summary>
+    /// <summary>Returns the size of a batch with this length field, or 0 if it is out of range.</summary>
     public static long SizeFor(int lengthField)
     {
         var size = (long)lengthField + LengthOverhead;
         return size is >= StoredBatch.HeaderBytes and <= Limits.StoredBatchMaxBytes ? size : 0;
     }
 
-    /// <summary>The header's batchLength, at least 12 bytes being there.</summary>
+    /// <summary>Reads the batchLength field. Requires at least 12 bytes.</summary>
     public static int LengthField(ReadOnlySpan<byte> bytes) =>
         BinaryPrimitives.ReadInt32BigEndian(bytes[8..]);
 
     /// <summary>
-    /// True when the bytes begin with the header of a batch with this base offset: a size that can be, and
-    /// the magic. Neither is covered by the checksum.
+    /// Whether the bytes start with a batch header that has the expected base offset, a legal size and magic
+    /// 2. The CRC covers none of these fields.
     /// </summary>
     public static bool HasHeader(ReadOnlySpan<byte> bytes, Offset expected) =>
         LooksLikeHeader(bytes) && BaseOffset(bytes) == expected;
 
     /// <summary>
-    /// The same for any offset above <paramref name="above"/> that the same segment may hold: offsets in one
-    /// differ by less than 2^31.
+    /// Like <see cref="HasHeader"/>, but accepts any base offset above <paramref name="above"/> that could be
+    /// in the same segment. Offsets in one segment differ by less than 2^31.
     /// </summary>
     public static bool HasHeaderAbove(ReadOnlySpan<byte> bytes, Offset above) =>
         LooksLikeHeader(bytes)
@@ -56,23 +56,26 @@ internal static class BatchCheck
         && BaseOffset(bytes).Value - above.Value <= int.MaxValue;
 
     /// <summary>
-    /// True when the checksum is that of the batch's first <paramref name="size"/> bytes, which are there.
+    /// Whether the CRC matches if the batch is <paramref name="size"/> bytes long. Requires at least that
+    /// many bytes.
     /// </summary>
     public static bool HasRightCrc(ReadOnlySpan<byte> bytes, long size) =>
         Crc32C.Of(bytes[CrcStart..(int)size]) == StoredBatch.Read(bytes).Crc;
 
     /// <summary>
-    /// True when a whole batch is there, its checksum is right, and it begins where the last one ended. Its
-    /// leader epoch is not looked at.
+    /// Whether the bytes start with a complete batch that has a valid CRC and the expected base offset. Does
+    /// not check the leader epoch.
     /// </summary>
     public static bool IsSound(ReadOnlySpan<byte> bytes, Offset expected) =>
         HasHeader(bytes, expected) && IsWhole(bytes);
 
-    /// <summary>The same for a batch anywhere above an offset.</summary>
+    /// <summary>
+    /// Like <see cref="IsSound"/>, but accepts any base offset above <paramref name="above"/>.
+    /// </summary>
     public static bool IsSoundAbove(ReadOnlySpan<byte> bytes, Offset above) =>
         HasHeaderAbove(bytes, above) && IsWhole(bytes);
 
-    /// <summary>True when the bytes are one batch and nothing else, with the right checksum.</summary>
+    /// <summary>Whether the bytes are exactly one batch with a valid CRC.</summary>
     public static bool IsBatch(ReadOnlySpan<byte> bytes) =>
         LooksLikeHeader(bytes) && SizeOf(bytes) == bytes.Length && IsWhole(bytes);
 

@@ -5,7 +5,9 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>The header of a batch as the log needs it; the layout is drawn in Testbed.Wire.Records.</summary>
+/// <summary>
+/// The batch header fields that the log uses. <see cref="BatchLayout"/> shows the byte layout.
+/// </summary>
 public readonly record struct StoredBatch(
     Offset BaseOffset,
     Offset EndOffset,
@@ -22,8 +24,8 @@ public readonly record struct StoredBatch(
     public BatchSpan Span => new(BaseOffset, EndOffset, SizeBytes, MaxTimestampMs);
 
     /// <summary>
-    /// Reads at least <see cref="HeaderBytes"/>. Damaged bytes give a batch too: sums wrap, and whoever reads
-    /// bytes that nothing vouches for compares before believing.
+    /// Parses a header from at least <see cref="HeaderBytes"/> bytes. Corrupt bytes do not throw, because
+    /// sums wrap around, so the caller must validate a header that it reads from unchecked bytes.
     /// </summary>
     public static StoredBatch Read(ReadOnlySpan<byte> header)
     {
@@ -47,7 +49,7 @@ public readonly record struct StoredBatch(
     }
 
     /// <summary>
-    /// Gives a batch its place: base offset and leader epoch lie outside the checksum (KIP-98).
+    /// Writes the base offset and leader epoch into a batch. The CRC covers neither field (KIP-98).
     /// </summary>
     public static StoredBatch Place(Span<byte> batch, Offset baseOffset, LeaderEpoch epoch)
     {

@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Small files that are replaced as a whole: written beside, synced, renamed over, directory synced. After a
-/// crash at any point the old or the new content is there.
+/// Replaces small files atomically: writes a temporary file, syncs it, renames it over the target and syncs
+/// the directory. After a crash the file has either the old or the new content.
 /// </summary>
 internal static class AtomicFile
 {
@@ -34,8 +34,8 @@ internal static class AtomicFile
     }
 
     /// <summary>
-    /// The file's bytes; null when there is none (status NotFound), or it cannot be read or is larger than
-    /// any file of this kind (Failed).
+    /// Reads the whole file. The content is null if the file is missing (status NotFound), or if it is
+    /// unreadable or too large (status Failed).
     /// </summary>
     public static async EngineTask<(IoStatus Status, byte[]? Content)> Read(IDisk disk, string path)
     {

@@ -3,13 +3,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Small text files in UTF-8 that are replaced as a whole; see <see cref="AtomicFile"/>.</summary>
+/// <summary>Reads and atomically replaces small UTF-8 text files. See <see cref="AtomicFile"/>.</summary>
 public static class AtomicText
 {
     public static EngineTask<IoStatus> Write(IDisk disk, string path, string text) =>
         AtomicFile.Write(disk, path, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>The file's text; null when there is none (status NotFound) or it cannot be read.</summary>
+    /// <summary>Reads the file. The text is null if the file is missing (NotFound) or unreadable.</summary>
     public static async EngineTask<(IoStatus Status, string? Text)> Read(IDisk disk, string path)
     {
         var (status, content) = await AtomicFile.Read(disk, path);

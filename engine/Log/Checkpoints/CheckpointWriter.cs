@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Keeps one <see cref="AtomicText"/> up to date: one write at a time, and those who ask meanwhile share the
-/// next, which has the content of that moment.
+/// Serializes the writes to one checkpoint file. Callers that arrive during a write share the next write,
+/// which takes the content that is current when it starts.
 /// </summary>
 public sealed class CheckpointWriter(IShard shard, IDisk disk, string path, Func<string> content)
 {
@@ -14,7 +14,7 @@ public sealed class CheckpointWriter(IShard shard, IDisk disk, string path, Func
     private bool _isWriting;
 
     /// <summary>
-    /// Completes once content at least as new as now's is durable; with false when the disk failed.
+    /// Completes when the current content, or a newer one, is durable. Returns false if the write failed.
     /// </summary>
     public EngineOp<bool> Write()
     {

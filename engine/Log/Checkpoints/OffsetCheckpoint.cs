@@ -7,12 +7,13 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Kafka's text files of one offset a partition.
-///
-///     0                      version
-///     2                      number of lines that follow
-///     topic partition offset
-///     topic partition offset
+/// Formats and parses Kafka's offset checkpoint files, which store one offset per partition.
+/// <code>
+/// 0                      version
+/// 2                      number of lines that follow
+/// topic partition offset
+/// topic partition offset
+/// </code>
 /// </summary>
 public static class OffsetCheckpoint
 {
@@ -20,7 +21,7 @@ public static class OffsetCheckpoint
     public const string RecoveryPointFile = "recovery-point-offset-checkpoint";
     public const string HighWatermarkFile = "replication-offset-checkpoint";
     public const string CleanerFile = "cleaner-offset-checkpoint";
-    public const string CopiedGapsFile = "copied-gaps-offset-checkpoint";    // ours
+    public const string CopiedGapsFile = "copied-gaps-offset-checkpoint";    // Kafka has no such file
     private const string Version = "0";
 
     public static string Format(SortedDictionary<TopicPartition, Offset> offsets)
@@ -35,7 +36,7 @@ public static class OffsetCheckpoint
         return text.ToString();
     }
 
-    /// <summary>Null when the text is no checkpoint.</summary>
+    /// <summary>Returns null if the text is malformed.</summary>
     public static SortedDictionary<TopicPartition, Offset>? TryParse(string text)
     {
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);

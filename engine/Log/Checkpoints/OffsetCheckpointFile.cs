@@ -6,9 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One of a log directory's files of an offset a partition. Its lines name partitions without their topic's
-/// id, so a line must be gone before a topic of the same name is made again. A write that fails takes the
-/// directory offline.
+/// An offset checkpoint file of a log directory, cached in memory. Entries have no topic id, so a deleted
+/// topic's entries must be removed before its name is reused. A failed write takes the log directory offline.
 /// </summary>
 public sealed class OffsetCheckpointFile
 {
@@ -17,12 +16,12 @@ public sealed class OffsetCheckpointFile
     private readonly SortedDictionary<TopicPartition, Offset> _offsets = [];
     private readonly Action<string> _fail;
     private readonly CheckpointWriter _writer;
-    private bool _isChanged;    // since the last write was asked for
+    private bool _isChanged;    // since the last write was requested
 
-    /// <param name="shard">Whose file it is.</param>
-    /// <param name="disk">Where it lies.</param>
-    /// <param name="name">Of the file.</param>
-    /// <param name="fail">Called with a reason, for people, when the disk does not take it.</param>
+    /// <param name="shard">The shard that owns the file.</param>
+    /// <param name="disk">The disk of the log directory.</param>
+    /// <param name="name">The file name.</param>
+    /// <param name="fail">Called with an error message when a write fails.</param>
     public OffsetCheckpointFile(IShard shard, IDisk disk, string name, Action<string> fail)
     {
         _disk = disk;
@@ -32,9 +31,9 @@ public sealed class OffsetCheckpointFile
     }
 
     /// <summary>
-    /// NotFound when there is no file, Failed when it cannot be read or means nothing: then no partition has
-    /// an offset. What was read is durable: a process that was killed may have left a file that a power cut
-    /// would still have taken back.
+    /// Loads the offsets. Returns NotFound if the file is missing, and Failed if it is unreadable or
+    /// malformed; no offsets are loaded in either case. Also syncs the directory, because a killed process
+    /// may have left a file that a power failure could still revert.
     /// </summary>
     public async EngineTask<IoStatus> Read()
     {
@@ -49,7 +48,7 @@ public sealed class OffsetCheckpointFile
         }
         if (text!.Length == 0)
         {
-            return IoStatus.NotFound;    // Kafka makes its files before it has anything to write
+            return IoStatus.NotFound;    // Kafka creates these files empty
         }
         if (OffsetCheckpoint.TryParse(text) is not { } offsets)
         {
@@ -62,14 +61,14 @@ public sealed class OffsetCheckpointFile
         return IoStatus.Ok;
     }
 
-    /// <summary>Zero for a partition that has no line.</summary>
+    /// <summary>Returns the partition's offset, or zero if it has no entry.</summary>
     public Offset Of(TopicPartition partition) => _offsets.GetValueOrDefault(partition);
 
-    /// <summary>Null for a partition that has no line.</summary>
+    /// <summary>Returns the partition's offset, or null if it has no entry.</summary>
     public Offset? Find(TopicPartition partition) =>
         _offsets.TryGetValue(partition, out var offset) ? offset : null;
 
-    /// <summary>Goes into the file with the next write.</summary>
+    /// <summary>Sets the offset in memory. The next write saves it.</summary>
     public void Set(TopicPartition partition, Offset offset)
     {
         if (!_offsets.TryGetValue(partition, out var known) || known != offset)
@@ -79,14 +78,14 @@ public sealed class OffsetCheckpointFile
         }
     }
 
-    /// <summary>Completes once the offset is durable; with false when the disk failed.</summary>
+    /// <summary>Sets the offset and writes the file durably. Returns false if the write failed.</summary>
     public EngineTask<bool> Keep(TopicPartition partition, Offset offset)
     {
         _offsets[partition] = offset;
         return WriteNow();
     }
 
-    /// <summary>Makes all offsets durable. False when the disk failed.</summary>
+    /// <summary>Writes the file durably if an offset changed. Returns false if the write failed.</summary>
     public async EngineTask<bool> Write()
     {
         if (!_isChanged)
@@ -96,7 +95,7 @@ public sealed class OffsetCheckpointFile
         return await WriteNow();
     }
 
-    /// <summary>Forgets all partitions that are none any more, durably.</summary>
+    /// <summary>Durably removes the entries of all partitions that match the predicate.</summary>
     public async EngineTask Forget(Predicate<TopicPartition> isGone)
     {
         var gone = _offsets.Keys.Where(partition => isGone(partition)).ToList();
@@ -110,7 +109,7 @@ public sealed class OffsetCheckpointFile
         }
     }
 
-    /// <summary>Forgets one partition, durably.</summary>
+    /// <summary>Durably removes the entry of one partition.</summary>
     public async EngineTask Forget(TopicPartition partition)
     {
         if (_offsets.Remove(partition))

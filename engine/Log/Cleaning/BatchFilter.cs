@@ -7,31 +7,31 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Makes of a batch what compaction leaves of it. A batch that loses nothing stays byte for byte. Another is
-/// built anew with the same offsets, sequences, epochs, codec and timestamp type; its max timestamp is that
-/// of what is left, or the append time.
+/// Removes the records that compaction discards from a batch. A batch that needs no change is kept byte for
+/// byte. Any other batch is rebuilt with the same offsets, sequences, epochs, codec and timestamp type. Its
+/// max timestamp is that of the remaining records, or the log append time.
 /// </summary>
 /// <remarks>
-/// A batch with a tombstone, or a marker whose transaction has no records left, gets its delete horizon, now
-/// plus delete.retention.ms, when cleaning meets it for the first time (KIP-534); it keeps that also after
-/// its last tombstone has gone. Nothing is allocated for a batch that stays as it is.
+/// The first compaction that sees a tombstone, or a marker whose transaction has no records left, sets the
+/// batch's delete horizon to now + delete.retention.ms (KIP-534). The batch keeps that horizon even after its
+/// last tombstone is removed. An unchanged batch causes no allocation.
 /// </remarks>
 public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rule, long deleteRetentionMs)
 {
     private readonly RecordBatchBuilder _builder = new(buffers);
     private readonly ByteBuffer _unpacked = new(buffers);
     private readonly List<Offset> _removedTombstones = [];
-    private ulong[] _kept = new ulong[16];    // one bit a record of the batch at hand
-    private bool _keepsTombstone;             // of the batch at hand
-    private int _keptCount;                   // of the batch at hand
+    private ulong[] _kept = new ulong[16];    // one bit per record of the current batch
+    private bool _keepsTombstone;             // in the current batch
+    private int _keptCount;                   // in the current batch
 
-    /// <summary>Tombstones of the last batch that have gone because their horizon was over.</summary>
+    /// <summary>The tombstones removed from the last batch because their delete horizon had passed.</summary>
     public IReadOnlyList<Offset> RemovedTombstones => _removedTombstones;
 
-    /// <summary>Bytes of records the last batch had, unpacked: what filtering it has cost.</summary>
+    /// <summary>The cost of filtering the last batch: its stored plus its uncompressed size.</summary>
     public int WorkBytes { get; private set; }
 
-    /// <summary>The batch's checksum is right.</summary>
+    /// <summary>Filters one batch. The caller must have verified its CRC.</summary>
     public FilteredBatch Filter(RecordBatch batch, in BatchKeeping keeping)
     {
         _removedTombstones.Clear();
@@ -60,14 +60,16 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
             : Rebuilt(batch, records, beginsHorizon ? rule.NowMs + deleteRetentionMs : batch.DeleteHorizonMs);
     }
 
-    /// <summary>Gives all memory back. The filter can be used again.</summary>
+    /// <summary>Releases the buffers. The filter can be used again.</summary>
     public void Release()
     {
         _builder.Release();
         _unpacked.Release();
     }
 
-    /// <summary>Marks the records that stay. Says what is wrong with the first one that cannot be.</summary>
+    /// <summary>
+    /// Flags the records to keep. Returns an error for the first malformed record, or null.
+    /// </summary>
     private string? Judge(RecordBatch batch, ReadOnlySpan<byte> records)
     {
         var reader = new RecordReader(records, batch.RecordsCount);
@@ -158,7 +160,10 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
         };
     }
 
-    /// <summary>What every batch keeps. An empty one has no codec, horizon or base timestamp.</summary>
+    /// <summary>
+    /// Returns the header fields that every rebuilt batch keeps. An empty batch has no codec, delete horizon
+    /// or base timestamp.
+    /// </summary>
     private static RecordBatchOptions OptionsOf(RecordBatch batch) => new()
     {
         BaseOffset = batch.BaseOffset,

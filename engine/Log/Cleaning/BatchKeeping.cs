@@ -1,9 +1,12 @@
 namespace Testbed.Log;
 
-/// <summary>What <see cref="BatchRetention"/> has decided about a batch.</summary>
+/// <summary>The decision of <see cref="BatchRetention"/> for one batch.</summary>
 /// <param name="KeepsRecords">
-/// False: all its records go, unseen. True: those of a control batch stay, others are asked about one by one.
+/// If false, all records are removed without being read. If true, control records are kept and data records
+/// are checked one by one.
 /// </param>
-/// <param name="KeepsHeader">The batch stays, empty, when no record does.</param>
-/// <param name="StartsHorizon">It is a marker whose delete horizon begins now.</param>
+/// <param name="KeepsHeader">Whether to keep an empty batch if no record remains.</param>
+/// <param name="StartsHorizon">
+/// Whether the batch is a transaction marker that gets its delete horizon now.
+/// </param>
 public readonly record struct BatchKeeping(bool KeepsRecords, bool KeepsHeader, bool StartsHorizon);

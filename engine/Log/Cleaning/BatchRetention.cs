@@ -1,15 +1,15 @@
 namespace Testbed.Log;
 
 /// <summary>
-/// Whether compaction keeps a batch. Aborted data goes at once (KIP-98). A transaction marker stays while a
-/// record of its transaction is there, then until its delete horizon is over and all replicas have passed it
-/// (KIP-534, KAFKA-14055): it is never compared by key with other markers. Control records of other kinds
-/// stay.
+/// Decides whether compaction keeps a batch. Aborted data is removed immediately (KIP-98). A transaction
+/// marker is kept while any record of its transaction remains. After that it is kept until its delete horizon
+/// has passed and all replicas have compacted past it (KIP-534, KAFKA-14055). Markers are never deduplicated
+/// by key. Other control records are always kept.
 /// </summary>
 /// <remarks>
-/// The last batch of a live producer stays, emptied if need be, so that a replay of the log comes to the same
-/// sequences and epochs (KAFKA-5490). The last batch of a segment stays too: the segment then ends where the
-/// ones it replaces did, which tells an interrupted replacement what it was to replace.
+/// The last batch of an active producer is kept, even if empty, so that replaying the log gives the same
+/// sequences and epochs (KAFKA-5490). The last batch of the new segment is kept too, so that the segment ends
+/// where the replaced segments ended. Recovery uses that end offset to finish an interrupted swap.
 /// </remarks>
 public static class BatchRetention
 {

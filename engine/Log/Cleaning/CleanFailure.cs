@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Why a cleaning cannot go on, for the caller and in words for people.</summary>
+/// <summary>The reason why a compaction cannot continue, as a status and as a message.</summary>
 internal sealed record CleanFailure(CleanStatus Status, IoStatus Io, string Reason)
 {
     public static CleanFailure OfDisk(IoStatus io, string reason) => new(CleanStatus.DiskFailed, io, reason);

@@ -2,24 +2,24 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What has come of a cleaning.</summary>
+/// <summary>The result of one compaction.</summary>
 public sealed record CleanOutcome
 {
     public required CleanStatus Status { get; init; }
 
-    /// <summary>Where the dirty part begins from now on: the new checkpoint. Only when cleaned.</summary>
+    /// <summary>The new cleaner checkpoint (first dirty offset). Set only on success.</summary>
     public Offset CleanedEnd { get; init; } = Offset.None;
 
-    /// <summary>What the disk said when it failed; Ok otherwise. No space may pass.</summary>
+    /// <summary>The disk error, or Ok if there was none. NoSpace may be temporary.</summary>
     public IoStatus Io { get; init; }
 
-    /// <summary>For people; null when cleaned.</summary>
+    /// <summary>The error message, or null on success.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>Batches of the segments that were replaced.</summary>
+    /// <summary>The size of the batches in the replaced segments.</summary>
     public long BytesBefore { get; init; }
 
-    /// <summary>Batches of the segments that replaced them.</summary>
+    /// <summary>The size of the batches in the new segments.</summary>
     public long BytesAfter { get; init; }
 
     public long RecordsRemoved { get; init; }

@@ -1,12 +1,12 @@
 namespace Testbed.Log;
 
-/// <summary>What a topic's and the broker's settings say about compaction.</summary>
+/// <summary>The topic and broker settings that control compaction.</summary>
 public sealed record CleanSettings
 {
     public static CleanSettings Default { get; } = new();
 
     /// <summary>
-    /// delete.retention.ms: tombstones and markers stay this long after cleaning has met them.
+    /// delete.retention.ms: how long tombstones and markers are kept after their first compaction.
     /// </summary>
     public long DeleteRetentionMs { get; init; } = 86_400_000;
 
@@ -19,11 +19,9 @@ public sealed record CleanSettings
     /// <summary>index.interval.bytes.</summary>
     public int IndexIntervalBytes { get; init; } = 4096;
 
-    /// <summary>log.cleaner.dedupe.buffer.size: most memory for the key map.</summary>
+    /// <summary>log.cleaner.dedupe.buffer.size: the memory limit of the offset map.</summary>
     public int DedupeBufferBytes { get; init; } = 128 * 1024 * 1024;
 
-    /// <summary>
-    /// log.cleaner.io.max.bytes.per.second, read and written together; 0 is no bound.
-    /// </summary>
+    /// <summary>log.cleaner.io.max.bytes.per.second, for reads plus writes. 0 means unlimited.</summary>
     public long IoBytesPerSecond { get; init; }
 }

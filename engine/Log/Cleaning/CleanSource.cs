@@ -3,12 +3,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A segment that compaction reads. It is not active: its bytes do not change.</summary>
-/// <param name="Base">The offset in its name.</param>
-/// <param name="End">Exclusive end of its offsets.</param>
-/// <param name="File">The open `.log` file, which stays open until the cleaning has ended.</param>
-/// <param name="SizeBytes">Bytes of whole batches in it.</param>
-/// <param name="MaxTimestampMs">Latest record, in milliseconds since 1970; -1 when none has a time.</param>
+/// <summary>
+/// An input segment of a compaction. It is never the active segment, so it does not change.
+/// </summary>
+/// <param name="Base">The base offset.</param>
+/// <param name="End">The end offset, exclusive.</param>
+/// <param name="File">The `.log` file, which stays open until the compaction ends.</param>
+/// <param name="SizeBytes">The total size of its complete batches.</param>
+/// <param name="MaxTimestampMs">The largest timestamp in Unix milliseconds, or -1 if there is none.</param>
 /// <param name="Aborted">The entries of its `.txnindex`, by ascending marker offset.</param>
 public sealed record CleanSource(
     Offset Base,

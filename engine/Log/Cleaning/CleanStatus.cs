@@ -1,29 +1,29 @@
 namespace Testbed.Log;
 
 /// <summary>
-/// How a cleaning has ended. Where it has ended early, the groups swapped in by then are cleaned and the
-/// others as they were.
+/// How a compaction ended. If it ended early, the segment groups that were already swapped in stay compacted
+/// and the other segments are unchanged.
 /// </summary>
 public enum CleanStatus
 {
-    /// <summary>All of the range has been compacted, or as much as the key map had room for.</summary>
+    /// <summary>The whole range was compacted, or as much of it as fit into the offset map.</summary>
     Cleaned = 0,
 
-    /// <summary>Somebody asked it to stop.</summary>
+    /// <summary>The compaction was asked to stop.</summary>
     Stopped,
 
-    /// <summary>A segment it was about to replace has gone or changed meanwhile: later, once more.</summary>
+    /// <summary>A source segment was deleted or changed during the compaction. Retry later.</summary>
     Overtaken,
 
-    /// <summary>Bytes of a segment are not those that were written there.</summary>
+    /// <summary>A source segment is corrupt.</summary>
     Damaged,
 
     /// <summary>
-    /// The log can be read and yet not compacted: a codec is not installed, a batch unpacks to more than the
-    /// limit, has more keys than the map has room for, or a segment would get too large.
+    /// The log is readable but cannot be compacted. A batch has an unsupported codec, is too large after
+    /// decompression or has too many keys for the offset map, or the new segment would be too large.
     /// </summary>
     Uncleanable,
 
-    /// <summary>The disk refused an operation; what it said is told beside.</summary>
+    /// <summary>A disk operation failed. <see cref="CleanOutcome.Io"/> has the error.</summary>
     DiskFailed,
 }

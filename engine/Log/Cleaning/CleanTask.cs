@@ -3,18 +3,18 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A log to be compacted, as it is when the cleaning begins.</summary>
+/// <summary>The input of one compaction: the state of the log when the compaction starts.</summary>
 public sealed record CleanTask
 {
     /// <summary>
-    /// All segments below <see cref="Bound"/>, oldest first, the clean ones too: values in them may have been
-    /// superseded in the dirty part.
+    /// All segments below <see cref="Bound"/>, oldest first. Clean segments are included, because records in
+    /// the dirty range may supersede their values.
     /// </summary>
     public required IReadOnlyList<CleanSource> Sources { get; init; }
 
     /// <summary>
-    /// The entries of the indexes of aborted transactions of all later segments, the active one too: those
-    /// transactions may have begun in the sources.
+    /// The transaction index entries of all later segments, including the active one. These aborted
+    /// transactions may have started in <see cref="Sources"/>.
     /// </summary>
     public required IReadOnlyList<AbortedTransaction> AbortedBeyond { get; init; }
 
@@ -24,7 +24,7 @@ public sealed record CleanTask
     /// <summary>See <see cref="CleanableRange.Bound"/>.</summary>
     public required Offset Bound { get; init; }
 
-    /// <summary>All producers that the partition remembers.</summary>
+    /// <summary>All producers for which the partition still has state.</summary>
     public required LiveProducers Producers { get; init; }
 
     public required RemovalRule Removal { get; init; }

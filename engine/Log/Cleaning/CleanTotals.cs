@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What a cleaning has removed, of segments that have been replaced.</summary>
+/// <summary>Counts the data that a compaction removed from the segments it replaced.</summary>
 internal sealed class CleanTotals
 {
     public long BytesBefore { get; set; }
@@ -16,10 +16,10 @@ internal sealed class CleanTotals
 
     public long MarkersRemoved { get; set; }
 
-    /// <summary>The tombstones that have gone, for the trace; empty while nobody listens.</summary>
+    /// <summary>The removed tombstones. Collected only while the trace has a listener.</summary>
     public List<Offset> Tombstones { get; } = [];
 
-    /// <summary>The markers that have gone, for the trace; empty while nobody listens.</summary>
+    /// <summary>The removed transaction markers. Collected only while the trace has a listener.</summary>
     public List<RemovedMarker> Markers { get; } = [];
 
     public void Add(CleanTotals other)

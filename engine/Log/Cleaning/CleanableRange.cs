@@ -5,23 +5,23 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The part of a log that compaction may look at: below <see cref="FirstDirty"/> it has been before, from
-/// there to <see cref="Bound"/> it has not, and beyond that it must not go.
+/// The range of a log that can be compacted. Offsets below <see cref="FirstDirty"/> are clean, offsets from
+/// there to <see cref="Bound"/> are dirty, and higher offsets must not be compacted yet.
 /// </summary>
 /// <param name="FirstDirty">The first offset not compacted yet.</param>
 /// <param name="Bound">
-/// Exclusive, and always the base of a segment unless nothing is dirty: the active segment's, or that of the
-/// first one that reaches above the last stable offset or the high watermark (KAFKA-13194), or has a dirty
-/// record younger than min.compaction.lag.ms.
+/// The first uncleanable offset. Unless nothing is dirty, it is the base offset of the first uncleanable
+/// segment. A segment is uncleanable if it is active, extends above the last stable offset or the high
+/// watermark (KAFKA-13194), or has a dirty record younger than min.compaction.lag.ms.
 /// </param>
 /// <param name="CleanBytes">Size of the segments below the dirty part.</param>
 /// <param name="DirtyBytes">Size of the segments with a dirty offset, up to the bound.</param>
 /// <param name="IsCheckpointWrong">
-/// The checkpoint lies outside the log, after a truncation or deletion, and all of the log counts as dirty
-/// (KAFKA-3330): it has to be written anew.
+/// Whether the cleaner checkpoint is outside the log after a truncation or deletion. The whole log then
+/// counts as dirty and the checkpoint must be rewritten (KAFKA-3330).
 /// </param>
 /// <param name="IsLagOver">
-/// A dirty record is older than max.compaction.lag.ms allows, by its segment's first batch (KIP-354).
+/// Whether the first batch of a dirty segment is older than max.compaction.lag.ms (KIP-354).
 /// </param>
 public readonly record struct CleanableRange(
     Offset FirstDirty,
@@ -34,7 +34,7 @@ public readonly record struct CleanableRange(
     private const int Million = 1_000_000;
 
     /// <param name="segments">All segments of the log, oldest first, the active one last.</param>
-    /// <param name="rule">The settings and the moment.</param>
+    /// <param name="rule">The log's settings, its offsets and the current time.</param>
     public static CleanableRange Of(IReadOnlyList<SegmentFacts> segments, in CleanableRule rule)
     {
         Invariant.Assert(segments.Count > 0);
@@ -61,10 +61,10 @@ public readonly record struct CleanableRange(
     }
 
     /// <summary>
-    /// Whether the log is to be compacted now: there is something dirty, and it is at least this part of all
-    /// that may be compacted, or has waited for too long.
+    /// Whether the log needs compaction now: it has dirty data, and either the dirty ratio has reached the
+    /// minimum or max.compaction.lag.ms has passed.
     /// </summary>
-    /// <param name="minDirtyPerMillion">min.cleanable.dirty.ratio, 0 to 1,000,000.</param>
+    /// <param name="minDirtyPerMillion">min.cleanable.dirty.ratio in millionths, 0 to 1,000,000.</param>
     public bool IsDue(int minDirtyPerMillion)
     {
         Invariant.Assert(minDirtyPerMillion is >= 0 and <= Million);
@@ -73,12 +73,12 @@ public readonly record struct CleanableRange(
                 || (Int128)DirtyBytes * Million >= (Int128)minDirtyPerMillion * (CleanBytes + DirtyBytes));
     }
 
-    /// <summary>Whether a larger part is dirty: of all logs that are due, that one comes first.</summary>
+    /// <summary>Compares dirty ratios. The log with the highest ratio is compacted first.</summary>
     public bool IsDirtierThan(in CleanableRange other) =>
         (Int128)DirtyBytes * (other.CleanBytes + other.DirtyBytes)
         > (Int128)other.DirtyBytes * (CleanBytes + DirtyBytes);
 
-    /// <summary>So many of the oldest segments may be compacted; the active one never.</summary>
+    /// <summary>Counts the cleanable segments from the oldest, never including the active one.</summary>
     private static int CleanableCount(
         IReadOnlyList<SegmentFacts> segments, Offset firstDirty, in CleanableRule rule)
     {

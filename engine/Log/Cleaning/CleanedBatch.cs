@@ -2,15 +2,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What compaction has to know of a batch before it looks at its records.</summary>
-/// <param name="Last">Its last offset.</param>
-/// <param name="IsControl">It holds a control record.</param>
+/// <summary>The properties of a batch that <see cref="BatchRetention"/> uses for its decision.</summary>
+/// <param name="Last">The last offset of the batch.</param>
+/// <param name="IsControl">Whether it is a control batch.</param>
 /// <param name="IsSettled">
-/// Data of an aborted transaction; or the marker of a transaction of which no record is left.
+/// Whether it is data of an aborted transaction, or the marker of a transaction with no records left.
 /// </param>
-/// <param name="IsLastOfProducer">A live producer has its last sequence or its epoch from it.</param>
-/// <param name="IsLastOfGroup">No batch follows in the segment that is made.</param>
-/// <param name="DeleteHorizonMs">Its delete horizon, if it has one.</param>
+/// <param name="IsLastOfProducer">Whether it carries an active producer's last sequence or its epoch.</param>
+/// <param name="IsLastOfGroup">Whether it is the last batch of the new segment.</param>
+/// <param name="DeleteHorizonMs">The delete horizon, or null if the batch has none.</param>
 public readonly record struct CleanedBatch(
     Offset Last,
     bool IsControl,

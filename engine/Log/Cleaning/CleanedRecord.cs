@@ -3,12 +3,13 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What compaction has to know of a record, which is neither a marker nor of an aborted transaction.
+/// The properties of a record that <see cref="RecordRetention"/> uses for its decision. The record is neither
+/// a transaction marker nor part of an aborted transaction.
 /// </summary>
-/// <param name="Offset">Its offset.</param>
-/// <param name="HasKey">False for a record that compaction cannot tell from others.</param>
+/// <param name="Offset">The offset of the record.</param>
+/// <param name="HasKey">False if the key is null.</param>
 /// <param name="HasValue">False for a tombstone.</param>
-/// <param name="NewestForKey">The latest mapped offset with its key; None if there is none.</param>
-/// <param name="DeleteHorizonMs">Of its batch, if that has one.</param>
+/// <param name="NewestForKey">The latest offset of its key in the offset map, or None.</param>
+/// <param name="DeleteHorizonMs">The delete horizon of its batch, or null if there is none.</param>
 public readonly record struct CleanedRecord(
     Offset Offset, bool HasKey, bool HasValue, Offset NewestForKey, long? DeleteHorizonMs);

@@ -3,16 +3,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What compaction has made of a group of segments.</summary>
-/// <param name="Base">The base of the first of them.</param>
+/// <summary>The new segment that compaction wrote for a group of source segments.</summary>
+/// <param name="Base">The base offset of the first source segment.</param>
 /// <param name="End">
-/// Exclusive end of its last batch, which is that of the last batch there was before; the base when there is
-/// no batch.
+/// The exclusive end offset of the last batch, which compaction preserves. Equals the base offset if there
+/// are no batches.
 /// </param>
-/// <param name="SizeBytes">Of its batches.</param>
-/// <param name="MaxTimestampMs">Largest max timestamp of its batches; -1 when none has one.</param>
-/// <param name="FirstTimestampMs">Max timestamp of its first batch; -1 when that has none.</param>
-/// <param name="Aborted">The entries of its `.txnindex`; it has no such file when there is none.</param>
+/// <param name="SizeBytes">The total size of the batches.</param>
+/// <param name="MaxTimestampMs">The largest timestamp of the batches, or -1 if there is none.</param>
+/// <param name="FirstTimestampMs">The max timestamp of the first batch, or -1 if there is none.</param>
+/// <param name="Aborted">The entries of the `.txnindex` file. Without entries there is no file.</param>
 public sealed record CleanedSegment(
     Offset Base,
     Offset End,

@@ -4,19 +4,19 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Walks a log with compaction, batch by batch, and knows which producers' data are aborted at this point and
-/// which transactions still have data (KIP-98).
+/// Tracks transactions while compaction reads a log batch by batch. Reports which data batches are aborted
+/// and which transactions still have data when their marker arrives (KIP-98).
 /// </summary>
 /// <remarks>
-/// The walk only ever sees decided transactions: data that is not aborted is committed. It is handed the
-/// aborted ones of all segments whose records it may meet, also those whose marker lies beyond: of a
-/// transaction that a bound cuts in two, the data below is as aborted as the rest (KAFKA-13727).
+/// Compaction reads only decided transactions, so data that is not aborted is committed. The constructor must
+/// also get the aborted transactions whose marker is above the compacted range, because their data may be
+/// inside the range (KAFKA-13727).
 /// </remarks>
 public sealed class CleanedTransactions
 {
-    private readonly List<AbortedTransaction> _aborted;                  // by first offset
-    private readonly Dictionary<long, EndedTransaction> _open = [];      // by producer id: not ended here yet
-    private int _begun;                                                  // of _aborted, those below the walk
+    private readonly List<AbortedTransaction> _aborted;                  // sorted by first offset
+    private readonly Dictionary<long, EndedTransaction> _open = [];      // by producer id; no marker seen yet
+    private int _begun;    // entries of _aborted already reached
 
     public CleanedTransactions(IReadOnlyList<AbortedTransaction> aborted)
     {
@@ -29,7 +29,7 @@ public sealed class CleanedTransactions
     }
 
     /// <summary>
-    /// A transactional data batch comes, its last offset being <paramref name="last"/>. True when its
+    /// Registers a transactional data batch whose last offset is <paramref name="last"/>. Returns true if its
     /// transaction was aborted.
     /// </summary>
     public bool OnData(ProducerId producer, Offset last)
@@ -39,14 +39,14 @@ public sealed class CleanedTransactions
         var aborted = open.Aborted;
         if (aborted is { } before && before.Last <= last)
         {
-            // Its marker has gone: this is data of a later transaction.
+            // The abort marker was already removed, so this batch belongs to a later transaction.
             aborted = null;
         }
         _open[producer.Value] = new EndedTransaction(true, aborted);
         return aborted is not null;
     }
 
-    /// <summary>A commit or abort marker comes: tells of the transaction that ends with it.</summary>
+    /// <summary>Registers a commit or abort marker and returns the transaction that it ends.</summary>
     public EndedTransaction OnMarker(ProducerId producer, Offset offset)
     {
         BeginUpTo(offset);

@@ -6,21 +6,21 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Writes the segment that compaction makes, and its indexes, under names with the suffix `.cleaned`. Owns
-/// the open file until <see cref="Finish"/> or <see cref="Discard"/>, one of which must be called.
+/// Writes a compacted segment and its indexes to files with the suffix `.cleaned`. The caller must call
+/// <see cref="Finish"/> or <see cref="Discard"/> to close the segment file.
 /// </summary>
 internal sealed class CleanedWriter(
     IShard shard, IDisk disk, string directory, Offset segmentBase, SegmentIndexes indexes)
 {
     private readonly ByteBuffer _pending = new(shard.Buffers);    // batches that are not in the file yet
     private readonly AbortedTransactionIndex _aborted = new();
-    private IFile? _log;              // while it is open
-    private int _sizeBytes;           // of all batches, pending ones too
-    private int _writtenBytes;        // in the file
-    private Offset? _end;             // of the last batch
+    private IFile? _log;              // null while closed
+    private int _sizeBytes;           // includes pending batches
+    private int _writtenBytes;        // excludes pending batches
+    private Offset? _end;             // end offset of the last batch
     private long? _firstTimestampMs;
 
-    /// <summary>What reading and writing are held back by; none when null.</summary>
+    /// <summary>The I/O throttle, or null for no limit.</summary>
     public BytePace? Pace { get; init; }
 
     public CleanedSegment Segment => new(
@@ -39,7 +39,7 @@ internal sealed class CleanedWriter(
         return _log is null ? Failure(path, opened.Status) : null;
     }
 
-    /// <summary>Takes a copy of a batch that follows the others.</summary>
+    /// <summary>Copies the next batch into the write buffer.</summary>
     public CleanFailure? Append(RecordBatch batch)
     {
         Invariant.Assert(batch.BaseOffset >= (_end ?? segmentBase).Value);
@@ -55,10 +55,13 @@ internal sealed class CleanedWriter(
         return null;
     }
 
-    /// <summary>A transaction whose marker is here was aborted, and had records until now.</summary>
+    /// <summary>
+    /// Adds a transaction index entry for an abort marker in this segment. Called only if the transaction
+    /// still had records before this compaction.
+    /// </summary>
     public void AddAborted(in AbortedTransaction aborted) => _aborted.Add(aborted);
 
-    /// <summary>Writes what has been appended.</summary>
+    /// <summary>Writes the buffered batches to the file.</summary>
     public async EngineTask<CleanFailure?> Flush()
     {
         Invariant.Assert(_log is not null);
@@ -74,7 +77,7 @@ internal sealed class CleanedWriter(
         return written.IsOk ? null : Failure(_log.Path, written.Status);
     }
 
-    /// <summary>Makes the segment with all its files survive a power cut.</summary>
+    /// <summary>Writes the indexes and syncs all files of the segment and their directory.</summary>
     public async EngineTask<CleanFailure?> Finish()
     {
         Invariant.Assert(_log is not null);
@@ -100,9 +103,7 @@ internal sealed class CleanedWriter(
         return named.IsOk ? null : Failure(directory, named.Status);
     }
 
-    /// <summary>
-    /// Deletes the files. What cannot be deleted goes when the log is opened the next time.
-    /// </summary>
+    /// <summary>Deletes the files. If that fails, they are deleted when the log is next opened.</summary>
     public async EngineTask Discard()
     {
         CloseLog();

@@ -1,17 +1,19 @@
 namespace Testbed.Log;
 
-/// <summary>What a control batch holds, so far as compaction cares.</summary>
+/// <summary>The kinds of control batch that compaction distinguishes.</summary>
 internal enum ControlBatchKind
 {
-    /// <summary>No record: a cleaning before has kept its header only, for its producer.</summary>
+    /// <summary>
+    /// An earlier compaction removed the record and kept the header for the producer state.
+    /// </summary>
     Emptied,
 
-    /// <summary>A transaction of its producer was committed.</summary>
+    /// <summary>A commit marker.</summary>
     Commit,
 
-    /// <summary>A transaction of its producer was aborted.</summary>
+    /// <summary>An abort marker.</summary>
     Abort,
 
-    /// <summary>Anything else.</summary>
+    /// <summary>Any other control batch.</summary>
     Other,
 }

@@ -4,13 +4,10 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>What kind of control batch compaction has come to.</summary>
+/// <summary>Classifies control batches for compaction.</summary>
 internal static class ControlBatches
 {
-    /// <summary>
-    /// The kind of its record. One that is of no known kind, or cannot be read, is Other: such a batch is
-    /// kept.
-    /// </summary>
+    /// <summary>Returns Other for an unknown or unreadable record, so that the batch is kept.</summary>
     public static ControlBatchKind KindOf(RecordBatch batch, ByteBuffer scratch)
     {
         if (batch.RecordsCount == 0)

@@ -1,8 +1,9 @@
 namespace Testbed.Log;
 
-/// <summary>What compaction has met of a transaction when it comes to its marker.</summary>
+/// <summary>The state of a transaction when compaction reaches its marker.</summary>
 /// <param name="HasRecords">
-/// A data batch of it was in the log until this cleaning: the marker stays for one more.
+/// Whether this compaction read a data batch of the transaction. If so, the marker is kept at least until the
+/// next compaction.
 /// </param>
-/// <param name="Aborted">Its entry in the indexes of aborted transactions, if it has one.</param>
+/// <param name="Aborted">The transaction index entry, or null if there is none.</param>
 public readonly record struct EndedTransaction(bool HasRecords, AbortedTransaction? Aborted);

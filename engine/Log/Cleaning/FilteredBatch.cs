@@ -2,24 +2,24 @@ using Testbed.Compression;
 
 namespace Testbed.Log;
 
-/// <summary>What <see cref="BatchFilter"/> has made of a batch.</summary>
+/// <summary>The result of <see cref="BatchFilter"/> for one batch.</summary>
 public readonly record struct FilteredBatch
 {
     public required FilteredKind Kind { get; init; }
 
-    /// <summary>The new batch, where there is one: the caller's to release.</summary>
+    /// <summary>The rebuilt batch, if any. The caller must release it.</summary>
     public LeasedBytes Bytes { get; init; }
 
-    /// <summary>Records that have gone.</summary>
+    /// <summary>The number of removed records.</summary>
     public int RemovedCount { get; init; }
 
-    /// <summary>Latest record of what is left, or the append time; -1 when none has a time.</summary>
+    /// <summary>The largest remaining timestamp or the log append time; -1 if there is none.</summary>
     public long MaxTimestampMs { get; init; }
 
-    /// <summary>Why it is unreadable: Damaged or Uncleanable; Cleaned otherwise.</summary>
+    /// <summary>Damaged or Uncleanable for an unreadable batch, otherwise Cleaned.</summary>
     public CleanStatus Status { get; init; }
 
-    /// <summary>The same in words; null otherwise.</summary>
+    /// <summary>The error message for an unreadable batch, otherwise null.</summary>
     public string? Problem { get; init; }
 
     internal static FilteredBatch Unreadable(CleanFailure failure) =>

@@ -1,17 +1,17 @@
 namespace Testbed.Log;
 
-/// <summary>What has become of a batch that was filtered.</summary>
+/// <summary>The effect of filtering on a batch.</summary>
 public enum FilteredKind
 {
-    /// <summary>It stays as it is, byte by byte.</summary>
+    /// <summary>The batch is kept byte for byte.</summary>
     Unchanged = 0,
 
-    /// <summary>It is replaced by another.</summary>
+    /// <summary>A new batch replaces the original.</summary>
     Rebuilt,
 
-    /// <summary>Nothing of it stays.</summary>
+    /// <summary>The whole batch is removed.</summary>
     Dropped,
 
-    /// <summary>Its records cannot be read or written: nothing may be made of it.</summary>
+    /// <summary>The records cannot be decoded or encoded, so the compaction must stop.</summary>
     Unreadable,
 }

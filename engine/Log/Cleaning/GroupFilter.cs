@@ -5,8 +5,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Takes the batches of a group of segments and appends what compaction leaves of them to the segment that is
-/// made. Owns what is counted about the group; the transactions walk on from group to group.
+/// Filters the batches of a group of segments and appends the remaining ones to the new segment. The totals
+/// are reset for each group; the transaction state carries over to the next group.
 /// </summary>
 internal sealed class GroupFilter(
     IShard shard, CleanTask task, OffsetMap map, CleanedTransactions transactions, CleanSettings settings)
@@ -21,13 +21,13 @@ internal sealed class GroupFilter(
 
     public int WorkBytes => _filter.WorkBytes;
 
-    /// <summary>What has been removed of the group at hand.</summary>
+    /// <summary>The counts of data removed from the current group.</summary>
     public CleanTotals Totals { get; private set; } = new();
 
-    /// <summary>Whether any batch of the group has gone or is another now.</summary>
+    /// <summary>Whether any batch of the current group was dropped or rebuilt.</summary>
     public bool HasChanged { get; private set; }
 
-    /// <summary>A group begins.</summary>
+    /// <summary>Starts the next group of segments.</summary>
     public void Begin(CleanedWriter output)
     {
         _output = output;
@@ -36,7 +36,8 @@ internal sealed class GroupFilter(
     }
 
     /// <summary>
-    /// A segment of the group begins; <paramref name="isLast"/>: no batch comes after its own.
+    /// Starts the next source segment. <paramref name="isLast"/> is true if it contains the last batch of the
+    /// group.
     /// </summary>
     public void BeginSource(CleanSource source, bool isLast)
     {
@@ -79,7 +80,7 @@ internal sealed class GroupFilter(
         _scratch.Release();
     }
 
-    /// <summary>Data of an aborted transaction, or a marker that nothing needs but those who lag.</summary>
+    /// <summary>Whether the batch is aborted data, or a marker that only lagging readers need.</summary>
     private bool IsSettled(RecordBatch batch, ControlBatchKind? kind, EndedTransaction ended) => kind switch
     {
         null => batch.Attributes.IsTransactional

@@ -2,18 +2,18 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>Is handed the batches of a segment one after the other, each checked.</summary>
+/// <summary>Receives the validated batches of a segment from <see cref="SegmentFeed"/>, in order.</summary>
 internal interface IBatchTaker
 {
-    /// <summary>True when it needs no more of them.</summary>
+    /// <summary>True when no more batches are needed.</summary>
     bool IsDone { get; }
 
-    /// <summary>Bytes it had to look at for the last batch, unpacked ones counted too.</summary>
+    /// <summary>The bytes processed for the last batch, including decompressed bytes.</summary>
     int WorkBytes { get; }
 
     /// <summary>
-    /// <paramref name="isLast"/>: no batch follows in the segment. The result is why the walk cannot go on,
-    /// or null.
+    /// Called for each batch; <paramref name="isLast"/> is true for the last batch of the segment. Returns
+    /// null to continue, or a failure that stops the reading.
     /// </summary>
     CleanFailure? Take(RecordBatch batch, bool isLast);
 }

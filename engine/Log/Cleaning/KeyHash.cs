@@ -6,14 +6,13 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Hashes of record keys, which stand for the keys in an <see cref="OffsetMap"/>: SHA-256 of a secret salt
-/// and the key, cut to 128 bits.
+/// Computes the hashes that represent record keys in an <see cref="OffsetMap"/>: SHA-256 of a secret salt and
+/// the key, truncated to 128 bits.
 /// </summary>
 /// <remarks>
-/// Two keys with one hash would be one key to compaction, and the older one's value lost. Keys come from
-/// clients, so the hash has to withstand those who look for such a pair; not knowing the salt, which is drawn
-/// for each cleaning, they cannot even begin, nor can they crowd one place of the map. The salt changes
-/// nothing else: what is kept does not depend on it.
+/// If two keys collided, compaction would treat them as one key and lose the older value. Clients choose the
+/// keys, so each compaction uses a new random salt. A client can therefore neither construct collisions nor
+/// overload one region of the map. The salt has no other effect on which records are kept.
 /// </remarks>
 public sealed class KeyHash(IBuffers buffers, Prng random)
 {
@@ -21,7 +20,7 @@ public sealed class KeyHash(IBuffers buffers, Prng random)
     private const int SaltBytes = 16;
 
     private readonly byte[] _salt = SaltFrom(random);
-    private readonly ByteBuffer _salted = new(buffers);    // salt and key, one behind the other
+    private readonly ByteBuffer _salted = new(buffers);    // the salt followed by the key
 
     /// <summary>Writes the key's hash to the first <see cref="SizeBytes"/> bytes.</summary>
     public void Of(ReadOnlySpan<byte> key, Span<byte> hash)
@@ -34,7 +33,7 @@ public sealed class KeyHash(IBuffers buffers, Prng random)
         whole[..SizeBytes].CopyTo(hash);
     }
 
-    /// <summary>Gives the memory back. The hash can be used again.</summary>
+    /// <summary>Releases the buffer. This instance can be used again.</summary>
     public void Release() => _salted.Release();
 
     private static byte[] SaltFrom(Prng random)

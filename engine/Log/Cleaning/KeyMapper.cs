@@ -5,17 +5,15 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Puts the keys of the dirty part of a log into the map: of all records but those of aborted transactions,
-/// so that no committed value gives way to an aborted one.
+/// Builds the offset map from the dirty range of a log. Skips aborted transactions, so that an aborted value
+/// never supersedes a committed one.
 /// </summary>
 internal sealed class KeyMapper(
     IBuffers buffers, OffsetMap map, CleanedTransactions transactions, Offset firstDirty) : IBatchTaker
 {
     private readonly ByteBuffer _unpacked = new(buffers);
 
-    /// <summary>
-    /// True once a key has found no room: the keys from its batch on are not all in the map.
-    /// </summary>
+    /// <summary>True once the map is full. Keys from the current batch onward may be missing.</summary>
     public bool IsDone { get; private set; }
 
     public int WorkBytes { get; private set; }

@@ -2,11 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A producer that the partition still remembers.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Epoch">Its epoch.</param>
+/// <summary>An active producer: one for which the partition still has state.</summary>
+/// <param name="Id">The producer id.</param>
+/// <param name="Epoch">The producer epoch.</param>
 /// <param name="LastData">
-/// Offset of the last record of its last data batch in this epoch. None when a transaction marker is all that
-/// has its epoch.
+/// The last offset of its last data batch in this epoch, or None if only a transaction marker has this epoch.
 /// </param>
 public readonly record struct LiveProducer(ProducerId Id, short Epoch, Offset LastData);

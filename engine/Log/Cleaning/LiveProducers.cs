@@ -5,8 +5,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// The producers whose state compaction must leave in the log: by their last data batch, or by a marker where
-/// that alone has their epoch (KIP-98).
+/// The producers whose state must survive compaction. Compaction keeps each producer's last data batch, or a
+/// transaction marker if no data batch has the current producer epoch (KIP-98).
 /// </summary>
 public sealed class LiveProducers
 {

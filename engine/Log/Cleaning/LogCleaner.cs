@@ -4,14 +4,13 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Compacts one log, once (KIP-58): reads the keys of its dirty part, then writes its segments anew, group by
-/// group, with what is to stay, and has each swapped in for those it was made of.
+/// Runs one compaction of one log (KIP-58). Builds the offset map from the dirty range, then rewrites each
+/// group of segments into a new segment and swaps that in.
 /// </summary>
 /// <remarks>
-/// Everything up to a group's swap can be given up at any time and leaves the log as it was. Whoever runs it
-/// holds the log, so that its files stay open, and stops it before anything that takes records away from the
-/// end, changes cleanup.policy or gives the partition up. Nothing is thrown: what goes wrong is told by the
-/// outcome.
+/// Stopping before a group's swap leaves that group unchanged. The caller must keep the segment files open.
+/// It must also stop the cleaner before it truncates the log, changes cleanup.policy or removes the replica.
+/// Errors are reported in the <see cref="CleanOutcome"/>, not thrown.
 /// </remarks>
 public sealed class LogCleaner
 {
@@ -29,9 +28,9 @@ public sealed class LogCleaner
     /// <param name="shard">The log's shard.</param>
     /// <param name="disk">The log's disk.</param>
     /// <param name="directory">The partition's directory inside the log directory.</param>
-    /// <param name="partition">Whose log it is, for the trace.</param>
-    /// <param name="settings">They hold for the whole cleaning.</param>
-    /// <param name="swapper">The log itself.</param>
+    /// <param name="partition">The partition, used in trace events.</param>
+    /// <param name="settings">The settings, fixed for the whole compaction.</param>
+    /// <param name="swapper">Replaces the segments in the log.</param>
     public LogCleaner(
         IShard shard,
         IDisk disk,
@@ -51,8 +50,8 @@ public sealed class LogCleaner
     }
 
     /// <summary>
-    /// Ends the cleaning before its next group is swapped in; a swap that has begun is brought to its end
-    /// first. What it was about is told by <see cref="Run"/>.
+    /// Stops the compaction before the next swap. A swap in progress is completed first. <see cref="Run"/>
+    /// returns the outcome.
     /// </summary>
     public void Stop()
     {
@@ -60,7 +59,7 @@ public sealed class LogCleaner
         _feed.Stop();
     }
 
-    /// <summary>Called once.</summary>
+    /// <summary>Runs the compaction. Must be called only once.</summary>
     public async EngineTask<CleanOutcome> Run(CleanTask task)
     {
         Invariant.Assert(task.Bound >= task.FirstDirty);
@@ -85,8 +84,8 @@ public sealed class LogCleaner
         CleanFailure? failure = null;
         for (var i = 0; i < task.Sources.Count && failure is null && !mapper.IsDone; i++)
         {
-            // A clean segment has nothing for the map, and no transaction that goes on behind it counts: its
-            // data there was met by an earlier cleaning, which knew what had been aborted.
+            // Skip clean segments. They add no keys, and an earlier compaction has already removed their
+            // aborted data, even for transactions that continue in later segments.
             if (task.Sources[i].End > task.FirstDirty)
             {
                 failure = await _feed.Walk(task.Sources[i], mapper);
@@ -139,7 +138,7 @@ public sealed class LogCleaner
         filter.Begin(output);
         var failure = await output.Open() ?? await Filter(group, filter, output) ?? await output.Finish();
 
-        // From the claim on the group is swapped in, whatever happens: no await stands between.
+        // Once Claim succeeds the swap must follow, so there is no await between the two.
         var isNews = group.Count > 1 || filter.HasChanged || HasLostAborted(group, output.Segment);
         var bases = group.ConvertAll(static source => source.Base);
         failure ??= isNews ? Claim(bases) : null;
@@ -202,8 +201,8 @@ public sealed class LogCleaner
     }
 
     /// <summary>
-    /// The index of aborted transactions has fewer entries although no batch has changed: the rest of such a
-    /// transaction has gone from the log's start.
+    /// Whether the transaction index lost entries although no batch changed. This happens when the data of an
+    /// aborted transaction was deleted from the start of the log.
     /// </summary>
     private static bool HasLostAborted(List<CleanSource> group, CleanedSegment cleaned) =>
         group.Count == 1 && group[0].Aborted.Count != cleaned.Aborted.Count;

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Compaction of one log that is in use: how much of it is dirty, and one cleaning with the log's own
-/// segments swapped behind its writer and its readers.
+/// Connects <see cref="LogCleaner"/> to an open log. Computes the dirty range, runs one compaction at a time,
+/// and swaps segments while appends and reads continue.
 /// </summary>
 public sealed class LogCompaction : ISegmentSwapper
 {
@@ -17,8 +17,8 @@ public sealed class LogCompaction : ISegmentSwapper
     private readonly List<EngineOp<bool>> _whenEnded = [];
     private LogCleaner? _running;
     private bool _isRunning;
-    private bool _isStopped;    // while it runs
-    private bool _isClaimed;    // this holds the log's turn
+    private bool _isStopped;    // the running compaction was asked to stop
+    private bool _isClaimed;    // a swap holds the log's segment lock
 
     internal LogCompaction(IShard shard, PartitionLog log)
     {
@@ -28,12 +28,12 @@ public sealed class LogCompaction : ISegmentSwapper
         _times = new SegmentTimes(shard, log.Store, log.Loader);
     }
 
-    /// <summary>Nothing may be compacted: the log's files are being copied.</summary>
+    /// <summary>Whether compaction is paused because the log's files are being copied.</summary>
     public bool IsHeld { get; internal set; }
 
     /// <summary>
-    /// What of the log may be compacted now, by its settings and the checkpoint; null when there is nothing,
-    /// or an index cannot be read.
+    /// Returns the range that can be compacted now. Returns null if nothing can be compacted or an index is
+    /// unreadable.
     /// </summary>
     public async EngineTask<CleanableRange?> Assess(Offset highWatermark, Offset lastStable, long nowMs)
     {
@@ -64,8 +64,8 @@ public sealed class LogCompaction : ISegmentSwapper
     }
 
     /// <summary>
-    /// Compacts the range once, and keeps how far it has come. Tombstones and markers go only below
-    /// <paramref name="removableBelow"/>: what every replica has compacted.
+    /// Compacts the range and saves the cleaner checkpoint. Tombstones and markers are removed only below
+    /// <paramref name="removableBelow"/>, the offset up to which all replicas have compacted.
     /// </summary>
     public async EngineTask<CleanOutcome> Run(
         CleanableRange range, CleanSettings settings, Offset removableBelow, long nowMs)
@@ -74,7 +74,8 @@ public sealed class LogCompaction : ISegmentSwapper
         _isRunning = true;
         if (range.Bound > _log.Place.GapsEnd(_log.Partition))
         {
-            // A crash may leave the compacted segments, and no checkpoint of the cleaner.
+            // Record the possible offset gaps first, because a crash may leave compacted segments without an
+            // updated cleaner checkpoint.
             await _log.Place.CopiedGaps.Keep(_log.Partition, range.Bound);
         }
         var outcome = _log.IsUsable && !IsHeld
@@ -89,14 +90,14 @@ public sealed class LogCompaction : ISegmentSwapper
         return outcome;
     }
 
-    /// <summary>Ends a cleaning that runs, soon; see <see cref="LogCleaner.Stop"/>.</summary>
+    /// <summary>Asks a running compaction to stop. See <see cref="LogCleaner.Stop"/>.</summary>
     public void Stop()
     {
         _isStopped = _isRunning;
         _running?.Stop();
     }
 
-    /// <summary>Ends a cleaning that runs, and completes when it has ended.</summary>
+    /// <summary>Stops a running compaction and waits for it to end.</summary>
     public async EngineTask End()
     {
         if (_isRunning)
@@ -108,7 +109,7 @@ public sealed class LogCompaction : ISegmentSwapper
         }
     }
 
-    /// <summary>With the files of all segments held open.</summary>
+    /// <summary>Runs the compaction with all segments pinned, so that their files stay open.</summary>
     private async EngineTask<CleanOutcome> RunHeld(
         CleanableRange range, CleanSettings settings, RemovalRule removal)
     {
@@ -232,7 +233,10 @@ public sealed class LogCompaction : ISegmentSwapper
         _log.Turns.End();
     }
 
-    /// <summary>Where these segments are, one behind the other and before the active one; or -1.</summary>
+    /// <summary>
+    /// Returns the index of the first of these segments, or -1 unless they are all in the log, adjacent and
+    /// not active.
+    /// </summary>
     private int IndexOf(IReadOnlyList<Offset> bases)
     {
         var index = _store.IndexOfBase(bases[0]);

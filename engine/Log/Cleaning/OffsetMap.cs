@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The latest offset of every key in a part of a log. Open addressing in one leased buffer, which is never
-/// more than nine tenths full.
+/// Maps each key in the dirty range of a log to its latest offset. It is a hash table with open addressing in
+/// one pooled buffer, at most 90% full.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -14,12 +14,11 @@ namespace Testbed.Log;
 ///   0 16  hash of the key, see KeyHash
 ///  16  8  offset + 1; 0 in a free slot
 /// </code>
-/// A key has the first slot, from the one that its hash names, that is free or has its hash. Nothing is ever
-/// taken out.
+/// Collisions are resolved by linear probing. Entries are never removed.
 /// </remarks>
 public sealed class OffsetMap
 {
-    /// <summary>What a key costs at least, in bytes of log.cleaner.dedupe.buffer.size.</summary>
+    /// <summary>The minimum number of bytes of log.cleaner.dedupe.buffer.size that one key uses.</summary>
     public const int SlotBytes = KeyHash.SizeBytes + sizeof(long);
     private const int SlotsMin = 2;    // one for a key, one that stays free
     private const int LoadTenths = 9;
@@ -28,10 +27,12 @@ public sealed class OffsetMap
     private readonly KeyHash _hash;
     private readonly int _slotCount;
 
-    /// <param name="buffers">Where its memory comes from.</param>
-    /// <param name="hash">Is the map's own from now on, and released with it.</param>
-    /// <param name="keysMax">There will not be more keys: no memory is taken for more. At least 0.</param>
-    /// <param name="budgetBytes">log.cleaner.dedupe.buffer.size: no more memory is taken for slots.</param>
+    /// <param name="buffers">The pool that provides the memory.</param>
+    /// <param name="hash">The hash function. The map takes ownership and releases it.</param>
+    /// <param name="keysMax">
+    /// An upper bound on the number of keys, used to size the table. At least 0.
+    /// </param>
+    /// <param name="budgetBytes">log.cleaner.dedupe.buffer.size: the memory limit for the slots.</param>
     public OffsetMap(IBuffers buffers, KeyHash hash, long keysMax, int budgetBytes)
     {
         Invariant.Assert(keysMax >= 0);
@@ -43,22 +44,20 @@ public sealed class OffsetMap
         Slots.Clear();
     }
 
-    /// <summary>Keys in the map.</summary>
+    /// <summary>The number of keys in the map.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Keys it can have.</summary>
+    /// <summary>The maximum number of keys.</summary>
     public int CountMax { get; }
 
-    /// <summary>
-    /// Exclusive end of the offsets whose keys are all in the map; None before the first are.
-    /// </summary>
+    /// <summary>The exclusive end of the offset range whose keys are all mapped. Initially None.</summary>
     public Offset MappedEnd { get; private set; } = Offset.None;
 
     private Span<byte> Slots => _lease.Span[..(_slotCount * SlotBytes)];
 
     /// <summary>
-    /// Sets the key's offset, which is not below the one it has. False, changing nothing, when it is a new
-    /// key and the map is full.
+    /// Sets the key's offset, which must not decrease. Returns false and changes nothing if the key is new
+    /// and the map is full.
     /// </summary>
     public bool TryPut(ReadOnlySpan<byte> key, Offset offset)
     {
@@ -80,7 +79,7 @@ public sealed class OffsetMap
         return true;
     }
 
-    /// <summary>The key's offset; None when the map does not have it.</summary>
+    /// <summary>Returns the key's offset, or None if the key is not in the map.</summary>
     public Offset Find(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[KeyHash.SizeBytes];
@@ -88,21 +87,20 @@ public sealed class OffsetMap
         return new Offset(BinaryPrimitives.ReadInt64LittleEndian(SlotOf(hash)[KeyHash.SizeBytes..]) - 1);
     }
 
-    /// <summary>All keys below <paramref name="end"/> are in the map.</summary>
+    /// <summary>Records that the keys of all dirty records below <paramref name="end"/> are mapped.</summary>
     public void MoveMappedEnd(Offset end)
     {
         Invariant.Assert(end >= MappedEnd);
         MappedEnd = end;
     }
 
-    /// <summary>Gives the memory back.</summary>
     public void Release()
     {
         _lease.Release();
         _hash.Release();
     }
 
-    /// <summary>The slot with this hash, or the free one where it belongs: one is always free.</summary>
+    /// <summary>Returns the slot with this hash, or the free slot for it. One slot is always free.</summary>
     private Span<byte> SlotOf(ReadOnlySpan<byte> hash)
     {
         var slots = Slots;

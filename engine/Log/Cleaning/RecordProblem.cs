@@ -4,7 +4,7 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>Words for what keeps compaction from reading the records of a batch.</summary>
+/// <summary>Error messages for batches whose records compaction cannot read.</summary>
 internal static class RecordProblem
 {
     public const string OfOffsets = "has records whose offsets do not ascend within it";

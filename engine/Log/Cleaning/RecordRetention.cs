@@ -3,23 +3,24 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Whether compaction keeps a record (KIP-58): the newest one of each key, of those it has looked at. A
-/// tombstone that is the newest goes once its horizon is over (KIP-534).
+/// Decides whether compaction keeps a record (KIP-58). Of the records covered by the offset map, only the
+/// latest for each key is kept. A tombstone is removed after its delete horizon (KIP-534).
 /// </summary>
 /// <remarks>
+/// The first matching row applies:
 /// <code>
-/// at or above the mapped end     kept: nothing is known yet of newer ones
-/// without a key                  removed
-/// a newer one with its key       removed
-/// a value                        kept
-/// a tombstone                    kept until its horizon is over and all replicas are known to have passed it
+/// at or above the mapped end   kept, because newer records of its key are not known yet
+/// has no key                   removed
+/// its key has a newer record   removed
+/// has a value                  kept
+/// is a tombstone               kept until its delete horizon, and until all replicas have compacted it
 /// </code>
 /// </remarks>
 public static class RecordRetention
 {
-    /// <param name="record">A record that was committed, or is of no transaction.</param>
-    /// <param name="mappedEnd">Exclusive end of the offsets whose keys are known.</param>
-    /// <param name="rule">What tombstones may go.</param>
+    /// <param name="record">A committed or non-transactional record.</param>
+    /// <param name="mappedEnd">The exclusive end of the offsets that the offset map covers.</param>
+    /// <param name="rule">Decides which tombstones can be removed.</param>
     public static bool ShouldRetain(in CleanedRecord record, Offset mappedEnd, in RemovalRule rule)
     {
         if (record.Offset >= mappedEnd)

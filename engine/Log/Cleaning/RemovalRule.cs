@@ -2,17 +2,18 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What tombstones and transaction markers may be removed.</summary>
-/// <param name="NowMs">The wall clock when the cleaning began, in milliseconds since 1970.</param>
+/// <summary>Decides when compaction may remove a tombstone or a transaction marker.</summary>
+/// <param name="NowMs">The start time of the compaction, in Unix milliseconds.</param>
 /// <param name="RemovableBelow">
-/// Those at or above stay whatever their horizon: a replica that still has what they hide may not have seen
-/// them yet, and would bring it back. With one replica it is the largest offset there is.
+/// Tombstones and markers at or above this offset are kept even after their delete horizon. Otherwise a
+/// replica that missed them would keep the deleted or aborted records and could serve them again. With a
+/// single replica this is the maximum offset.
 /// </param>
 public readonly record struct RemovalRule(long NowMs, Offset RemovableBelow)
 {
     /// <summary>
-    /// Whether a tombstone or marker at <paramref name="offset"/> in a batch of this delete horizon may go
-    /// (KIP-534). Without a horizon no cleaning has met it yet.
+    /// Whether the tombstone or marker at <paramref name="offset"/> can be removed (KIP-534). A null delete
+    /// horizon means that its batch has not been compacted before.
     /// </summary>
     public bool MayRemove(Offset offset, long? deleteHorizonMs) =>
         deleteHorizonMs is { } horizonMs && horizonMs <= NowMs && offset < RemovableBelow;

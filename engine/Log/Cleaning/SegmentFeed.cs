@@ -5,13 +5,13 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Reads segments from the disk, piece by piece, and hands out their batches, each checked: outline,
-/// checksum, and offsets that ascend within the segment's. Others have their turn after every piece, and
-/// after so many bytes of work where a piece unpacks to many more.
+/// Reads segments in chunks and passes each batch to an <see cref="IBatchTaker"/> after checking its framing,
+/// CRC and offset order. Yields to other work on the shard after each chunk, and also after
+/// <see cref="WorkBytesPerTurn"/> processed bytes, because a chunk may decompress to a much larger size.
 /// </summary>
 /// <remarks>
-/// Damage ends the walk with a reason that names file and position. Nothing behind it is looked at: what
-/// compaction has not understood it must not drop.
+/// A corrupt batch stops the reading with an error that names the file and position. The batch is not
+/// skipped, because compaction must not drop data that it cannot parse.
 /// </remarks>
 internal sealed class SegmentFeed(IShard shard, IDisk disk)
 {
@@ -19,20 +19,23 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     private const int WorkBytesPerTurn = 1024 * 1024;
 
     private Lease _piece = shard.Buffers.Rent(PieceBytes);
-    private CleanSource _source = null!;     // set by every walk
-    private int _position;                   // in the file: of the first byte not handed out
-    private int _taken;                      // in the piece: the same
-    private int _count;                      // bytes in the piece
-    private Offset _lowest;                  // no batch begins below
+    private CleanSource _source = null!;     // the segment being read
+    private int _position;                   // file position of the next batch
+    private int _taken;                      // position of the next batch in _piece
+    private int _count;                      // valid bytes in _piece
+    private Offset _lowest;                  // lowest legal base offset of the next batch
     private bool _isStopped;
 
-    /// <summary>What reading and writing are held back by; none when null.</summary>
+    /// <summary>The I/O throttle, or null for no limit.</summary>
     public BytePace? Pace { get; init; }
 
-    /// <summary>Ends a walk at its next turn.</summary>
+    /// <summary>Makes a running <see cref="Walk"/> stop after its current step.</summary>
     public void Stop() => _isStopped = true;
 
-    /// <summary>Null when the taker has had all batches, or as many as it needs.</summary>
+    /// <summary>
+    /// Passes batches to <paramref name="taker"/> until the segment ends or the taker is done. Returns null
+    /// on success.
+    /// </summary>
     public async EngineTask<CleanFailure?> Walk(
         CleanSource source, IBatchTaker taker, CleanedWriter? output = null)
     {
@@ -71,7 +74,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         _lowest = source.Base;
     }
 
-    /// <summary>Makes sure that a whole batch is at hand. In any case others have their turn first.</summary>
+    /// <summary>Reads more data if the next batch is not fully buffered. Always yields.</summary>
     private async EngineTask<CleanFailure?> Fill()
     {
         var wanted = WantedBytes();
@@ -97,7 +100,8 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     }
 
     /// <summary>
-    /// Bytes of the batch that comes next, so far as the piece tells; at least a header's.
+    /// Returns the size of a partly buffered batch, or the header size if its size is not known yet. Returns
+    /// 0 if no read is needed.
     /// </summary>
     private int WantedBytes()
     {
@@ -137,7 +141,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         return null;
     }
 
-    /// <summary>The batch may be a whole one, and its end has not been read.</summary>
+    /// <summary>Whether the batch has a plausible size but is only partly buffered.</summary>
     private bool HasMoreToRead(ReadOnlySpan<byte> rest, BatchFrame frame)
     {
         var left = _source.SizeBytes - _position;

@@ -4,15 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Puts consecutive segments together so that their batches would fit one segment even if nothing were
-/// removed, which keeps segments from getting ever smaller (KIP-58).
+/// Groups consecutive segments that would fit into one segment even if compaction removed nothing. Merging
+/// them prevents a growing number of tiny segments (KIP-58).
 /// </summary>
 public static class SegmentGroups
 {
-    /// <param name="sources">Oldest first.</param>
+    /// <param name="sources">The segments, oldest first.</param>
     /// <param name="segmentBytesMax">segment.bytes.</param>
     /// <param name="indexBytesMax">segment.index.bytes.</param>
-    /// <returns>Groups that cover all sources in order; a segment too large for any is alone.</returns>
+    /// <returns>Groups that cover all sources in order. An oversized segment forms its own group.</returns>
     public static List<SegmentGroup> Of(
         IReadOnlyList<CleanSource> sources, int segmentBytesMax, int indexBytesMax)
     {
@@ -55,8 +55,8 @@ public static class SegmentGroups
     }
 
     /// <summary>
-    /// Indexes hold offsets as 32-bit distances to the base. An empty segment has none to hold, so that a
-    /// log of empty segments shrinks.
+    /// Whether the offsets of <paramref name="next"/> fit into index entries, which store them in 32 bits
+    /// relative to the base offset. An empty segment always fits, so that empty segments are merged.
     /// </summary>
     private static bool HasRelativeOffsets(CleanSource first, CleanSource next) =>
         next.SizeBytes == 0 || next.End - first.Base - 1 <= int.MaxValue;

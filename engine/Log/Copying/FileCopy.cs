@@ -3,20 +3,20 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Copies bytes of files into another log directory, durably, no faster than it may.</summary>
+/// <summary>Copies byte ranges of files to another log directory, throttled, and syncs them.</summary>
 internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, BytePace pace)
 {
     private const int PieceBytes = 1024 * 1024;
 
-    /// <summary>Ends a copy that runs, soon.</summary>
+    /// <summary>Set to stop a running copy after its current chunk.</summary>
     public bool IsStopped { get; set; }
 
-    /// <summary>Somebody waits for it: it goes as fast as it can.</summary>
+    /// <summary>Set to ignore the throttle, because the partition is waiting for the copy.</summary>
     public bool IsHurried { get; set; }
 
     /// <summary>
-    /// Copies [<paramref name="start"/>, <paramref name="end"/>) to the same place of the other file, which
-    /// has <paramref name="start"/> bytes.
+    /// Copies the bytes [<paramref name="start"/>, <paramref name="end"/>) to the same position in the target
+    /// file, which must already have <paramref name="start"/> bytes.
     /// </summary>
     public async EngineTask<CopyOutcome> Run(string from, string to, long start, long end)
     {
@@ -50,7 +50,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
                 outcome = new CopyOutcome(read.IsOk ? IoStatus.Failed : read.Status, IoStatus.Ok);
                 break;
             }
-            // It may have failed meanwhile: then nothing of it counts, and it is left alone.
+            // Do not write to a target directory that has failed since the copy started.
             var written = target.IsOffline
                 ? IoStatus.Failed
                 : (await target.Disk.Write(output, at, [wanted])).Status;

@@ -6,9 +6,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Copies a log that is in use into a directory of another disk: what there is while it grows, and the rest
-/// once nothing is appended any more. The copy has the same files, so that opening it finds the same log.
-/// Compaction waits until the copy has ended.
+/// Copies an open log to another log directory. <see cref="CatchUp"/> copies while appends continue, and
+/// <see cref="Finish"/> copies the rest after they have stopped. The copy has the same files, so it opens as
+/// the same log. Compaction is paused until the copy ends.
 /// </summary>
 public sealed class LogCopy
 {
@@ -17,15 +17,15 @@ public sealed class LogCopy
     private readonly LogDirectory _target;
     private readonly string _directory;
     private readonly FileCopy _copying;
-    private readonly SortedDictionary<string, long> _sizes = new(StringComparer.Ordinal);    // copied
-    private bool _hasTurn;     // nobody else changes the log's segments
-    private Offset? _cutAt;    // files of segments from here on were changed since they were copied
+    private readonly SortedDictionary<string, long> _sizes = new(StringComparer.Ordinal);    // bytes copied
+    private bool _hasTurn;     // this copy holds the log's segment lock
+    private Offset? _cutAt;    // copied files from this base offset on are stale
 
-    /// <param name="shard">Of the log.</param>
-    /// <param name="log">What is copied.</param>
-    /// <param name="target">The log directory it is copied to.</param>
-    /// <param name="directory">A directory in there that exists and is empty.</param>
-    /// <param name="bytesPerSecond">0 for no bound.</param>
+    /// <param name="shard">The shard that owns the log.</param>
+    /// <param name="log">The log to copy.</param>
+    /// <param name="target">The target log directory.</param>
+    /// <param name="directory">An existing, empty directory inside the target.</param>
+    /// <param name="bytesPerSecond">The throttle rate, or 0 for no limit.</param>
     public LogCopy(
         IShard shard, PartitionLog log, LogDirectory target, string directory, long bytesPerSecond)
     {
@@ -37,32 +37,32 @@ public sealed class LogCopy
         log.Compaction.IsHeld = true;
     }
 
-    /// <summary>Why it cannot go on, for people; null while it can.</summary>
+    /// <summary>The error message if the copy has failed, otherwise null.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Bytes of segments that are there.</summary>
+    /// <summary>The segment bytes copied so far.</summary>
     public long SizeBytes => _store.Segments.Sum(CopiedOf);
 
-    /// <summary>Bytes of segments that are still to be copied.</summary>
+    /// <summary>The segment bytes still to copy.</summary>
     public long MissingBytes => _cutAt is null ? _store.SizeBytes - SizeBytes : _store.SizeBytes;
 
-    /// <summary>All records below are there.</summary>
+    /// <summary>All records below this offset have been copied.</summary>
     public Offset EndOffset =>
         _store.Segments.FirstOrDefault(segment => CopiedOf(segment) < segment.SizeBytes)?.BaseOffset
         ?? _log.WrittenEnd;
 
-    /// <summary>Copies what there is now. False when it cannot go on, or was stopped.</summary>
+    /// <summary>Copies the data written so far. Returns false if the copy failed or was stopped.</summary>
     public async EngineTask<bool> CatchUp()
     {
         await _log.Compaction.End();
-        // The newest segment's other files change with every batch.
+        // Skip the active segment's indexes and snapshots, because they are still changing.
         return await CopySegments()
             && (_store.Segments.Count < 2 || await CopyOthers(below: _store.Active.BaseOffset));
     }
 
     /// <summary>
-    /// Copies all that is missing, so that the directory can be opened as a log. Nothing may be appended
-    /// meanwhile, or ever again. False when it cannot be done.
+    /// Copies the remaining data, so that the target can be opened as a log. Nothing may be appended to the
+    /// source from now on. Returns false on failure.
     /// </summary>
     public async EngineTask<bool> Finish()
     {
@@ -80,18 +80,18 @@ public sealed class LogCopy
             && CheckWritten((await _target.Disk.SyncDirectory(_directory)).Status);
     }
 
-    /// <summary>Copies no more, soon.</summary>
+    /// <summary>Stops the copy after the current chunk.</summary>
     public void Stop() => _copying.IsStopped = true;
 
     /// <summary>
-    /// To be called however the copying went. Nothing more is done to a log that the copy has replaced; any
-    /// other goes on as before.
+    /// Must be called whether or not the copy succeeded. If the copy has replaced the source log, all work on
+    /// the source stops. Otherwise the source continues normally.
     /// </summary>
     public void End(bool isReplaced)
     {
         if (isReplaced)
         {
-            _ = _log.Retire();    // ends once those have had their turn who wait for it, and find it retired
+            _ = _log.Retire();    // operations queued for the segment lock will find the log retired
         }
         _log.Copy = null;
         _log.Compaction.IsHeld = false;
@@ -101,14 +101,16 @@ public sealed class LogCopy
         }
     }
 
-    /// <summary>Segments from <paramref name="baseOffset"/> on were cut, or have gone.</summary>
+    /// <summary>
+    /// Called after the segments from <paramref name="baseOffset"/> on were truncated or deleted.
+    /// </summary>
     internal void OnTruncated(Offset baseOffset) =>
         _cutAt = Offset.Min(_cutAt ?? baseOffset, baseOffset);
 
     private long CopiedOf(Segment segment) =>
         _sizes.GetValueOrDefault(LogFileNames.Segment(segment.BaseOffset));
 
-    /// <summary>They are copied anew from their beginning.</summary>
+    /// <summary>Resets the progress of truncated files, so that they are copied from the start.</summary>
     private void DropWhatWasCut()
     {
         if (_cutAt is { } cutAt)
@@ -138,9 +140,7 @@ public sealed class LogCopy
         return true;
     }
 
-    /// <summary>
-    /// Copies the indexes and snapshots of segments below an offset, as far as they have changed.
-    /// </summary>
+    /// <summary>Copies the new or changed indexes and producer snapshots below an offset.</summary>
     private async EngineTask<bool> CopyOthers(Offset below)
     {
         var listing = await _log.Disk.List(_log.Directory);
@@ -161,7 +161,7 @@ public sealed class LogCopy
         return Check(new CopyOutcome(listing.Status, IoStatus.Ok));
     }
 
-    /// <summary>Takes away what was copied and has no part in the log any more.</summary>
+    /// <summary>Deletes copied files that the source log no longer has.</summary>
     private async EngineTask<bool> DropOthers()
     {
         var own = await _log.Disk.List(_log.Directory);
@@ -197,19 +197,19 @@ public sealed class LogCopy
         {
             _sizes[name] = end;
         }
-        // One that is gone was deleted with its records; one that is cut short is copied anew.
+        // It is no error if the source was deleted or truncated. A truncated file is copied again later.
         return outcome.Read == IoStatus.NotFound
             || (outcome.Read == IoStatus.Failed && IsCutShort(name, end))
             || Check(outcome);
     }
 
-    /// <summary>It was cut while it was copied.</summary>
+    /// <summary>Whether the segment was truncated while it was being copied.</summary>
     private bool IsCutShort(string segment, long end) => !_hasTurn
         && PartitionFile.TryParse(segment, out var file)
         && file.Kind == PartitionFileKind.Log
         && !_store.Segments.Any(known => known.BaseOffset == file.Base && known.SizeBytes >= end);
 
-    /// <summary>Snapshots are believed as they are: there is a whole one, or none.</summary>
+    /// <summary>Copies a producer snapshot atomically, because recovery trusts snapshot files.</summary>
     private async EngineTask<bool> CopySnapshot(string name, long sizeBytes)
     {
         var (read, content) = await AtomicFile.Read(_log.Disk, _store.PathOf(name));

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Files that are no longer part of a log: renamed at once, so that a log that is opened finds them by name,
-/// and deleted after a while (file.delete.delay.ms), as Kafka's are.
+/// Deletes log files after file.delete.delay.ms, as Kafka does. A file gets the suffix `.deleted`
+/// immediately, so that recovery recognizes it after a crash.
 /// </summary>
 internal sealed class FileDeletions : IDeadlineSink<string>
 {
@@ -20,7 +20,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
     }
 
     /// <summary>
-    /// Renames a file durably and deletes it later. NotFound, when it is not there, changes nothing.
+    /// Renames a file durably and schedules its deletion. Returns NotFound if it is missing.
     /// </summary>
     public async EngineTask<IoStatus> Delete(string path, long delayMs)
     {
@@ -32,7 +32,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
         return renamed.Status;
     }
 
-    /// <summary>Deletes the files of a segment later that are renamed already.</summary>
+    /// <summary>Schedules the deletion of a segment whose files already have the suffix `.deleted`.</summary>
     public void Doom(string directory, Offset baseOffset, long delayMs)
     {
         foreach (var kind in PartitionFile.SegmentKinds)
@@ -42,7 +42,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
         }
     }
 
-    /// <summary>What cannot be deleted is deleted when the log is opened next.</summary>
+    /// <summary>Deletes the file. If that fails, it is deleted when the log is next opened.</summary>
     public void OnDeadline(string row) => _ = Remove(row);
 
     private async EngineTask Remove(string path) => await _disk.Delete(path);

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Deletes a log's oldest segments as <see cref="Retention"/> decides, oldest first and each durably before
-/// the next, so that what is left is always one piece.
+/// Deletes the segments that <see cref="Retention"/> selects. Deletes the oldest first and makes each
+/// deletion durable before the next, so that a crash never leaves a hole in the log.
 /// </summary>
 internal sealed class LogRetention(IShard shard, PartitionLog log)
 {
@@ -12,7 +12,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     private readonly SegmentTimes _times = new(shard, log.Store, log.Loader);
     private readonly SegmentFiles _files = new(log.Store);
 
-    /// <summary>How many segments went; 0 also when the disk failed, which the log then says.</summary>
+    /// <summary>Returns the number of deleted segments. A disk failure takes the log offline.</summary>
     public async EngineTask<int> Run(Offset highWatermark, long nowMs)
     {
         await log.Turns.Take();
@@ -30,7 +30,8 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
         }
         if (verdict.RollsActive)
         {
-            // What was still on its way is in the old segment now, and may lie above the high watermark.
+            // The roll writes pending batches to the old segment. Decide again, because they may be above the
+            // high watermark.
             await log.Roll();
             verdict = await Decide(highWatermark, nowMs);
         }
@@ -69,7 +70,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
         return count;
     }
 
-    /// <summary>Learns the times of as many segments as it takes.</summary>
+    /// <summary>Applies the retention rules, loading segment timestamps only as far as needed.</summary>
     private async EngineTask<RetentionVerdict> Decide(Offset highWatermark, long nowMs)
     {
         while (true)

@@ -3,9 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Cuts a log so that what is cut never comes back, whatever crashes (KAFKA-10101): first the recovery point
-/// is lowered, then segments go from the newest on, each durably before the next, then the last one is cut
-/// and synced. Nothing is appended meanwhile.
+/// Truncates a log so that no crash can bring the removed records back (KAFKA-10101). First lowers the
+/// recovery point. Then deletes segments, newest first and each durably before the next. Finally truncates
+/// and syncs the last remaining segment. Nothing may be appended during a truncation.
 /// </summary>
 internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter writer)
 {
@@ -28,7 +28,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         await log.Compaction.End();
         await log.Turns.Take();
         await log.Finish();
-        Tell(Offset.Zero);    // all of it goes, whatever the next offset is
+        Tell(Offset.Zero);    // all records are removed, whatever the new start offset is
         var status = log.IsUsable ? await Empty(start, producers) : IoStatus.Failed;
         return await End(status);
     }
@@ -56,8 +56,9 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     }
 
     /// <summary>
-    /// Where the log began, if it has been cut below: the records that come there now are not deleted. A
-    /// crash before leaves an end below that start, which opening the log mends.
+    /// Lowers the checkpointed log start offset if the log was truncated below it. Otherwise new records at
+    /// those offsets would count as deleted. After a crash before this step, the offset is corrected when the
+    /// log is opened.
     /// </summary>
     private async EngineTask<IoStatus> LowerKeptStart()
     {
@@ -80,10 +81,10 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var index = _store.IndexOf(target);
         if (index > 0 && _store.Segments[index].BaseOffset >= target)
         {
-            index--;    // the target lies in a gap, or begins a segment
+            index--;    // the target is in an offset gap or at a segment's base offset
         }
         var segment = _store.Segments[index];
-        // Its index files go: until they are there again, the whole segment is examined.
+        // The segment's index files will be deleted, so recovery must scan it from its start.
         var status = await LowerRecoveryPoint(segment.BaseOffset);
         var hold = new SegmentHold(_store.Cache, segment);
         if (status == IoStatus.Ok)
@@ -103,8 +104,9 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     }
 
     /// <summary>
-    /// No record goes. But an epoch that was won here without appending is in the way of the new leader's
-    /// records, which may be of an older one: a follower's epochs are those of its records.
+    /// Removes a leader epoch that starts at the log end, which this replica led without appending. That
+    /// epoch would block the new leader's records, which may have an older epoch. A follower keeps only the
+    /// epochs of its records.
     /// </summary>
     private async EngineTask<IoStatus> DropEpochAtEnd()
     {
@@ -114,7 +116,8 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     }
 
     /// <summary>
-    /// And how far the log is compacted: what takes the place of the records that go is not (KAFKA-1819).
+    /// Lowers the recovery point and also the cleaner checkpoint, because the records that replace the
+    /// truncated ones have not been compacted (KAFKA-1819).
     /// </summary>
     private async EngineTask<IoStatus> LowerRecoveryPoint(Offset target)
     {
@@ -132,7 +135,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         return await points.Keep(log.Partition, target) ? IoStatus.Ok : IoStatus.Failed;
     }
 
-    /// <summary>Takes the segments from <paramref name="index"/> on away, newest first.</summary>
+    /// <summary>Deletes the segments from <paramref name="index"/> on, newest first.</summary>
     private async EngineTask<IoStatus> RemoveFrom(int index)
     {
         for (var last = _store.Segments.Count - 1; last >= index; last--)
@@ -155,7 +158,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
 
     private async EngineTask<IoStatus> CutSegment(Segment segment, Offset target)
     {
-        // What is left of the segment is fed to its indexes once more, from an entry that stays.
+        // Rebuild the tail of the indexes, starting at the last index entry below the target.
         var (found, entry) = await log.Loader.Near(segment, target - 1);
         if (found != IoStatus.Ok)
         {
@@ -221,8 +224,8 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     }
 
     /// <summary>
-    /// No segment stays. The producers of what was deleted before are in the snapshot with which the first
-    /// segment began.
+    /// Deletes all segments. The state of producers whose records were deleted earlier is restored from the
+    /// snapshot at the first segment's base offset.
     /// </summary>
     private async EngineTask<IoStatus> EmptyBelow(Offset target)
     {

@@ -4,19 +4,19 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Which whole segments a log may delete: those below the log start (KIP-107), then, where cleanup.policy has
-/// "delete", those it can lose and still have retention.bytes, and those whose latest record is older than
-/// retention.ms. Oldest first, up to the first that must stay; nothing at or above the high watermark
-/// (KAFKA-5634).
+/// Decides which segments of a log can be deleted. Segments below the log start offset always qualify
+/// (KIP-107). If cleanup.policy includes "delete", a segment also qualifies if it is older than retention.ms,
+/// or if the log still has retention.bytes without it. The selection starts at the oldest segment and stops
+/// at the first that must stay. Records at or above the high watermark are never deleted (KAFKA-5634).
 /// </summary>
 /// <remarks>
-/// A segment counts as old by its latest record's timestamp (KIP-33), or by its file's last change when no
-/// record has one.
+/// A segment's age is based on its largest record timestamp (KIP-33), or on the file's modification time if
+/// no record has a timestamp.
 /// </remarks>
 public static class Retention
 {
     /// <param name="segments">All segments of the log, oldest first, the active one last.</param>
-    /// <param name="rule">The settings and the moment.</param>
+    /// <param name="rule">The log's settings, its offsets and the current time.</param>
     public static RetentionVerdict Decide(IReadOnlyList<SegmentFacts> segments, in RetentionRule rule)
     {
         var remainingBytes = SizeOf(segments);
@@ -57,7 +57,7 @@ public static class Retention
         && segment.MaxTimestampMs >= 0
         && rule.NowMs - segment.MaxTimestampMs > rule.RetentionMs;
 
-    /// <summary>All its offsets lie below; those of a gap behind it count as its own.</summary>
+    /// <summary>Returns the segment's exclusive end offset, including any offset gap after it.</summary>
     private static Offset UpperBound(IReadOnlyList<SegmentFacts> segments, int index) =>
         index == segments.Count - 1 ? segments[index].End : segments[index + 1].Base;
 

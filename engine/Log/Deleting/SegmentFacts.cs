@@ -2,16 +2,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What retention and compaction have to know of a segment before they touch it.</summary>
-/// <param name="Base">The offset in its name.</param>
-/// <param name="End">
-/// Exclusive end of its offsets. Compaction may leave a gap before the next segment's base.
-/// </param>
-/// <param name="SizeBytes">Of its batches, indexes not counted.</param>
+/// <summary>The properties of a segment that retention and compaction use to select segments.</summary>
+/// <param name="Base">The base offset.</param>
+/// <param name="End">The end offset, exclusive. Compaction may leave a gap before the next segment.</param>
+/// <param name="SizeBytes">The size of the batches, without indexes.</param>
 /// <param name="MaxTimestampMs">
-/// Latest record, or the file's last change when none has a time, in milliseconds since 1970; -1 when that is
-/// not known.
+/// The largest record timestamp, or the file's modification time if no record has one. In Unix milliseconds;
+/// -1 if unknown.
 /// </param>
-/// <param name="FirstTimestampMs">Max timestamp of its first batch; -1 when it has none.</param>
+/// <param name="FirstTimestampMs">The max timestamp of the first batch, or -1 if there is none.</param>
 public readonly record struct SegmentFacts(
     Offset Base, Offset End, int SizeBytes, long MaxTimestampMs, long FirstTimestampMs);

@@ -4,14 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What retention and compaction have to know of a log's segments. Sizes and offsets are at hand; times are
-/// in the indexes, which are read for as many segments as somebody asks about.
+/// Provides the <see cref="SegmentFacts"/> of a log. Sizes and offsets are always in memory; timestamps are
+/// read from disk on demand.
 /// </summary>
 internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader loader)
 {
     /// <summary>
-    /// The segments as they are now. The times of those never loaded are told as the largest there is: too
-    /// young for anything. Where no record has a time, the file's counts, as with Kafka.
+    /// Describes the current segments without I/O. Timestamps that are not loaded yet are reported as
+    /// long.MaxValue, so that the segment counts as too young. If no record has a timestamp, the file's
+    /// modification time is used, as in Kafka.
     /// </summary>
     public List<SegmentFacts> Known()
     {
@@ -29,7 +30,7 @@ internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader l
         return facts;
     }
 
-    /// <summary>Reads the times of a segment that are not known yet.</summary>
+    /// <summary>Loads the segment's timestamps unless they are already known.</summary>
     public async EngineTask<IoStatus> Learn(Segment segment)
     {
         if (segment is { MaxTimestampMs: not null, FirstTimestampMs: not null })

@@ -5,9 +5,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Keeps a log's leader-epoch-checkpoint. It may lag behind: the epochs of what recovery examines are found
-/// in the batches, and an epoch without records is assigned anew by whoever wins it. So it is brought up to
-/// date before the recovery point passes a new epoch's first record.
+/// Writes a log's leader-epoch-checkpoint file. The file may lag, because recovery finds epochs in the
+/// batches that it scans, and a leader assigns an epoch without records again. The file must only be updated
+/// before the recovery point passes the first record of a new epoch.
 /// </summary>
 internal sealed class EpochFile(LogStore store, LeaderEpochs epochs, IReadOnlyList<EpochStart> saved)
 {
@@ -16,7 +16,7 @@ internal sealed class EpochFile(LogStore store, LeaderEpochs epochs, IReadOnlyLi
     /// <summary>Makes the epochs of all records below <paramref name="end"/> durable.</summary>
     public EngineTask<IoStatus> Save(Offset end) => IsSaved(end) ? Done() : Write();
 
-    /// <summary>Makes all epochs durable as they are.</summary>
+    /// <summary>Writes all current epochs durably.</summary>
     public async EngineTask<IoStatus> Write()
     {
         var starts = epochs.Starts.ToList();

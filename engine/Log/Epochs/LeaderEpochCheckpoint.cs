@@ -33,8 +33,8 @@ public static class LeaderEpochCheckpoint
     }
 
     /// <summary>
-    /// Null, with a problem in words, when the text is no such checkpoint; the epochs are then found by
-    /// reading the log.
+    /// Returns null and an error message if the text is malformed. Recovery then reads the epochs from the
+    /// log.
     /// </summary>
     public static LeaderEpochs? TryParse(string text, out string problem)
     {

@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Which leader epoch began at which offset (KIP-101). Both ascend strictly. An epoch that was won without
-/// appending has an entry too: a later question about it must not be answered with its predecessor
-/// (KAFKA-7415).
+/// The leader epoch cache: the start offset of each leader epoch (KIP-101). Epochs and offsets are strictly
+/// increasing. An epoch without records also has an entry, so that a lookup does not return the previous
+/// epoch instead (KAFKA-7415).
 /// </summary>
 public sealed class LeaderEpochs
 {
@@ -17,7 +17,7 @@ public sealed class LeaderEpochs
 
     public IReadOnlyList<EpochStart> Starts => _starts;
 
-    /// <summary>Epochs read from a checkpoint; both columns ascend strictly.</summary>
+    /// <summary>Creates the cache from checkpoint entries, which must be strictly increasing.</summary>
     public static LeaderEpochs Of(IReadOnlyList<EpochStart> starts)
     {
         var epochs = new LeaderEpochs();
@@ -31,9 +31,8 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// The epoch's first record is or will be at <paramref name="start"/>. An older or known epoch changes
-    /// nothing. Epochs that turn out to have no records, because a newer one begins at the same offset, give
-    /// way to it.
+    /// Records that an epoch starts at <paramref name="start"/>. Ignores an epoch that is not newer than the
+    /// latest. Removes earlier epochs that start at or above that offset, because they have no records.
     /// </summary>
     public void Assign(LeaderEpoch epoch, Offset start)
     {
@@ -49,8 +48,8 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// The log now ends at <paramref name="end"/>: epochs that begin there or later are gone with their
-    /// records. One that was won there and is still the leader's is assigned anew.
+    /// Removes the epochs that start at or above <paramref name="end"/>. If this removes the current leader's
+    /// epoch, that epoch is assigned again later.
     /// </summary>
     public void TruncateFromEnd(Offset end)
     {
@@ -61,8 +60,8 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// The log now begins at <paramref name="start"/>: the epoch of that offset begins there, and earlier
-    /// ones are gone. It stays also when it has no records left (KIP-101).
+    /// Moves the start of the epoch that contains <paramref name="start"/> up to that offset and removes
+    /// earlier epochs. The epoch is kept even if it has no records left (KIP-101).
     /// </summary>
     public void TruncateFromStart(Offset start)
     {
@@ -80,16 +79,16 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// Where a follower cuts its log, which ends at <paramref name="logEnd"/>, after the leader has said how
-    /// far it shares an epoch (KIP-101, KIP-279, KIP-320): the leader's answer is the largest epoch it knows
-    /// that is not above the follower's, and that epoch's end with the leader. Never beyond the log's end.
+    /// Returns the offset to which a follower truncates, at most <paramref name="logEnd"/> (KIP-101, KIP-279,
+    /// KIP-320). <paramref name="leaderEnd"/> is the leader's response: its largest epoch that is not above
+    /// the follower's, and the end offset of that epoch on the leader.
     /// <code>
-    /// the leader                        the follower cuts at
-    /// knows no such epoch (-1, -1)      its own high watermark
-    /// gives an end without an epoch     that end
-    /// has an epoch the follower has     the smaller of the two ends of that epoch
-    /// has one the follower lacks        the end of its largest epoch below; it asks again from there
-    /// has one newer than all of these   the end that the leader gives
+    /// the leader returned                       the follower truncates to
+    /// no epoch and no offset (-1, -1)           its high watermark
+    /// an offset without an epoch                that offset
+    /// an epoch that the follower has            the smaller of the two end offsets of that epoch
+    /// an epoch that the follower lacks          the end of its next lower epoch, and then asks again
+    /// an epoch above all of the follower's      the leader's offset
     /// </code>
     /// </summary>
     public Offset TruncationPoint(EpochStart leaderEnd, Offset highWatermark, Offset logEnd)
@@ -109,8 +108,8 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// The largest epoch not above <paramref name="asked"/> and where it ended (exclusive); (None, None) when
-    /// the log knows no such epoch. What OffsetForLeaderEpoch answers.
+    /// Returns the largest epoch not above <paramref name="asked"/> and its exclusive end offset, as in an
+    /// OffsetForLeaderEpoch response. Returns (None, None) if the epoch is unknown.
     /// </summary>
     public EpochStart EndOffsetForEpoch(LeaderEpoch asked, Offset logEnd)
     {
@@ -132,7 +131,7 @@ public sealed class LeaderEpochs
     }
 
     /// <summary>
-    /// The epoch of the record at <paramref name="offset"/>, by the starts alone; None before the first.
+    /// Returns the last epoch that starts at or below <paramref name="offset"/>, or None if there is none.
     /// </summary>
     public LeaderEpoch EpochAt(Offset offset)
     {

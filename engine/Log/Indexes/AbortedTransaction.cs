@@ -3,15 +3,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// A transaction that was aborted (KIP-98). Readers of committed data pass over this producer's records in
-/// it.
+/// An aborted transaction (KIP-98). A read_committed consumer skips the producer's records in this offset
+/// range.
 /// </summary>
-/// <param name="ProducerId">Whose it was.</param>
+/// <param name="ProducerId">The producer of the transaction.</param>
 /// <param name="First">Offset of its first record.</param>
 /// <param name="Last">Offset of its abort marker.</param>
 /// <param name="LastStable">
-/// The last stable offset once the marker was in the log: everything below had been decided. At most
-/// <paramref name="Last"/> + 1.
+/// The last stable offset right after the marker was appended. At most <paramref name="Last"/> + 1.
 /// </param>
 public readonly record struct AbortedTransaction(
     ProducerId ProducerId, Offset First, Offset Last, Offset LastStable);

@@ -9,7 +9,7 @@ namespace Testbed.Log;
 /// The content of one `.txnindex` file: the aborted transactions whose marker is in the segment, by ascending
 /// marker offset. A segment without any has no file.
 /// <code>
-/// entry, 34 bytes, highest byte first
+/// entry, 34 bytes, big-endian
 ///   0  2  version, 0
 ///   2  8  producer id
 ///  10  8  first offset
@@ -26,10 +26,9 @@ public sealed class AbortedTransactionIndex
 
     public int Count => _entries.Count;
 
-    /// <summary>The file. Valid until the next change.</summary>
+    /// <summary>The file content. Valid until the next change.</summary>
     public ReadOnlyMemory<byte> Bytes => _entries.Bytes;
 
-    /// <summary>Entries count from 0.</summary>
     public AbortedTransaction At(int index)
     {
         var entry = _entries[index];
@@ -40,7 +39,6 @@ public sealed class AbortedTransactionIndex
             OffsetOf(entry[26..]));
     }
 
-    /// <summary>All entries.</summary>
     public List<AbortedTransaction> ToList()
     {
         var all = new List<AbortedTransaction>(Count);
@@ -51,7 +49,7 @@ public sealed class AbortedTransactionIndex
         return all;
     }
 
-    /// <summary>A transaction whose marker comes after all markers here.</summary>
+    /// <summary>Appends a transaction. Its marker must be above all markers in the index.</summary>
     public void Add(in AbortedTransaction aborted)
     {
         Invariant.Assert(Count == 0 || aborted.Last > At(Count - 1).Last);
@@ -65,9 +63,9 @@ public sealed class AbortedTransactionIndex
     }
 
     /// <summary>
-    /// Appends the transactions that have records in [<paramref name="fetchFrom"/>,
-    /// <paramref name="upperBound"/>). Complete when nothing later can: an entry says that all below the
-    /// bound had been decided by then. Otherwise the next segments' indexes may have more.
+    /// Adds the transactions that overlap [<paramref name="fetchFrom"/>, <paramref name="upperBound"/>) to
+    /// the list. Sets <paramref name="isComplete"/> if an entry's last stable offset reaches the upper bound.
+    /// Otherwise the caller must also search the following segments.
     /// </summary>
     public void Collect(
         Offset fetchFrom, Offset upperBound, List<AbortedTransaction> into, out bool isComplete)
@@ -100,8 +98,8 @@ public sealed class AbortedTransactionIndex
     }
 
     /// <summary>
-    /// Reads the file of the segment that begins at <paramref name="segmentBase"/>. Null, with a problem in
-    /// words, when it cannot be its index; it is then made anew from the log.
+    /// Parses the index file of a segment. Returns null and an error message if the file is invalid; the
+    /// index is then rebuilt from the log.
     /// </summary>
     public static AbortedTransactionIndex? TryParse(
         Offset segmentBase, ReadOnlyMemory<byte> bytes, out string problem)

@@ -3,12 +3,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Binary search in a row whose first entries have a property and whose others do not.</summary>
+/// <summary>Binary search over a sequence in which a predicate is true for a prefix only.</summary>
 internal static class Bisection
 {
     /// <summary>
-    /// How many of the first <paramref name="count"/> entries have it. <paramref name="has"/> is told
-    /// <paramref name="state"/> and an index; a static one allocates nothing.
+    /// Returns the length of the prefix for which <paramref name="has"/> is true. The predicate receives
+    /// <paramref name="state"/> and an index, so that it can be a static lambda that does not allocate.
     /// </summary>
     public static int CountWith<TState>(int count, TState state, Func<TState, int, bool> has)
     {

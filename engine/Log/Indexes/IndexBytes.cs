@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The bytes of an index file in memory: entries of one size, one behind the other. Nothing is allocated
-/// while there are none. What the entries mean is the index's.
+/// The content of an index file in memory, as a growable array of opaque fixed-size entries. An empty index
+/// allocates no buffer.
 /// </summary>
 internal sealed class IndexBytes(int entryBytes)
 {
@@ -21,7 +21,7 @@ internal sealed class IndexBytes(int entryBytes)
     public ReadOnlySpan<byte> this[int index] =>
         _bytes.AsSpan(0, _length).Slice(index * entryBytes, entryBytes);
 
-    /// <summary>Room for one entry more, to be written by the caller.</summary>
+    /// <summary>Adds an entry and returns its bytes for the caller to fill in.</summary>
     public Span<byte> Add()
     {
         if (_length == _bytes.Length)
@@ -40,7 +40,7 @@ internal sealed class IndexBytes(int entryBytes)
         _length = count * entryBytes;
     }
 
-    /// <summary>Takes a copy of whole entries in place of those here.</summary>
+    /// <summary>Replaces the content with a copy of the given entries.</summary>
     public void Adopt(ReadOnlySpan<byte> entries)
     {
         Invariant.Assert(entries.Length % entryBytes == 0);
@@ -49,8 +49,8 @@ internal sealed class IndexBytes(int entryBytes)
     }
 
     /// <summary>
-    /// How many entries a file has that may have been preallocated: those before the zeros at its end. Null
-    /// when the size is no multiple of an entry's.
+    /// Counts the entries of a file, ignoring the trailing zeros of preallocation. Returns null if the file
+    /// size is not a multiple of the entry size.
     /// </summary>
     public static int? CountWithoutPadding(ReadOnlySpan<byte> file, int entryBytes)
     {

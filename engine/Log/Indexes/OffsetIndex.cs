@@ -5,14 +5,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The content of one `.index` file: where in a segment to begin looking for an offset. Sparse; offsets and
-/// positions ascend strictly, and none is at position 0, which needs no entry.
+/// The content of one `.index` file: a sparse map from offsets to positions in the segment. Offsets and
+/// positions are strictly increasing. The batch at position 0 has no entry.
 /// <code>
-/// entry, 8 bytes, highest byte first
+/// entry, 8 bytes, big-endian
 ///   0  4  last offset of a batch - the segment's base offset
 ///   4  4  position where that batch begins
 /// </code>
-/// Kafka preallocates the file while it writes to the segment: entries end where zeros begin.
+/// Kafka preallocates the file of the active segment, so trailing zeros are padding.
 /// </summary>
 public sealed class OffsetIndex(Offset segmentBase)
 {
@@ -20,17 +20,15 @@ public sealed class OffsetIndex(Offset segmentBase)
 
     private readonly IndexBytes _entries = new(EntryBytes);
 
-    /// <summary>First offset of the segment, which the file's name tells.</summary>
     public Offset SegmentBase { get; } = segmentBase;
 
     public int Count => _entries.Count;
 
-    /// <summary>The file, without padding. Valid until the next change.</summary>
+    /// <summary>The file content without padding. Valid until the next change.</summary>
     public ReadOnlyMemory<byte> Bytes => _entries.Bytes;
 
     public OffsetPosition? Last => Count == 0 ? null : At(Count - 1);
 
-    /// <summary>Entries count from 0.</summary>
     public OffsetPosition At(int index)
     {
         var entry = _entries[index];
@@ -39,9 +37,7 @@ public sealed class OffsetIndex(Offset segmentBase)
             BinaryPrimitives.ReadInt32BigEndian(entry[4..]));
     }
 
-    /// <summary>
-    /// The batch that ends with <paramref name="lastOffset"/> begins at <paramref name="position"/>.
-    /// </summary>
+    /// <summary>Adds an entry for a batch, given its last offset and its start position.</summary>
     public void Add(Offset lastOffset, int position)
     {
         var last = Last ?? new OffsetPosition(SegmentBase - 1, 0);
@@ -54,8 +50,8 @@ public sealed class OffsetIndex(Offset segmentBase)
     }
 
     /// <summary>
-    /// The last entry at or below <paramref name="target"/>, or the segment's beginning: a batch with the
-    /// target, if there is one, does not begin before it.
+    /// Returns the last entry at or below <paramref name="target"/>, or the start of the segment. A scan for
+    /// the target offset can start at that position.
     /// </summary>
     public OffsetPosition FloorByOffset(Offset target)
     {
@@ -84,8 +80,8 @@ public sealed class OffsetIndex(Offset segmentBase)
     public void TruncateTo(Offset end) => _entries.Truncate(CountUpTo(end - 1));
 
     /// <summary>
-    /// Reads a file whose segment has <paramref name="segmentSizeBytes"/>. Null, with a problem in words,
-    /// when it cannot be an index of that segment; it is then made anew from the segment.
+    /// Parses the index file of a segment. Returns null and an error message if the file is invalid; the
+    /// index is then rebuilt from the segment.
     /// </summary>
     public static OffsetIndex? TryParse(
         Offset segmentBase, ReadOnlyMemory<byte> bytes, long segmentSizeBytes, out string problem)
@@ -103,7 +99,7 @@ public sealed class OffsetIndex(Offset segmentBase)
 
     private OffsetPosition Beginning => new(SegmentBase, 0);
 
-    /// <summary>Entries whose batch begins before <paramref name="position"/>.</summary>
+    /// <summary>Counts the entries whose batch starts before <paramref name="position"/>.</summary>
     private int CountBefore(long position) =>
         Bisection.CountWith(
             Count, (Index: this, position), static (x, i) => x.Index.At(i).Position < x.position);
@@ -112,7 +108,7 @@ public sealed class OffsetIndex(Offset segmentBase)
         Bisection.CountWith(
             Count, (Index: this, target), static (x, i) => x.Index.At(i).Offset <= x.target);
 
-    /// <summary>What is wrong with the entries read; empty when nothing is.</summary>
+    /// <summary>Returns an error message for the first invalid entry, or an empty string.</summary>
     private string ProblemWith(long segmentSizeBytes)
     {
         var before = new OffsetPosition(SegmentBase - 1, 0);

@@ -3,31 +3,31 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The two indexes of one segment and the rule by which they grow, which is Kafka's to the byte. Writing and
-/// scanning feed it the same batches in the same order, so both make the same files.
+/// The offset index and the time index of one segment. Entries are added by Kafka's rule, so the files are
+/// identical to Kafka's. Appending and rebuilding pass the same batches in the same order and therefore
+/// produce the same files.
 /// <code>
-/// a batch comes         its timestamp counts; then, if more than index.interval.bytes have come since the
-///                       last entry: an offset entry (its last offset, its position) and a time entry (the
-///                       largest timestamp so far); its own bytes count for the next entry
-/// the segment is full   a time entry with the largest timestamp
+/// for each batch   1. update the largest timestamp
+///                  2. if more than index.interval.bytes were added since the last entry, add an offset
+///                     entry (last offset, position) and a time entry (largest timestamp so far)
+///                  3. count the batch's size towards the next entry
+/// at a roll        add a time entry with the largest timestamp
 /// </code>
-/// A log that is opened again or truncated counts its bytes anew, as Kafka does: entries then lie elsewhere
-/// than in a segment written in one go, and are no less right.
+/// As in Kafka, the byte count restarts when the log is reopened or truncated. Later entries then point to
+/// other batches than after uninterrupted writing, but are equally valid.
 /// </summary>
 public sealed class SegmentIndexes
 {
     private readonly int _intervalBytes;
     private long _bytesSinceEntry;
 
-    /// <summary>Of an empty segment.</summary>
+    /// <summary>Creates the indexes of an empty segment.</summary>
     public SegmentIndexes(Offset segmentBase, int intervalBytes)
         : this(new OffsetIndex(segmentBase), new TimeIndex(segmentBase), intervalBytes)
     {
     }
 
-    /// <summary>
-    /// Of a segment whose files have been read; the last time entry is of its latest record.
-    /// </summary>
+    /// <summary>Uses indexes read from disk. The last time entry must hold the largest timestamp.</summary>
     public SegmentIndexes(OffsetIndex offsets, TimeIndex times, int intervalBytes)
     {
         Invariant.Assert(offsets.SegmentBase == times.SegmentBase);
@@ -51,7 +51,7 @@ public sealed class SegmentIndexes
     /// </summary>
     public Offset MaxTimestampOffset { get; private set; }
 
-    /// <summary>The next batch of the segment begins at <paramref name="position"/>.</summary>
+    /// <summary>Indexes the next batch, which starts at <paramref name="position"/>.</summary>
     public void OnBatch(in BatchSpan batch, int position)
     {
         OnKept(batch);
@@ -64,15 +64,13 @@ public sealed class SegmentIndexes
         _bytesSinceEntry += batch.SizeBytes;
     }
 
-    /// <summary>
-    /// Nothing more comes for now: the segment is full, or the log is closed. Its latest record has an entry
-    /// afterwards.
-    /// </summary>
+    /// <summary>Adds a time entry for the largest timestamp. Called when the log rolls or closes.</summary>
     public void Seal() => Times.MaybeAdd(MaxTimestampMs, MaxTimestampOffset);
 
     /// <summary>
-    /// The segment now ends before <paramref name="end"/>. Entries that remain may leave out its latest
-    /// records: the batches from the last time entry's on are then shown to <see cref="OnKept"/>.
+    /// Removes the entries at or above <paramref name="end"/>. The remaining entries may miss the largest
+    /// timestamp, so the caller must pass the batches from the last time entry onward to
+    /// <see cref="OnKept"/>.
     /// </summary>
     public void TruncateTo(Offset end)
     {
@@ -82,10 +80,7 @@ public sealed class SegmentIndexes
         Recall();
     }
 
-    /// <summary>
-    /// A batch is already in the segment, behind the last time entry: its timestamp counts. Neither index
-    /// changes.
-    /// </summary>
+    /// <summary>Updates the largest timestamp from a stored batch, without adding index entries.</summary>
     public void OnKept(in BatchSpan batch)
     {
         if (batch.MaxTimestampMs > MaxTimestampMs)
@@ -96,8 +91,8 @@ public sealed class SegmentIndexes
     }
 
     /// <summary>
-    /// True when one of the files has no room for the next batch's entry (segment.index.bytes): the segment
-    /// is full then. A time entry is kept free for <see cref="Seal"/>.
+    /// Whether either index has reached segment.index.bytes, so that the log must roll. One time entry is
+    /// reserved for <see cref="Seal"/>.
     /// </summary>
     public bool IsFull(int maxIndexBytes) =>
         Offsets.Count >= maxIndexBytes / OffsetIndex.EntryBytes

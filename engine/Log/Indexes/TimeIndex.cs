@@ -5,14 +5,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The content of one `.timeindex` file (KIP-33): how late a segment's records are up to certain offsets.
-/// Timestamps and offsets ascend strictly.
+/// The content of one `.timeindex` file (KIP-33): a sparse map from timestamps to offsets. Timestamps and
+/// offsets are strictly increasing.
 /// <code>
-/// entry, 12 bytes, highest byte first
+/// entry, 12 bytes, big-endian
 ///   0  8  largest timestamp so far, milliseconds
 ///   8  4  last offset of the batch that has it - the segment's base offset
 /// </code>
-/// Kafka preallocates the file while it writes to the segment: entries end where zeros begin.
+/// Kafka preallocates the file of the active segment, so trailing zeros are padding.
 /// </summary>
 public sealed class TimeIndex(Offset segmentBase)
 {
@@ -21,17 +21,15 @@ public sealed class TimeIndex(Offset segmentBase)
 
     private readonly IndexBytes _entries = new(EntryBytes);
 
-    /// <summary>First offset of the segment, which the file's name tells.</summary>
     public Offset SegmentBase { get; } = segmentBase;
 
     public int Count => _entries.Count;
 
-    /// <summary>The file, without padding. Valid until the next change.</summary>
+    /// <summary>The file content without padding. Valid until the next change.</summary>
     public ReadOnlyMemory<byte> Bytes => _entries.Bytes;
 
     public TimeIndexEntry? Last => Count == 0 ? null : At(Count - 1);
 
-    /// <summary>Entries count from 0.</summary>
     public TimeIndexEntry At(int index)
     {
         var entry = _entries[index];
@@ -41,8 +39,8 @@ public sealed class TimeIndex(Offset segmentBase)
     }
 
     /// <summary>
-    /// Adds an entry if the timestamp is later than the last one's, and than "none", which is -1. Its offset
-    /// is larger then.
+    /// Adds an entry if the timestamp is not negative and is above that of the last entry. The offset must
+    /// then be above that of the last entry too.
     /// </summary>
     public void MaybeAdd(long timestampMs, Offset offset)
     {
@@ -59,8 +57,8 @@ public sealed class TimeIndex(Offset segmentBase)
     }
 
     /// <summary>
-    /// The last entry that is not later than <paramref name="timestampMs"/>, or (-1, the segment's base
-    /// offset). The first record later than the entry's own timestamp does not come before its offset.
+    /// Returns the last entry with a timestamp of at most <paramref name="timestampMs"/>, or (-1, base
+    /// offset). No record below the entry's offset has a larger timestamp than the entry.
     /// </summary>
     public TimeIndexEntry FloorByTimestamp(long timestampMs)
     {
@@ -84,8 +82,8 @@ public sealed class TimeIndex(Offset segmentBase)
     public void TruncateTo(Offset end) => _entries.Truncate(CountBelow(end));
 
     /// <summary>
-    /// Reads a file whose segment ends before <paramref name="segmentEnd"/>. Null, with a problem in words,
-    /// when it cannot be a time index of that segment; it is then made anew from the segment.
+    /// Parses the time index file of a segment. Returns null and an error message if the file is invalid; the
+    /// index is then rebuilt from the segment.
     /// </summary>
     public static TimeIndex? TryParse(
         Offset segmentBase, ReadOnlyMemory<byte> bytes, Offset segmentEnd, out string problem)
@@ -96,7 +94,7 @@ public sealed class TimeIndex(Offset segmentBase)
             return null;
         }
         var index = new TimeIndex(segmentBase);
-        // One entry of zeros alone is no padding: a record of 1970 at the segment's first offset.
+        // A single all-zero entry is not padding. It means timestamp 0 at the base offset.
         var used = bytes.Length == EntryBytes ? 1 : count;
         index._entries.Adopt(bytes.Span[..(used * EntryBytes)]);
         problem = index.ProblemWith(segmentEnd);
@@ -107,7 +105,7 @@ public sealed class TimeIndex(Offset segmentBase)
         Bisection.CountWith(
             Count, (Index: this, end), static (x, i) => x.Index.At(i).Offset < x.end);
 
-    /// <summary>What is wrong with the entries read; empty when nothing is.</summary>
+    /// <summary>Returns an error message for the first invalid entry, or an empty string.</summary>
     private string ProblemWith(Offset segmentEnd)
     {
         var before = new TimeIndexEntry(NoTimestamp, SegmentBase - 1);

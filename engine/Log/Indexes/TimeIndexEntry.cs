@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One entry of a time index: no record of the segment up to where the entry was made is later than
-/// <paramref name="MaxTimestampMs"/>, which the batch with last offset <paramref name="Offset"/> has.
+/// One entry of a time index: the largest timestamp in the segment when the entry was added, and the last
+/// offset of the batch with that timestamp.
 /// </summary>
 public readonly record struct TimeIndexEntry(long MaxTimestampMs, Offset Offset);

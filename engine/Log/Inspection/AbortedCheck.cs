@@ -5,14 +5,17 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Compares a segment's index of aborted transactions with the abort markers in it. Where replaying tells
-/// everything both must be the same; elsewhere a transaction that is in both must be the same one.
+/// Compares a segment's transaction index with the aborted transactions found by replaying the log. If the
+/// replay saw the full history, both must be equal. Otherwise only transactions that appear in both are
+/// compared.
 /// </summary>
-/// <param name="file">The index's name.</param>
-/// <param name="isExact">Whether replaying tells everything.</param>
+/// <param name="file">The name of the index file.</param>
+/// <param name="isExact">Whether the replay saw the full history, without gaps or corrupt batches.</param>
 /// <param name="mayLackTail">Whether the newest entries may not have been written yet.</param>
-/// <param name="end">Of the batches read: entries beyond are of batches that came later.</param>
-/// <param name="findings">Gets what is found.</param>
+/// <param name="end">
+/// The end offset of the replay. Entries at or above it were added later and are ignored.
+/// </param>
+/// <param name="findings">Receives the findings.</param>
 internal sealed class AbortedCheck(
     string file, bool isExact, bool mayLackTail, Offset end, FindingList findings)
 {

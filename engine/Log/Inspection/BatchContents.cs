@@ -5,17 +5,17 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Whether the records of a batch with the right checksum are what its header says: unpacked and read one by
-/// one, as a consumer does.
+/// Checks that the records of a batch with a valid CRC match its header. Decompresses and parses every
+/// record, as a consumer does.
 /// </summary>
 public static class BatchContents
 {
-    /// <summary>Most bytes that a packed batch may unpack to here.</summary>
+    /// <summary>The maximum decompressed size of a batch.</summary>
     private const int UnpackedMaxBytes = BatchWalk.WindowMaxBytes;
 
-    /// <summary>The first thing that is wrong, for people; empty when nothing is.</summary>
-    /// <param name="batch">Stored, so that it has an offset.</param>
-    /// <param name="scratch">Cleared and used for what is unpacked.</param>
+    /// <summary>Returns a message for the first error, or an empty string if the batch is valid.</summary>
+    /// <param name="batch">A stored batch, with its offsets assigned.</param>
+    /// <param name="scratch">A buffer that is overwritten with the decompressed records.</param>
     public static string Flaw(RecordBatch batch, ByteBuffer scratch)
     {
         var status = RecordBody.Open(batch, scratch, UnpackedMaxBytes, out var body);

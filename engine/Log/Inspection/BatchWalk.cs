@@ -5,31 +5,33 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Walks the batches of a file that is shown to it in pieces, and goes on behind what is damaged: there it
-/// looks for the next sound batch. Judges size, magic and checksum; what a batch says is for others.
+/// Iterates over the batches of a file that the caller supplies in chunks (windows). After corrupt bytes it
+/// searches for the next valid batch and continues there. Checks size, magic and CRC, but not the records.
 /// </summary>
-/// <param name="sizeBytes">Size of the file, or of as much of it as is to be read.</param>
-/// <param name="firstOffset">No batch begins below; only counts behind damage.</param>
+/// <param name="sizeBytes">The number of bytes of the file to read.</param>
+/// <param name="firstOffset">
+/// The lowest possible base offset. Used only in the search after corrupt bytes.
+/// </param>
 public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
 {
     /// <summary>
-    /// Most bytes that a window must have. A larger batch is called no batch: nothing here reads as much at
-    /// once, and no broker is set up to take one.
+    /// The largest window that the caller is asked for. A batch that does not fit is reported as invalid,
+    /// because no broker is expected to accept batches of that size.
     /// </summary>
     public const int WindowMaxBytes = 64 * 1024 * 1024;
 
     private const int MagicPosition = 16;
     private const int BatchMaxBytes = WindowMaxBytes - StoredBatch.HeaderBytes;
 
-    private Offset _last = firstOffset - 1;                 // of the sound batches so far
-    private long _searchBytes = Limits.DamageScanMaxBytes;  // that may still be checked behind damage
+    private Offset _last = firstOffset - 1;                 // last offset of the last valid batch
+    private long _searchBytes = Limits.DamageScanMaxBytes;  // remaining budget for searching after corruption
 
     /// <summary>Where in the file the next step begins.</summary>
     public long Position { get; private set; }
 
     /// <summary>
-    /// The next step. The window shows the file from <see cref="Position"/> on; one that ends before the file
-    /// does may be too short.
+    /// Classifies the next bytes. The window must hold the file's content from <see cref="Position"/> on.
+    /// Returns NeedMore if the window is too short.
     /// </summary>
     public WalkStep Next(ReadOnlySpan<byte> window)
     {
@@ -62,7 +64,8 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
     }
 
     /// <summary>
-    /// The size of a damaged batch is believed where another one, or the end, is behind it.
+    /// Handles a batch with a wrong CRC. Its size is trusted only if another batch header or the end of the
+    /// file follows it.
     /// </summary>
     private WalkStep Damaged(ReadOnlySpan<byte> window, int size, long rest)
     {
@@ -73,9 +76,7 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
             : Skip(window, rest, reason);
     }
 
-    /// <summary>
-    /// Passes over what is no batch, up to what looks like the next one, or so far as the window goes.
-    /// </summary>
+    /// <summary>Skips invalid bytes up to the next plausible batch or the end of the window.</summary>
     private WalkStep Skip(ReadOnlySpan<byte> window, long rest, string reason)
     {
         for (var at = 1; at + StoredBatch.HeaderBytes <= window.Length; at++)
@@ -95,7 +96,8 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
     }
 
     /// <summary>
-    /// A batch that ends in the window is checked; one that does not is looked at when it is whole.
+    /// Whether the search stops at this candidate batch. A candidate inside the window needs a valid CRC. A
+    /// longer candidate is checked in a later step.
     /// </summary>
     private bool IsWorthStopping(ReadOnlySpan<byte> bytes)
     {

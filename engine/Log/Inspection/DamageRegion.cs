@@ -1,12 +1,12 @@
 namespace Testbed.Log;
 
-/// <summary>Bytes of a file, one behind the other, that are no sound batches.</summary>
-/// <param name="Start">Position of the first.</param>
-/// <param name="End">Position behind the last.</param>
-/// <param name="Reason">What is wrong with the first, for people.</param>
+/// <summary>A contiguous range of a file that contains no valid batch.</summary>
+/// <param name="Start">The start position.</param>
+/// <param name="End">The end position, exclusive.</param>
+/// <param name="Reason">The error message for the start of the range.</param>
 internal readonly record struct DamageRegion(long Start, long End, string Reason)
 {
-    /// <summary>The region, begun or made longer by a step that ended at <paramref name="end"/>.</summary>
+    /// <summary>Starts or extends a region with a step that ended at <paramref name="end"/>.</summary>
     public static DamageRegion Grown(DamageRegion? before, long end, in WalkStep step) =>
         before is { } region
             ? region with { End = end }

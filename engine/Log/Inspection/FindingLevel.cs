@@ -1,11 +1,11 @@
 namespace Testbed.Log;
 
-/// <summary>How much something found in a log directory matters.</summary>
+/// <summary>The severity of a <see cref="Finding"/>.</summary>
 public enum FindingLevel
 {
-    /// <summary>Worth knowing; what crashes and a running broker leave, and opening the log mends.</summary>
+    /// <summary>Expected after a crash or while the broker runs. Opening the log repairs it.</summary>
     Note,
 
-    /// <summary>Something is damaged, or two files contradict each other.</summary>
+    /// <summary>A file is corrupt, or two files contradict each other.</summary>
     Problem,
 }

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Log;
 
 /// <summary>
-/// The findings of an inspection, in the order they were made. Of one file at most
-/// <see cref="MaxPerFile"/> are kept: what is behind a first damage is often the same once more.
+/// Collects the findings of an inspection in order. Keeps at most <see cref="MaxPerFile"/> per file, because
+/// one corruption often causes many similar findings.
 /// </summary>
 public sealed class FindingList
 {
@@ -23,7 +23,7 @@ public sealed class FindingList
 
     public void Problem(string file, string text) => Add(new Finding(FindingLevel.Problem, file, text));
 
-    /// <summary>A problem, or a note where it is what a crash may leave.</summary>
+    /// <summary>Adds a note if a crash can explain the finding, otherwise a problem.</summary>
     public void Tell(bool isCrashLeft, string file, string text) =>
         Add(new Finding(isCrashLeft ? FindingLevel.Note : FindingLevel.Problem, file, text));
 

@@ -4,15 +4,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>The producer snapshots of a directory, read when they are wanted.</summary>
+/// <summary>Gives the inspection on-demand access to the producer snapshots of a partition.</summary>
 public interface ISnapshotSource
 {
-    /// <summary>The offsets in their names, ascending.</summary>
+    /// <summary>The offsets of the snapshots, ascending.</summary>
     IReadOnlyList<Offset> Offsets { get; }
 
-    /// <summary>The name of one, for findings.</summary>
+    /// <summary>Returns a snapshot's file name for use in findings.</summary>
     string NameOf(Offset offset);
 
-    /// <summary>The content of one; null when it has gone meanwhile.</summary>
+    /// <summary>Returns a snapshot's content, or null if the file was deleted since it was listed.</summary>
     ReadOnlyMemory<byte>? Read(Offset offset);
 }

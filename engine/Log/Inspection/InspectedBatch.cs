@@ -3,19 +3,18 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>What the header of a batch says, and where it stands.</summary>
-/// <param name="Position">Of its first byte in the file.</param>
+/// <summary>The header fields of a batch and its position in the file.</summary>
+/// <param name="Position">The file position of the batch's first byte.</param>
 /// <param name="Header">Offsets, size, epoch, producer, largest timestamp, checksum, attributes.</param>
-/// <param name="RecordsCount">Records that it says to have.</param>
-/// <param name="DeleteHorizonMs">When tombstones and markers in it may be removed; null while
-/// unknown.</param>
-/// <param name="IsCrcValid">Whether the checksum is that of the bytes.</param>
+/// <param name="RecordsCount">The record count in the header.</param>
+/// <param name="DeleteHorizonMs">When its tombstones and markers can be removed, or null if not set.</param>
+/// <param name="IsCrcValid">Whether the stored CRC matches the content.</param>
 public readonly record struct InspectedBatch(
     long Position, StoredBatch Header, int RecordsCount, long? DeleteHorizonMs, bool IsCrcValid)
 {
     public Offset LastOffset => Header.EndOffset - 1;
 
-    /// <summary>-1 where there are no sequences.</summary>
+    /// <summary>The sequence number of the last record, or -1 if the batch has none.</summary>
     public int LastSequence => Header.Producer.LastSequence;
 
     public static InspectedBatch Of(RecordBatch batch, long position) => new(

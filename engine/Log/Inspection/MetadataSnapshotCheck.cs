@@ -6,20 +6,20 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Inspects a `.checkpoint` file of the metadata log (KIP-630): batches with ascending offsets, a header
-/// first, a footer last.
+/// Checks a metadata snapshot (`.checkpoint` file, KIP-630). Offsets must ascend, the first record must be a
+/// snapshot header and the last a snapshot footer.
 /// </summary>
 public sealed class MetadataSnapshotCheck(
     string file, long sizeBytes, FindingList findings, ByteBuffer scratch)
 {
     private readonly BatchWalk _walk = new(sizeBytes, Offset.Zero);
     private Offset _end;
-    private ControlRecordType? _last;    // of the control record read last; null behind other batches
-    private bool _isFirst = true;        // no header has been read
+    private ControlRecordType? _last;    // type of the last record; null if it was no control record
+    private bool _isFirst = true;        // the snapshot header has not been read yet
 
     public long Position => _walk.Position;
 
-    /// <summary>As <see cref="SegmentCheck.Next"/>.</summary>
+    /// <summary>Checks the next part of the file. See <see cref="SegmentCheck.Next"/>.</summary>
     public WalkStep Next(ReadOnlySpan<byte> window)
     {
         var position = _walk.Position;

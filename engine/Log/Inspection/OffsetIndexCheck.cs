@@ -1,12 +1,12 @@
 namespace Testbed.Log;
 
 /// <summary>
-/// Compares an offset index with the batches of its segment, which come by in order: each entry must be the
-/// beginning of a batch and its last offset.
+/// Compares an offset index with the batches of its segment, which the caller passes in order. Each entry
+/// must have the start position and the last offset of a batch.
 /// </summary>
 internal sealed class OffsetIndexCheck(OffsetIndex index, string file, FindingList findings)
 {
-    private int _next;    // entry that no batch has reached
+    private int _next;    // the next index entry to check
 
     public void OnBatch(in BatchSpan batch, long position)
     {
@@ -27,7 +27,8 @@ internal sealed class OffsetIndexCheck(OffsetIndex index, string file, FindingLi
     }
 
     /// <summary>
-    /// The sound part of the segment ends here. A crash may keep an entry and lose its batch.
+    /// Reports the entries beyond the last valid batch. If the segment was still being written they are only
+    /// notes, because a crash can keep an entry and lose its batch.
     /// </summary>
     public void OnEnd(bool isWritten) => PassBefore(long.MaxValue, isWritten);
 

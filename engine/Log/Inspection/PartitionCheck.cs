@@ -6,41 +6,41 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Inspects one partition's log: replays its batches, segment after segment, and compares everything else in
-/// the directory with that. Touches no file; whoever has them hands over their bytes. Changes nothing.
+/// Checks the files of one partition. Replays the batches segment by segment and compares the other files
+/// with the result. Does no I/O; the caller supplies the bytes.
 /// <code>
-/// every batch           checksum, records, offsets that only go up, leader epochs that never go back
-/// .index .timeindex     each entry is a batch's
-/// .txnindex             the aborted transactions whose markers are in the segment
-/// .snapshot             what replaying the log up to there leaves of the producers
-/// leader epochs         each batch is in the epoch that the checkpoint says
+/// every batch           valid CRC and records, increasing offsets, non-decreasing leader epochs
+/// .index .timeindex     each entry matches a batch
+/// .txnindex             lists the aborted transactions whose markers are in the segment
+/// .snapshot             matches the replayed producer state at its offset
+/// leader epochs         the checkpoint file matches the epoch of each batch
 /// </code>
-/// Compaction and deletion leave logs that no longer tell all of that. From the first gap or damage on, and
-/// where the beginning is gone without a snapshot, only contradictions count: see <see cref="SnapshotCheck"/>
-/// and <see cref="AbortedCheck"/>.
+/// The replay is incomplete after an offset gap or a corrupt batch, or if the start of the log was deleted
+/// without a snapshot. Only contradictions are reported then. See <see cref="SnapshotCheck"/> and
+/// <see cref="AbortedCheck"/>.
 /// </summary>
 public sealed class PartitionCheck
 {
     private readonly FindingList _findings;
     private readonly ByteBuffer _scratch;
     private readonly SnapshotCheck _snapshots;
-    private readonly List<AbortedTransaction> _aborted = [];    // by markers of the segment now read
+    private readonly List<AbortedTransaction> _aborted = [];    // found in the current segment
     private ProducerStates _producers = new();
-    private LeaderEpochs? _epochs;                              // null while no checkpoint can be compared
+    private LeaderEpochs? _epochs;                              // null without a valid checkpoint file
     private string _epochFile = "";
     private LeaderEpoch _epoch = LeaderEpoch.None;              // of the last batch
     private bool _hasBegun;
-    private bool _isExact = true;                               // replaying tells everything
+    private bool _isExact = true;                               // the replay has seen the full history
 
     private readonly Offset? _cleanedEnd;
 
     /// <param name="isClosedCleanly">Whether a broker has closed the log and not opened it since.</param>
     /// <param name="cleanedEnd">
-    /// Offsets below may be missing, for compaction has been there; null where that is not known.
+    /// The offset below which compaction may have left gaps, or null if unknown.
     /// </param>
     /// <param name="snapshots">The producer snapshots of the directory.</param>
-    /// <param name="findings">Gets what is found.</param>
-    /// <param name="scratch">For unpacked records.</param>
+    /// <param name="findings">Receives the findings.</param>
+    /// <param name="scratch">A buffer for decompressed records.</param>
     public PartitionCheck(
         bool isClosedCleanly,
         Offset? cleanedEnd,
@@ -57,12 +57,12 @@ public sealed class PartitionCheck
 
     public bool IsClosedCleanly { get; }
 
-    /// <summary>Exclusive end of the sound batches so far.</summary>
+    /// <summary>The exclusive end offset of the valid batches so far.</summary>
     public Offset EndOffset { get; private set; }
 
     public long BatchCount { get; private set; }
 
-    /// <summary>The leader epoch checkpoint's content; before the first segment.</summary>
+    /// <summary>Supplies the leader epoch checkpoint. Must be called before the first segment.</summary>
     public void UseEpochs(string file, string text)
     {
         _epochFile = file;
@@ -73,7 +73,7 @@ public sealed class PartitionCheck
         }
     }
 
-    /// <summary>The next segment, in order of offsets. The one before has been shown to its end.</summary>
+    /// <summary>Starts the next segment in offset order. The previous segment must be finished.</summary>
     public SegmentCheck Begin(SegmentInputs segment)
     {
         if (!_hasBegun)
@@ -104,7 +104,8 @@ public sealed class PartitionCheck
     }
 
     /// <summary>
-    /// The segment has been shown to its end; its index of aborted transactions as it is now, or null.
+    /// Called after the last batch of a segment, with the current content of its transaction index, or null
+    /// if it has none.
     /// </summary>
     public void FinishSegment(SegmentInputs segment, ReadOnlyMemory<byte>? aborted)
     {
@@ -113,7 +114,7 @@ public sealed class PartitionCheck
         check.Compare(segment.BaseOffset, aborted, _aborted);
     }
 
-    /// <summary>All segments have been shown.</summary>
+    /// <summary>Runs the final checks after the last segment.</summary>
     public void Finish()
     {
         _snapshots.Compare(EndOffset, _producers, _isExact);
@@ -128,7 +129,7 @@ public sealed class PartitionCheck
         }
     }
 
-    /// <summary>Bytes of the segment now read are damaged: batches are missing from the replay.</summary>
+    /// <summary>Called when corrupt bytes make the replay miss batches.</summary>
     internal void OnDamage() => _isExact = false;
 
     internal void OnBatch(
@@ -152,7 +153,7 @@ public sealed class PartitionCheck
             _aborted.Add(completed.ToAborted());
         }
         _producers.OnHighWatermark(batch.EndOffset);
-        _isExact &= _producers.Count < Limits.ProducersPerPartition;    // none was forgotten
+        _isExact &= _producers.Count < Limits.ProducersPerPartition;    // no producer was evicted
         EndOffset = batch.EndOffset;
     }
 
@@ -188,12 +189,13 @@ public sealed class PartitionCheck
     }
 
     /// <summary>
-    /// Deleting records moves up where the first epoch begins, while their batches may still be there.
+    /// Whether the batch is below the first epoch entry. DeleteRecords advances that entry while the deleted
+    /// batches may still be on disk.
     /// </summary>
     private bool IsBeforeEpochs(in StoredBatch batch) =>
         _epochs is { Starts.Count: > 0 } && batch.BaseOffset < _epochs.Starts[0].Start;
 
-    /// <summary>Where a log no longer begins at 0, the snapshot there has what came before.</summary>
+    /// <summary>Loads the initial producer state from a snapshot if the log starts above offset 0.</summary>
     private void Restore(SegmentInputs first)
     {
         if (first.BaseOffset == Offset.Zero)

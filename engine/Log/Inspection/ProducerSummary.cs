@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What of a producer both a snapshot and a replayed log must know; -1 is none.</summary>
+/// <summary>The producer fields compared between a snapshot and the replayed log. -1 means none.</summary>
 internal readonly record struct ProducerSummary(
     short Epoch, int LastSequence, long LastOffset, int CoordinatorEpoch, Offset? TransactionStart)
 {

@@ -6,8 +6,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Inspects one segment: its batches as they come by, and its indexes against them. Made by
-/// <see cref="PartitionCheck.Begin"/>, then shown the file piece by piece to its end.
+/// Checks the batches of one segment and compares its indexes with them. Get an instance from
+/// <see cref="PartitionCheck.Begin"/> and call <see cref="Next"/> until the file ends.
 /// </summary>
 public sealed class SegmentCheck
 {
@@ -16,9 +16,9 @@ public sealed class SegmentCheck
     private readonly FindingList _findings;
     private readonly ByteBuffer _scratch;
     private readonly BatchWalk _walk;
-    private readonly OffsetIndexCheck? _offsets;    // null when there is no index that can be one
+    private readonly OffsetIndexCheck? _offsets;    // null if the index is missing or invalid
     private readonly TimeIndexCheck? _times;
-    private DamageRegion? _damage;                  // behind the last sound batch
+    private DamageRegion? _damage;                  // corrupt bytes since the last valid batch
 
     internal SegmentCheck(
         PartitionCheck partition, SegmentInputs segment, FindingList findings, ByteBuffer scratch)
@@ -36,8 +36,8 @@ public sealed class SegmentCheck
     public long Position => _walk.Position;
 
     /// <summary>
-    /// Takes the next step through a window of the file that begins at <see cref="Position"/>; with End, the
-    /// segment has been inspected.
+    /// Checks the next batch or corrupt range. The window must hold the file's content from
+    /// <see cref="Position"/> on. Returns End when the segment is finished.
     /// </summary>
     public WalkStep Next(ReadOnlySpan<byte> window)
     {
@@ -64,7 +64,7 @@ public sealed class SegmentCheck
         return step;
     }
 
-    /// <summary>Whether the segment may be written to, or was when its node went down.</summary>
+    /// <summary>Whether the segment is open for writing, or was when its node crashed.</summary>
     private bool IsWritten => _segment.IsLast && !_partition.IsClosedCleanly;
 
     private void OnBatch(ReadOnlySpan<byte> bytes, long position)

@@ -3,10 +3,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A segment to be inspected: what is known before its batches are read.</summary>
-/// <param name="Name">Of its files without suffix, as findings name them.</param>
-/// <param name="BaseOffset">By its name.</param>
-/// <param name="SizeBytes">Of the `.log`, when it was looked at; after the indexes were read.</param>
+/// <summary>The name, size and indexes of a segment to inspect.</summary>
+/// <param name="Name">The file name without suffix, as it appears in findings.</param>
+/// <param name="BaseOffset">The base offset from the file name.</param>
+/// <param name="SizeBytes">The size of the `.log` file, measured after the indexes were read.</param>
 /// <param name="IsLast">Whether no other segment follows.</param>
 /// <param name="OffsetIndex">The whole `.index`; null when there is none.</param>
 /// <param name="TimeIndex">The whole `.timeindex`; null when there is none.</param>

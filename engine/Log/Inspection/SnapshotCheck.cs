@@ -5,20 +5,20 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Compares producer snapshots with what replaying the log up to their offsets leaves.
+/// Compares each producer snapshot with the state from replaying the log up to the snapshot's offset.
 /// <code>
-/// a producer is        where replaying tells everything      elsewhere
-/// in both              must be the same                      the log must not know something newer
-/// in the snapshot      is a contradiction                    was in what is gone
-/// in the log           was forgotten, being idle             was forgotten, being idle
+/// producer is in      replay saw the full history     replay is incomplete
+/// both                the states must be equal        the log's state must not be newer
+/// the snapshot only   a problem                       fine: its records were removed
+/// the log only        fine: it expired                fine: it expired
 /// </code>
-/// The older batches of a window, which Kafka does not keep, are not compared.
+/// Only a producer's last batch is compared, because Kafka's snapshots contain no earlier ones.
 /// </summary>
 internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings)
 {
-    private int _next;    // snapshot that has not been compared
+    private int _next;    // index of the next snapshot to compare
 
-    /// <summary>Compares the snapshots up to <paramref name="end"/>, where the replay stands.</summary>
+    /// <summary>Compares the snapshots up to <paramref name="end"/>, the current replay offset.</summary>
     public void Compare(Offset end, ProducerStates replayed, bool isExact)
     {
         while (_next < source.Offsets.Count && source.Offsets[_next] <= end)
@@ -27,7 +27,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
             _next++;
             if (TryRead(offset) is { } entries)
             {
-                // One inside a batch or a gap stands before what was replayed last.
+                // A snapshot inside a batch or gap is older than the replayed state, so it may differ.
                 Compare(source.NameOf(offset), entries, replayed, isExact && offset == end);
             }
         }
@@ -35,7 +35,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
 
     public bool Has(Offset offset) => source.Offsets.Contains(offset);
 
-    /// <summary>Snapshots of what is no longer in the log say nothing that could be compared.</summary>
+    /// <summary>Skips snapshots below the first segment, which have no batches to compare with.</summary>
     public void PassBefore(Offset start)
     {
         for (; _next < source.Offsets.Count && source.Offsets[_next] < start; _next++)
@@ -44,7 +44,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
         }
     }
 
-    /// <summary>Snapshots that lie beyond the log's end: opening the log removes them.</summary>
+    /// <summary>Reports snapshots above the log end offset. Opening the log deletes them.</summary>
     public void TellBeyond(Offset end, bool isClosedCleanly)
     {
         for (; _next < source.Offsets.Count; _next++)
@@ -56,7 +56,8 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
     }
 
     /// <summary>
-    /// The entries of one snapshot; null when it has gone or cannot be read, which is told.
+    /// Returns a snapshot's entries, or null if it is missing or invalid. An invalid snapshot is reported as
+    /// a problem.
     /// </summary>
     public IReadOnlyList<ProducerSnapshotEntry>? TryRead(Offset offset)
     {
@@ -91,7 +92,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
     {
         var here = Said(entry);
         var there = Said(state);
-        // A producer that was forgotten and came back has lost its coordinator's epoch.
+        // A producer that expired and then wrote again has lost its coordinator epoch.
         var isSame = here == there || here == there with { CoordinatorEpoch = -1 };
         var isNewer = here.LastOffset >= there.LastOffset || here.Epoch > there.Epoch;
         var isFine = isExact ? isSame : isNewer;

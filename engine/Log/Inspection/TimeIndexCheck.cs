@@ -3,12 +3,12 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Compares a time index with the batches of its segment, which come by in order: each entry must be the
-/// largest timestamp so far and a batch that has it.
+/// Compares a time index with the batches of its segment, which the caller passes in order. Each entry must
+/// have the largest timestamp so far and point to the batch with that timestamp.
 /// </summary>
 internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList findings)
 {
-    private int _next;                      // entry that no batch has reached
+    private int _next;                      // the next index entry to check
     private long _maxTimestampMs = -1;      // of the batches so far
 
     public void OnBatch(in BatchSpan batch)
@@ -33,8 +33,9 @@ internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList f
     }
 
     /// <summary>
-    /// The sound part of the segment ends here. A crash may keep an entry and lose its batch; a segment that
-    /// is not written to any more has an entry of its latest record.
+    /// Called after the last valid batch. If the segment was still being written, leftover entries are only
+    /// notes, because a crash can keep an entry and lose its batch. Any other segment must have an entry for
+    /// its largest timestamp.
     /// </summary>
     public void OnEnd(bool isWritten)
     {

@@ -1,18 +1,18 @@
 namespace Testbed.Log;
 
-/// <summary>What a <see cref="BatchWalk"/> has come to.</summary>
+/// <summary>The kind of data that a <see cref="BatchWalk"/> found at its position.</summary>
 public enum WalkKind
 {
-    /// <summary>A whole batch of format 2 with the right checksum.</summary>
+    /// <summary>A complete batch of format 2 with a valid CRC.</summary>
     Batch,
 
-    /// <summary>What looks like a batch; its checksum is wrong.</summary>
+    /// <summary>A batch with a plausible header but a wrong CRC.</summary>
     DamagedBatch,
 
-    /// <summary>Bytes that are no batch; a sound one may follow.</summary>
+    /// <summary>Bytes that are not a batch. A valid batch may follow.</summary>
     NoBatch,
 
-    /// <summary>More bytes are needed to tell.</summary>
+    /// <summary>The window is too short to decide.</summary>
     NeedMore,
 
     /// <summary>The file's end.</summary>

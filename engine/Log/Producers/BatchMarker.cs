@@ -3,14 +3,14 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>What a control batch says about its producer's transaction (KIP-98).</summary>
+/// <summary>A transaction marker, read from a control batch (KIP-98).</summary>
 /// <param name="Type">Commit or Abort.</param>
 /// <param name="CoordinatorEpoch">Leader epoch of the coordinator that wrote it.</param>
 public readonly record struct BatchMarker(ControlRecordType Type, int CoordinatorEpoch)
 {
     /// <summary>
-    /// Reads the marker of a whole batch. False when the batch ends no transaction: it is no control batch,
-    /// or one of another kind, or its marker has been compacted away and only the header is left.
+    /// Reads the marker from a complete batch. Returns false for a data batch, for another kind of control
+    /// batch, and for a batch that compaction has emptied.
     /// </summary>
     public static bool TryRead(ReadOnlySpan<byte> batch, out BatchMarker marker)
     {

@@ -1,13 +1,13 @@
 namespace Testbed.Log;
 
-/// <summary>What may become of a transaction marker, by the epochs it carries.</summary>
+/// <summary>The result of checking a transaction marker's producer epoch and coordinator epoch.</summary>
 public enum MarkerVerdict
 {
     Append,
 
-    /// <summary>The producer has a newer epoch here (INVALID_PRODUCER_EPOCH).</summary>
+    /// <summary>The partition has seen a newer producer epoch (INVALID_PRODUCER_EPOCH).</summary>
     StaleProducerEpoch,
 
-    /// <summary>A newer coordinator has written here (TRANSACTION_COORDINATOR_FENCED).</summary>
+    /// <summary>The partition has seen a newer coordinator epoch (TRANSACTION_COORDINATOR_FENCED).</summary>
     CoordinatorFenced,
 }

@@ -6,21 +6,21 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The content of a `.snapshot` file: the producers' state at the offset that the file is named after, so
-/// that a log need not be replayed from its beginning.
+/// Formats and parses `.snapshot` files. A snapshot holds the producer state at the offset in its file name,
+/// so that recovery need not replay the whole log.
 /// <code>
 ///   0  2  version, 1
-///   2  4  CRC-32C of everything behind it
-///   6  4  count of producers
-///  10     a row of 46 bytes for each, by ascending id: see SnapshotRow
-///         and behind Kafka's part, where it does not tell everything:
+///   2  4  CRC-32C of all following bytes
+///   6  4  number of producers
+///  10     46 bytes per producer, by ascending id: see SnapshotRow
+/// extension, present only if there are batches that Kafka's format cannot store:
 ///      4  magic, "TBW1"
-///      4  count of batches
-///         a row of 40 bytes for each: see SnapshotBatchRow
+///      4  number of batches
+///         40 bytes per batch: see SnapshotBatchRow
 /// </code>
-/// Kafka keeps each producer's last batch only: a repetition of an older one is then no longer known after a
-/// restart. The section behind keeps the others; Kafka's reader checks it with the checksum and passes over.
-/// A section with another magic is refused, and the log replayed: nothing is half understood.
+/// Kafka stores only each producer's last batch, so after a restart it does not detect a retry of an earlier
+/// batch. The extension stores the other batches. Kafka includes it in the CRC check and otherwise ignores
+/// it. An extension with an unknown magic invalidates the whole snapshot, and the log is replayed.
 /// </summary>
 public static class ProducerSnapshot
 {
@@ -30,7 +30,7 @@ public static class ProducerSnapshot
     private const int SectionMagic = 0x54425731;
     private const int SectionHeadBytes = 8;
 
-    /// <summary>The file for the state as it is now.</summary>
+    /// <summary>Serializes the current producer state.</summary>
     public static byte[] Format(ProducerStates states)
     {
         var more = new List<SnapshotBatchRow>();
@@ -54,8 +54,8 @@ public static class ProducerSnapshot
     }
 
     /// <summary>
-    /// Reads the file of the snapshot at <paramref name="end"/>. False, with a problem in words, when it is
-    /// not one or says what cannot be; the log is then replayed instead.
+    /// Parses the snapshot taken at <paramref name="end"/>. Returns false and an error message if the file is
+    /// malformed or inconsistent; the log is then replayed instead.
     /// </summary>
     public static bool TryParse(
         ReadOnlySpan<byte> file,
@@ -80,7 +80,7 @@ public static class ProducerSnapshot
         return true;
     }
 
-    /// <summary>The remembered batches that the row does not tell exactly.</summary>
+    /// <summary>Collects the producer's recent batches that cannot be restored from its row.</summary>
     private static void AddBatchesBesides(
         in SnapshotRow row, ProducerState state, List<SnapshotBatchRow> more)
     {

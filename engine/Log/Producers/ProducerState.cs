@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What one partition remembers of one producer: its epoch, its last five batches, as many as a producer may
-/// have in flight (KIP-98), and its open transaction. The oldest batch leaves when a sixth comes; all leave
-/// when the epoch changes. A producer that is known by markers alone has no batches.
+/// The state of one producer in one partition: its epoch, its open transaction and its last five batches.
+/// Five is the most that a producer may have in flight (KIP-98). An epoch change clears the batches. A
+/// producer for which the log has only markers has no batches.
 /// </summary>
 public sealed class ProducerState
 {
@@ -26,26 +26,24 @@ public sealed class ProducerState
 
     public short Epoch { get; private set; } = -1;
 
-    /// <summary>Of the coordinator that wrote the producer's last marker; -1 before the first.</summary>
+    /// <summary>The coordinator epoch of the producer's last marker, or -1 if there was none.</summary>
     public int CoordinatorEpoch { get; private set; } = -1;
 
     /// <summary>Offset of the first record of the open transaction; null while there is none.</summary>
     public Offset? CurrentTransactionStart { get; private set; }
 
-    /// <summary>Largest timestamp of the last batch, or the last marker's; in milliseconds.</summary>
+    /// <summary>The max timestamp of the last batch or marker, in milliseconds.</summary>
     public long LastTimestampMs { get; private set; } = -1;
 
     public int BatchCount => _count;
 
-    /// <summary>When it appended last; when the log was opened, if that was before.</summary>
+    /// <summary>The time of the last append, or the time the log was opened if that is later.</summary>
     public Instant LastHeard { get; internal set; }
 
-    /// <summary>
-    /// Among the partition's producers, longest idle first; in no list during a transaction.
-    /// </summary>
+    /// <summary>The node in the partition's expiration list. Unlinked while a transaction is open.</summary>
     internal LinkedListNode<ProducerState> Place { get; }
 
-    /// <summary>The batch appended last; there is one.</summary>
+    /// <summary>The most recent batch. Requires at least one batch.</summary>
     public RecentBatch Last
     {
         get
@@ -55,7 +53,7 @@ public sealed class ProducerState
         }
     }
 
-    /// <summary>The batches remembered, oldest first, from 0.</summary>
+    /// <summary>Returns one of the recent batches. Index 0 is the oldest.</summary>
     public RecentBatch BatchAt(int index)
     {
         Invariant.Assert(index >= 0);
@@ -80,7 +78,8 @@ public sealed class ProducerState
     }
 
     /// <summary>
-    /// Without batches that end behind <paramref name="end"/>, and without its transaction.
+    /// Returns a copy of the state without the open transaction and without batches that end above
+    /// <paramref name="end"/>.
     /// </summary>
     public ProducerSnapshotEntry Below(Offset end)
     {
@@ -99,8 +98,8 @@ public sealed class ProducerState
     }
 
     /// <summary>
-    /// A batch of this epoch is in the log. Another epoch forgets the batches of the one before; a log that
-    /// is replayed is believed.
+    /// Records an appended or replayed batch without validating it. A different epoch clears the earlier
+    /// batches.
     /// </summary>
     public void OnAppended(short epoch, in RecentBatch batch)
     {
@@ -114,14 +113,14 @@ public sealed class ProducerState
         LastTimestampMs = batch.TimestampMs;
     }
 
-    /// <summary>A transaction begins with the record at this offset; none is open.</summary>
+    /// <summary>Opens a transaction at this offset. No transaction may be open.</summary>
     internal void BeginTransaction(Offset first)
     {
         Invariant.Assert(CurrentTransactionStart is null);
         CurrentTransactionStart = first;
     }
 
-    /// <summary>A marker of this epoch is in the log: no transaction is open afterwards.</summary>
+    /// <summary>Records a transaction marker, which closes any open transaction.</summary>
     internal void OnMarker(short epoch, int coordinatorEpoch, long timestampMs)
     {
         BecomeOfEpoch(epoch);
@@ -130,7 +129,7 @@ public sealed class ProducerState
         LastTimestampMs = timestampMs;
     }
 
-    /// <summary>What a snapshot says besides the batches, which it has given one by one.</summary>
+    /// <summary>Restores the remaining fields of a snapshot entry after its batches were added.</summary>
     internal void Restore(short epoch, int coordinatorEpoch, long lastTimestampMs)
     {
         BecomeOfEpoch(epoch);

@@ -6,22 +6,22 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// The idempotent producers of one partition (KIP-98, KIP-360) and their transactions. Replaying the log's
-/// batches into an empty one gives the same state, except for producers that have been forgotten meanwhile:
-/// those that are idle for producer.id.expiration.ms, and the longest idle where there are too many. A
-/// producer with an open transaction is never forgotten.
+/// The state of the idempotent and transactional producers of one partition (KIP-98, KIP-360). Replaying the
+/// log gives the same state, except for removed producers. A producer is removed after
+/// producer.id.expiration.ms without an append, or when there are too many and it has been idle longest. A
+/// producer with an open transaction is never removed.
 /// <code>
-/// transaction    begun by                        ended by
-/// open           a transactional batch           a marker
-/// undecided      a marker                        the high watermark behind the marker
+/// transaction is   from                            until
+/// open             its first transactional batch   its marker
+/// undecided        its marker                      the high watermark passes the marker
 /// </code>
-/// Records of both kinds, and all behind the oldest, are unstable: read_committed does not see them.
+/// All records from the start of the oldest such transaction on are hidden from read_committed consumers.
 /// </summary>
 public sealed class ProducerStates
 {
     private readonly SortedDictionary<long, ProducerState> _byId = [];
     private readonly LinkedList<ProducerState> _byIdleness = new();    // longest idle first
-    private readonly TransactionBounds _transactions = new();          // their producers are in no list
+    private readonly TransactionBounds _transactions = new();          // open and undecided transactions
 
     public int Count => _byId.Count;
 
@@ -39,23 +39,22 @@ public sealed class ProducerStates
     public Offset? FirstUnstableOffset => _transactions.FirstUnstable;
 
     /// <summary>
-    /// The last stable offset: records below are readable by read_committed, because every transaction below
-    /// is decided and below the high watermark (KIP-98).
+    /// Returns the last stable offset, the read limit for read_committed consumers. It is at most the high
+    /// watermark, and every transaction below it is decided (KIP-98).
     /// </summary>
     public static Offset LastStableOffset(Offset highWatermark, Offset? firstOpen, Offset? firstUndecided) =>
         Offset.Min(highWatermark, Offset.Min(firstOpen ?? highWatermark, firstUndecided ?? highWatermark));
 
-    /// <summary>The same by the transactions here.</summary>
+    /// <summary>Returns the last stable offset of this partition.</summary>
     public Offset LastStableOffset(Offset highWatermark) =>
         LastStableOffset(highWatermark, _transactions.FirstOpen, _transactions.FirstUndecided);
 
-    /// <summary>What is known of a producer; null when nothing is.</summary>
+    /// <summary>Returns the producer's state, or null if the producer is unknown.</summary>
     public ProducerState? Find(ProducerId id) => _byId.GetValueOrDefault(id.Value);
 
     /// <summary>
-    /// Forgets the producers that have appended nothing for <paramref name="idleMs"/>. Monotonic time of this
-    /// node decides, never a record's timestamp, which is the client's: a producer of old records may still
-    /// repeat them.
+    /// Removes the producers that have not appended for <paramref name="idleMs"/>. Uses the node's monotonic
+    /// clock, not record timestamps, because a producer that sends old timestamps may still retry.
     /// </summary>
     public void Expire(Instant now, long idleMs)
     {
@@ -65,14 +64,14 @@ public sealed class ProducerStates
         }
     }
 
-    /// <summary>Completed transactions below the high watermark are decided for good.</summary>
+    /// <summary>Marks the transactions whose marker is below the high watermark as decided.</summary>
     public void OnHighWatermark(Offset highWatermark) =>
         _transactions.OnHighWatermark(highWatermark);
 
     /// <summary>
-    /// Decides on a batch before it is appended. An unknown producer may begin anywhere: its state may have
-    /// expired. A newer epoch begins at sequence 0, also where a marker has brought it; within an epoch each
-    /// batch continues the last or repeats one of the last five.
+    /// Checks a batch's producer epoch and sequence before the append. An unknown producer may start at any
+    /// sequence, because its state may have expired. A new epoch must start at sequence 0, even if a marker
+    /// introduced it. Within an epoch, a batch must follow the last batch or duplicate one of the last five.
     /// </summary>
     public SequenceVerdict CanAppend(in SequencedBatch batch)
     {
@@ -96,10 +95,10 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// Decides on a marker before the leader appends it. An older producer epoch or coordinator epoch is a
-    /// late one of somebody who has been replaced. With transaction version 2 every end of a transaction has
-    /// an epoch of its own (KIP-890, KIP-1228): the marker's must be newer than the producer's; the same one
-    /// is a repetition, which is good while no transaction is open.
+    /// Checks a transaction marker before the leader appends it. An older producer epoch or coordinator epoch
+    /// means that the sender has been fenced. With transaction version 2, every commit or abort bumps the
+    /// producer epoch (KIP-890, KIP-1228). A marker with the current epoch is then a retry, and is accepted
+    /// only while no transaction is open.
     /// </summary>
     public MarkerVerdict CanAppendMarker(
         ProducerId id, short producerEpoch, int coordinatorEpoch, short transactionVersion)
@@ -121,12 +120,12 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// A batch is in the log: appended, replicated or found when the log was opened. The one way in, so that
-    /// replay and append cannot differ. Times never go back from one call to the next.
+    /// Updates the state for a batch in the log. Leader appends, follower appends and recovery all use this
+    /// method, so that they produce the same state.
     /// </summary>
     /// <param name="batch">The header of <paramref name="bytes"/>.</param>
-    /// <param name="bytes">The whole batch: a marker is told by its record.</param>
-    /// <param name="now">Monotonic time of this node.</param>
+    /// <param name="bytes">The whole batch, needed to read the record of a marker.</param>
+    /// <param name="now">The node's monotonic time. Must not decrease between calls.</param>
     /// <returns>The transaction that the batch has ended, if any.</returns>
     public CompletedTransaction? OnAppended(in StoredBatch batch, ReadOnlySpan<byte> bytes, Instant now)
     {
@@ -152,8 +151,8 @@ public sealed class ProducerStates
             {
                 return null;
             }
-            // Compaction has emptied the marker, after all records of its transaction. An older snapshot may
-            // say that the transaction is open.
+            // Compaction emptied this marker after removing all records of its transaction. Still end the
+            // transaction, because an older snapshot may list it as open.
             marker = new BatchMarker(
                 ControlRecordType.Commit, Find(producer.ProducerId)?.CoordinatorEpoch ?? -1);
         }
@@ -168,8 +167,8 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// A data batch is in the log at <paramref name="offset"/>, <paramref name="endOffset"/> exclusive. A
-    /// transactional one begins a transaction there unless one is open.
+    /// Records a data batch at [<paramref name="offset"/>, <paramref name="endOffset"/>). A transactional
+    /// batch opens a transaction unless one is already open.
     /// </summary>
     public void OnAppended(
         in SequencedBatch batch,
@@ -195,15 +194,17 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// A marker is in the log: the producer's transaction, if one is open, has ended. A newer producer epoch
-    /// takes the place of the one known, and the next sequence is 0.
+    /// Records a marker, which ends the producer's open transaction, if any. If the marker has a newer
+    /// producer epoch, that epoch becomes current and the next sequence is 0.
     /// </summary>
-    /// <param name="id">Whose transaction.</param>
-    /// <param name="producerEpoch">The marker's, which may be newer than the records'.</param>
+    /// <param name="id">The producer id.</param>
+    /// <param name="producerEpoch">
+    /// The marker's producer epoch, which may be newer than that of the data.
+    /// </param>
     /// <param name="type">Commit or Abort.</param>
-    /// <param name="coordinatorEpoch">Of the coordinator that wrote it.</param>
-    /// <param name="markerOffset">Where it is.</param>
-    /// <param name="timestampMs">The marker's.</param>
+    /// <param name="coordinatorEpoch">The epoch of the coordinator that wrote the marker.</param>
+    /// <param name="markerOffset">The offset of the marker.</param>
+    /// <param name="timestampMs">The timestamp of the marker.</param>
     /// <param name="now">Monotonic time of this node.</param>
     /// <returns>The transaction; null when the producer had none open.</returns>
     public CompletedTransaction? OnMarker(
@@ -228,8 +229,8 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// The state that a snapshot has kept, before the batches behind it are replayed. Of producers that are
-    /// too many, those with the oldest timestamps are forgotten.
+    /// Creates the state from snapshot entries. If there are too many producers, those with the oldest
+    /// timestamps are dropped.
     /// </summary>
     public static ProducerStates Restore(IReadOnlyList<ProducerSnapshotEntry> entries, Instant now)
     {
@@ -246,8 +247,9 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// The state with which a log begins at <paramref name="end"/>: without batches that lie behind, and
-    /// producers of which no other is known. Of an open transaction the log has only what is still to come.
+    /// Returns the state for an empty log that starts at <paramref name="end"/>. Drops the batches above that
+    /// offset, and the producers that had no other batches. Also drops open transactions, because the log
+    /// will contain only their future records.
     /// </summary>
     public ProducerStates Below(Offset end, Instant now)
     {
@@ -285,7 +287,10 @@ public sealed class ProducerStates
         _transactions.Begin(first);
     }
 
-    /// <summary>The producer, made if it is new, and out of the list of idle ones until it settles.</summary>
+    /// <summary>
+    /// Gets or creates a producer and updates its last append time. Unlinks it from the expiration list until
+    /// <see cref="Settle"/> is called.
+    /// </summary>
     private ProducerState Hear(ProducerId id, Instant now)
     {
         Invariant.Assert(!id.IsNone);
@@ -303,7 +308,10 @@ public sealed class ProducerStates
         return state;
     }
 
-    /// <summary>Back into the list of idle ones, unless its transaction keeps it out.</summary>
+    /// <summary>
+    /// Moves the producer to the end of the expiration list unless it has an open transaction. Evicts the
+    /// longest idle producer if there are too many.
+    /// </summary>
     private void Settle(ProducerState state)
     {
         if (state.CurrentTransactionStart is null)

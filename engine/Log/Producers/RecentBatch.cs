@@ -2,6 +2,6 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>One of a producer's last batches: sequences, the offsets they got, and the timestamp.</summary>
+/// <summary>The sequences, offsets and timestamp of a recent batch, kept to detect duplicates.</summary>
 public readonly record struct RecentBatch(
     int FirstSequence, int LastSequence, Offset BaseOffset, Offset EndOffset, long TimestampMs);

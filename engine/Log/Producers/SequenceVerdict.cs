@@ -1,6 +1,6 @@
 namespace Testbed.Log;
 
-/// <summary>What <see cref="ProducerStates.CanAppend"/> says of a batch.</summary>
+/// <summary>The result of <see cref="ProducerStates.CanAppend"/>.</summary>
 /// <param name="Kind">The decision.</param>
-/// <param name="Known">The batch stored before; only for a duplicate.</param>
+/// <param name="Known">The original batch. Set only for a duplicate.</param>
 public readonly record struct SequenceVerdict(SequenceVerdictKind Kind, RecentBatch Known = default);

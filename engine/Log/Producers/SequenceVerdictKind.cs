@@ -1,17 +1,17 @@
 namespace Testbed.Log;
 
-/// <summary>What may become of a batch by its producer's sequence numbers.</summary>
+/// <summary>The outcome of checking a batch's producer epoch and sequence numbers.</summary>
 public enum SequenceVerdictKind
 {
-    /// <summary>It is the next one, or nothing is known that speaks against it.</summary>
+    /// <summary>The batch has the next sequence, or there is no producer state to check against.</summary>
     Append,
 
-    /// <summary>It was stored before: answer success with the offset it got then.</summary>
+    /// <summary>The batch is already in the log. Respond with success and its original offset.</summary>
     Duplicate,
 
-    /// <summary>Records are missing before it (OUT_OF_ORDER_SEQUENCE_NUMBER).</summary>
+    /// <summary>The batch does not have the next sequence (OUT_OF_ORDER_SEQUENCE_NUMBER).</summary>
     OutOfOrder,
 
-    /// <summary>A newer producer with this id has written here (INVALID_PRODUCER_EPOCH).</summary>
+    /// <summary>The partition has seen a newer epoch of this producer (INVALID_PRODUCER_EPOCH).</summary>
     StaleEpoch,
 }

@@ -3,7 +3,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Puts together what the two parts of a snapshot say of each producer.</summary>
+/// <summary>
+/// Combines the producer rows of a snapshot with the batches in its extension. See
+/// <see cref="ProducerSnapshot"/> for the format.
+/// </summary>
 internal sealed class SnapshotAssembly
 {
     private readonly List<SnapshotRow> _rows;
@@ -23,12 +26,12 @@ internal sealed class SnapshotAssembly
         }
     }
 
-    /// <summary>No producer is there twice, and no two open transactions begin together.</summary>
+    /// <summary>Whether all producer ids and all start offsets of open transactions are unique.</summary>
     public bool IsConsistent { get; }
 
     /// <summary>
-    /// Takes a batch of the second part. False when there is no such producer, or the batch cannot be one of
-    /// its five: they come oldest first, one behind the other, below the snapshot's offset.
+    /// Adds a batch from the extension. Returns false if the producer is unknown or already has five batches.
+    /// Also returns false unless the batch is above the previous one and below the snapshot's offset.
     /// </summary>
     public bool TryAdd(in SnapshotBatchRow row)
     {

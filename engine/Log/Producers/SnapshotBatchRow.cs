@@ -5,9 +5,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One more remembered batch in the section behind Kafka's part of a snapshot.
+/// One recent batch in the extension that follows the Kafka format in a <see cref="ProducerSnapshot"/>.
 /// <code>
-/// 40 bytes, highest byte first
+/// 40 bytes, big-endian
 ///   0  8  producer id
 ///   8  4  first sequence
 ///  12  4  last sequence

@@ -5,9 +5,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One producer in a snapshot file, as Kafka writes it: only its last batch. Numbers as they stand there.
+/// The raw fields of one producer in a snapshot file. The Kafka format stores only the last batch.
 /// <code>
-/// 46 bytes, highest byte first
+/// 46 bytes, big-endian
 ///   0  8  producer id
 ///   8  2  producer epoch
 ///  10  4  last sequence             -1: no batch
@@ -69,8 +69,8 @@ internal readonly record struct SnapshotRow(
     }
 
     /// <summary>
-    /// What the row tells of the last batch, which there is: the first sequence by the count of offsets, the
-    /// timestamp as the producer's last.
+    /// Reconstructs the producer's last batch, which must exist. Derives the first sequence from the offset
+    /// delta and uses the producer's last timestamp.
     /// </summary>
     public RecentBatch LastBatch()
     {
@@ -84,7 +84,8 @@ internal readonly record struct SnapshotRow(
     }
 
     /// <summary>
-    /// What cannot be in a row of a snapshot taken at <paramref name="end"/>; empty if all can.
+    /// Validates the row for a snapshot taken at <paramref name="end"/>. Returns an error message, or an
+    /// empty string.
     /// </summary>
     public string ProblemBelow(Offset end)
     {

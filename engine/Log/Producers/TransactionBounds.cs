@@ -4,13 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Where the partition's transactions begin that are open, or ended and not yet below the high watermark.
-/// Records behind the oldest of them are unstable (KIP-98). Every question costs the logarithm of their
-/// count.
+/// Tracks the start offsets of a partition's transactions that are open, or whose marker is not yet below the
+/// high watermark. The lowest of them is the first unstable offset (KIP-98). Lookups take O(log n).
 /// </summary>
 internal sealed class TransactionBounds
 {
-    private readonly SortedSet<long> _open = [];    // first offsets; no two are the same
+    private readonly SortedSet<long> _open = [];    // first offsets, all distinct
     private readonly UndecidedTransactions _undecided = new();
 
     public int OpenCount => _open.Count;

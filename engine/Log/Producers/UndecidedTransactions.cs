@@ -4,15 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Transactions that a marker has ended while the marker is not below the high watermark yet: a new leader
-/// may not have it, so their records are not stable. Markers come in ascending order.
+/// The transactions whose marker is not yet below the high watermark. Their records are unstable, because a
+/// new leader may not have the marker. Transactions must be added in marker order.
 /// </summary>
 internal sealed class UndecidedTransactions
 {
     private readonly Queue<CompletedTransaction> _byMarker = new();
-    private readonly SortedSet<long> _firsts = [];    // of the same transactions
+    private readonly SortedSet<long> _firsts = [];    // first offsets of the transactions in _byMarker
 
-    /// <summary>First offset of the oldest one.</summary>
+    /// <summary>The lowest first offset of these transactions, or null if there are none.</summary>
     public Offset? First => _firsts.Count == 0 ? null : new Offset(_firsts.Min);
 
     public void Add(in CompletedTransaction completed)
@@ -22,7 +22,7 @@ internal sealed class UndecidedTransactions
         _byMarker.Enqueue(completed);
     }
 
-    /// <summary>Forgets those whose marker is below the high watermark.</summary>
+    /// <summary>Removes the transactions whose marker is below the high watermark.</summary>
     public void OnHighWatermark(Offset highWatermark)
     {
         while (_byMarker.TryPeek(out var oldest) && oldest.Last < highWatermark)

@@ -7,9 +7,9 @@ namespace Testbed.Log;
 internal sealed class AbortedSearch(LogStore store, SegmentLoader loader)
 {
     /// <summary>
-    /// A transaction's marker, which has its entry, lies behind its records: so segments are looked through
-    /// from the range's beginning until an entry says that nothing before the range's end was open any more.
-    /// Null when an index cannot be read.
+    /// A transaction is indexed in the segment of its marker, which may be above the range. The search
+    /// therefore continues until an entry's last stable offset reaches <paramref name="end"/>. Returns null
+    /// if an index is unreadable.
     /// </summary>
     public async EngineTask<List<AbortedTransaction>?> Find(Offset from, Offset end)
     {

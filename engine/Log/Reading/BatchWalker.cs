@@ -4,35 +4,35 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Reads the headers of consecutive batches of a file, in pieces. Recovery has checked the file, but bytes
-/// may have changed since: a size that cannot be ends the walk. The walker must be released.
+/// Reads the headers of consecutive batches from a file through a buffer. Stops at an invalid batch size,
+/// because the file may have been corrupted since recovery. The caller must call <see cref="Release"/>.
 /// </summary>
 internal sealed class BatchWalker(
     IShard shard, IDisk disk, IFile file, int position, int pieceBytes = BatchWalker.ShortPieceBytes)
 {
-    /// <summary>For a walk to one batch.</summary>
+    /// <summary>The buffer size for finding a single batch.</summary>
     public const int ShortPieceBytes = 4096;
 
-    /// <summary>For a walk over a whole segment.</summary>
+    /// <summary>The buffer size for scanning a whole segment.</summary>
     public const int LongPieceBytes = 64 * 1024;
 
     private Lease _piece = shard.Buffers.Rent(pieceBytes);
     private long _pieceStart = -1;
     private int _pieceCount;
 
-    /// <summary>Where the batch after the ones walked begins.</summary>
+    /// <summary>The file position of the current batch.</summary>
     public int Position { get; private set; } = position;
 
-    /// <summary>What came of the last read; Failed too when it has shown what no batch can be.</summary>
+    /// <summary>The status of the last read. Also Failed if a batch had an invalid size.</summary>
     public IoStatus Status { get; private set; }
 
-    /// <summary>The disk itself has given what it was asked for so far.</summary>
+    /// <summary>True if all disk reads succeeded. Distinguishes corrupt data from I/O errors.</summary>
     public bool HasRead { get; private set; } = true;
 
     /// <summary>
-    /// The header of the batch at <see cref="Position"/>, which must lie below
-    /// <paramref name="endPosition"/>, the end of what is written. Null when the file cannot be read or no
-    /// batch can be there; then <see cref="Status"/> says why.
+    /// Reads the header at <see cref="Position"/>, which must be below <paramref name="endPosition"/>, the
+    /// end of the written data. Returns null and sets <see cref="Status"/> if the read fails or the batch
+    /// size is invalid.
     /// </summary>
     public async EngineTask<StoredBatch?> Peek(int endPosition)
     {
@@ -51,15 +51,14 @@ internal sealed class BatchWalker(
     }
 
     /// <summary>
-    /// All bytes of the batch that was peeked at, until the next call; empty when they cannot be read.
+    /// Returns the bytes of the current batch, valid until the next call. Empty if the read fails.
     /// </summary>
     public async EngineTask<ReadOnlyMemory<byte>> Bytes(StoredBatch batch) => await Have(batch.SizeBytes)
         ? _piece.Memory.Slice((int)(Position - _pieceStart), batch.SizeBytes)
         : default(ReadOnlyMemory<byte>);
 
     /// <summary>
-    /// Max timestamp of the first batch of a file, in milliseconds; -1 when there is none, or it cannot be
-    /// read.
+    /// Returns the max timestamp of the file's first batch, or -1 if the file is empty or unreadable.
     /// </summary>
     public static async EngineTask<(IoStatus Status, long Ms)> FirstTimestamp(
         IShard shard, IDisk disk, IFile file, int sizeBytes)

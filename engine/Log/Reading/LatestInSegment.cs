@@ -6,19 +6,19 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// The largest timestamp of a part of a segment. Of a whole one, and of its beginning, the index knows it;
-/// the rest is read.
+/// Finds the largest timestamp in an offset range of a segment. Uses the time index if the range includes the
+/// start of the segment, and scans the batches that the index does not cover.
 /// </summary>
 /// <remarks>
-/// Index and headers also count batches that compaction has emptied, whose time is that of no record any
-/// more. With <paramref name="isExact"/> only records count, and all of them are read.
+/// The index and the batch headers may hold timestamps of records that compaction has removed. With
+/// <paramref name="isExact"/>, the search reads the records and uses only their timestamps.
 /// </remarks>
 internal sealed class LatestInSegment(
     IShard shard, LogStore store, SegmentLoader loader, bool isExact = false)
 {
     /// <summary>
-    /// Of the records of a loaded segment in [<paramref name="start"/>, <paramref name="bound"/>), in
-    /// milliseconds; -1 when there is none, or none has a timestamp.
+    /// Returns the largest timestamp in [<paramref name="start"/>, <paramref name="bound"/>) of a loaded
+    /// segment, or -1 if there is none.
     /// </summary>
     public async EngineTask<(IoStatus Status, long LatestMs)> In(Segment segment, Offset start, Offset bound)
     {
@@ -36,7 +36,8 @@ internal sealed class LatestInSegment(
         {
             return (status, -1);
         }
-        // Where an offset entry was made, the time index knows the latest up to and with its batch.
+        // For each offset index entry, the time index has the largest timestamp up to and including that
+        // batch.
         var latestMs = isFromBeginning && near.Position > 0
             ? segment.Indexes!.Times.FloorByOffset(near.Offset).MaxTimestampMs
             : -1;
@@ -74,7 +75,7 @@ internal sealed class LatestInSegment(
         return (status, latestMs);
     }
 
-    /// <summary>Of a batch that only a part of counts, if its checksum vouches for it.</summary>
+    /// <summary>Returns the largest timestamp of the batch's records in range; -1 for a bad CRC.</summary>
     private long Latest(ReadOnlyMemory<byte> bytes, Offset start, Offset bound)
     {
         if (!BatchCheck.IsBatch(bytes.Span))

@@ -3,23 +3,26 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Finds the bytes of whole batches for a fetch. A reader that follows the log begins at a known batch; one
-/// that goes on where it has read before costs the header of the batch behind; any other a few kilobytes of
-/// headers. What this process has neither written nor seen before is checked.
+/// Finds the file range of complete batches for a fetch. A fetch near the log end starts at a cached batch
+/// position. A sequential reader costs one extra header read per fetch, which caches its next position. Any
+/// other fetch uses the index and scans a few kilobytes. <see cref="SliceCheck"/> validates the batches that
+/// this process has neither written nor checked before.
 /// </summary>
 internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, SegmentLoader loader)
 {
     /// <summary>
-    /// Below this limit answers are cut at the exact batch, above it at the index entry before the limit.
+    /// With a smaller byte limit, a slice ends at the last batch that fits. With a larger limit it may end at
+    /// the last index entry that fits, which avoids reading the headers.
     /// </summary>
     private const int ExactCutBytes = 16 * 1024;
 
     private readonly SliceCheck _check = new(shard, log);
 
     /// <summary>
-    /// The batches from the one that holds <paramref name="from"/> on, as many whole ones as fit into
-    /// <paramref name="maxBytes"/>, all below <paramref name="bound"/>, from one segment. With
-    /// <paramref name="atLeastOne"/> the first comes even when it is larger (KIP-74).
+    /// Returns complete batches of one segment, starting with the batch that contains
+    /// <paramref name="from"/>. The slice stays below <paramref name="bound"/> and within
+    /// <paramref name="maxBytes"/>. With <paramref name="atLeastOne"/>, the first batch is returned even if
+    /// it is larger (KIP-74).
     /// </summary>
     public async EngineTask<LogSlice> Read(Offset from, Offset bound, int maxBytes, bool atLeastOne)
     {
@@ -60,13 +63,13 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                         IsInOlderSegment = segment.EndOffset < bound,
                     };
             }
-            // Compaction has left nothing from here to the segment's end.
+            // Compaction removed the rest of this segment, so continue with the next.
             segment = store.SegmentOf(segment.EndOffset);
         }
         return LogSlice.Nothing;
     }
 
-    /// <summary>Whoever asks gets an error each time; people are told once.</summary>
+    /// <summary>Fails the read. The corruption is logged only once per segment.</summary>
     private LogSlice Damaged(Segment segment, string damage)
     {
         segment.Damage ??= damage;
@@ -80,7 +83,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 
     private async EngineTask<Finding> ReadIn(Segment segment, Wish wish)
     {
-        // What is written now is read; what comes during a read of headers waits for the next fetch.
+        // Batches written while this method awaits are left for the next fetch.
         var written = segment.SizeBytes;
         var exact = segment.PositionOf(wish.From);
         var near = exact >= 0
@@ -100,7 +103,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             : Finding.Failed(status);
     }
 
-    /// <summary>An index entry has cut the slice: it is wrong if no batch begins there.</summary>
+    /// <summary>Ends the slice at an indexed position. Returns IndexWrong if no batch starts there.</summary>
     private async EngineTask<Finding> CutAt(Segment segment, int start, int end, int written)
     {
         var (status, isBatch) = await Prove(segment, end, written);
@@ -171,7 +174,10 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             : Finding.Of(start, end) with { IsCut = isCut };
     }
 
-    /// <summary>Ends the slice without reading, where the limit leaves room for coarse cuts.</summary>
+    /// <summary>
+    /// Chooses the end of the slice without I/O: the end of the segment if that fits, otherwise an index
+    /// entry. Returns false if the batch headers must be scanned instead.
+    /// </summary>
     private static bool TryCut(Segment segment, int start, int written, int maxBytes, out int end)
     {
         end = written;
@@ -184,8 +190,8 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     }
 
     /// <summary>
-    /// Whether a batch begins where an index entry has cut a slice. Not asked of a segment that is known to
-    /// be damaged: no new index would be better.
+    /// Verifies that a batch starts at the indexed position <paramref name="end"/>. Skips the check if the
+    /// segment is known to be corrupt, because rebuilding its index would not help.
     /// </summary>
     private async EngineTask<(IoStatus Status, bool IsBatch)> Prove(Segment segment, int end, int written)
     {
@@ -204,7 +210,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         return (status, true);
     }
 
-    /// <summary>A reader that goes on behind the slice finds its batch without the index.</summary>
+    /// <summary>Caches the position after the slice, so that the next fetch needs no index lookup.</summary>
     private async EngineTask Remember(Segment segment, int end)
     {
         if (end == segment.SizeBytes || segment.Knows(end))
@@ -222,7 +228,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     {
         var walker = new BatchWalker(shard, store.Disk, segment.File!, position, StoredBatch.HeaderBytes);
         var batch = await walker.Peek(segment.SizeBytes);
-        var status = walker.HasRead ? IoStatus.Ok : walker.Status;    // what can be no batch is read, too
+        var status = walker.HasRead ? IoStatus.Ok : walker.Status;    // an invalid header is no I/O error
         walker.Release();
         return (status, batch);
     }
@@ -239,19 +245,19 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 
     private enum FindingKind
     {
-        /// <summary>Whole batches.</summary>
+        /// <summary>Complete batches were found in [Start, End).</summary>
         Bytes,
 
-        /// <summary>A batch is there but may not be told, or none can be read.</summary>
+        /// <summary>The first batch is above the bound or too large, or the read failed.</summary>
         Nothing,
 
-        /// <summary>The segment has no batch from the wanted offset on.</summary>
+        /// <summary>The segment has no batch at or above the requested offset.</summary>
         NoBatch,
 
-        /// <summary>No batch is where the index says.</summary>
+        /// <summary>An index entry does not point to its batch.</summary>
         IndexWrong,
 
-        /// <summary>No batch that can follow the one before is at Start.</summary>
+        /// <summary>The batch at Start has invalid offsets.</summary>
         Damaged,
     }
 
@@ -276,26 +282,26 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 }
 
 /// <summary>
-/// Whole batches in one segment's file, ready to be sent; empty when there is nothing to read. The file stays
-/// open until <see cref="Release"/>: at the latest a connection has taken the range over by then.
+/// A range of complete batches in one segment file, ready to send. Empty if there is nothing to read. The
+/// file stays open until <see cref="Release"/>, so pass the range to the connection before that.
 /// </summary>
 /// <param name="Status">Ok, or why the file could not be read.</param>
-/// <param name="Range">The bytes; a Count of 0 is nothing.</param>
-/// <param name="UpperBound">All records in it have offsets below; it may be more than their end.</param>
+/// <param name="Range">The file range. Its Count is 0 for an empty slice.</param>
+/// <param name="UpperBound">
+/// An offset above all records in the slice, not necessarily their exact end.
+/// </param>
 /// <param name="Hold">Keeps the file open; null for an empty slice.</param>
 public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset UpperBound, SegmentHold? Hold)
 {
-    /// <summary>
-    /// Why the batches that were asked for cannot be served, for people; null when the disk has kept them.
-    /// </summary>
+    /// <summary>The error message if the requested batches are corrupt, otherwise null.</summary>
     public string? Damage { get; init; }
 
-    /// <summary>A batch below the reader's bound follows in the segment, but did not fit.</summary>
+    /// <summary>Whether the byte limit excluded a readable batch of this segment.</summary>
     public bool IsCut { get; init; }
 
     /// <summary>
-    /// A later segment has records below the reader's bound. A read ends with its segment, so waiting brings
-    /// no more records.
+    /// Whether a later segment has readable records. A read never spans segments, so waiting would not make
+    /// this slice larger.
     /// </summary>
     public bool IsInOlderSegment { get; init; }
 
@@ -303,6 +309,8 @@ public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset 
 
     public int SizeBytes => Range.Count;
 
-    /// <summary>The bytes are with the connection, or of no use any more. Once.</summary>
+    /// <summary>
+    /// Unpins the segment. Call once, after queuing the range for sending or discarding it.
+    /// </summary>
     public void Release() => Hold?.Release();
 }

@@ -3,17 +3,17 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Checks stored batches before they are served for the first time since the segment was opened: a disk may
-/// have changed them. The checksum vouches for most of a batch; its offset, size and leader epoch, which it
-/// does not cover, are compared with those of its neighbours. Clients could not find these wrong.
+/// Detects disk corruption by validating batches the first time they are served after their segment was
+/// opened. The CRC does not cover the base offset, size and leader epoch, so clients cannot verify these
+/// fields. They are compared with the adjacent batches instead.
 /// </summary>
 internal sealed class SliceCheck(IShard shard, PartitionLog log)
 {
     private const string Wrong = "has an offset or a leader epoch that its neighbours contradict";
 
     /// <summary>
-    /// What is wrong with the batches in [start, end) of a loaded segment, which a reader of
-    /// <paramref name="from"/> is to get; null when nothing is.
+    /// Validates the bytes [start, end) of a loaded segment for a fetch at offset <paramref name="from"/>.
+    /// Returns an error message, or null.
     /// </summary>
     public async EngineTask<string?> Run(Segment segment, int start, int end, Offset from)
     {
@@ -81,8 +81,8 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
         return found;
     }
 
-    /// <param name="Position">Of the batch looked at last.</param>
-    /// <param name="End">Its end: no later batch begins before.</param>
-    /// <param name="What">What is wrong with it; null when nothing is.</param>
+    /// <param name="Position">The file position of the last batch checked.</param>
+    /// <param name="End">The end offset of that batch. The next batch must not start below it.</param>
+    /// <param name="What">The error message, or null if the batch is valid.</param>
     private readonly record struct Finding(int Position, Offset End, string? What);
 }

@@ -2,9 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What a search by time has come to.</summary>
-/// <param name="Status">Ok, or why the log could not be read; then nothing was found.</param>
-/// <param name="Record">The record; null when there is none.</param>
+/// <summary>The result of a search by timestamp.</summary>
+/// <param name="Status">Ok, or the read error that ended the search.</param>
+/// <param name="Record">The matching record, or null if none was found.</param>
 public readonly record struct TimeSearchResult(IoStatus Status, TimestampedOffset? Record)
 {
     public static TimeSearchResult Nothing => default;

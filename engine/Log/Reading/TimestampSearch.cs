@@ -6,8 +6,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Finds records by time. Segments and index entries tell where to look; the batch that must hold the record
-/// is read and, where it is packed, unpacked.
+/// Finds records by timestamp. Locates the batch through the time index and the batch headers, then reads and
+/// decompresses that batch.
 /// </summary>
 internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoader loader)
 {
@@ -44,7 +44,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         return await Latest(search, start, bound) ?? TimeSearchResult.Nothing;
     }
 
-    /// <summary>Null when no record has the time that was found.</summary>
+    /// <summary>Returns null if no record has the largest timestamp that the search reported.</summary>
     private async EngineTask<TimeSearchResult?> Latest(LatestInSegment search, Offset start, Offset bound)
     {
         var latestMs = -1L;
@@ -106,7 +106,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             : new TimeSearchResult(status, null);
     }
 
-    /// <summary>Null when the time index is wrong: no batch has what the entry says.</summary>
+    /// <summary>Returns null if the time index entry matches no batch, so the index is corrupt.</summary>
     private async EngineTask<TimeSearchResult?> FirstIn(
         Segment segment, int near, TimeIndexEntry earlier, Wanted wanted)
     {
@@ -138,7 +138,8 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
     }
 
     /// <summary>
-    /// Unpacks only what the checksum vouches for: recovery has seen these bytes, but they may have changed.
+    /// Searches one batch. Checks its CRC before decompressing, because the file may have been corrupted
+    /// since recovery.
     /// </summary>
     private async EngineTask<TimeSearchResult> FirstInBatch(
         Segment segment, int position, int size, Wanted wanted)

@@ -2,7 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// A record found by time: its offset, its timestamp in milliseconds, the epoch it was written in.
-/// </summary>
+/// <summary>The offset, timestamp and leader epoch of a record found by a timestamp search.</summary>
 public readonly record struct TimestampedOffset(Offset Offset, long TimestampMs, LeaderEpoch Epoch);

@@ -2,14 +2,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Finds leader epochs in the batches' headers, where the checkpoint does not tell them.</summary>
+/// <summary>
+/// Rebuilds the leader epochs from batch headers if the checkpoint is missing or incomplete.
+/// </summary>
 internal sealed class EpochReading(IShard shard, LogStore store)
 {
     public LeaderEpochs Epochs { get; } = new();
 
     /// <summary>
-    /// The epochs of the records in [<paramref name="start"/>, <paramref name="end"/>), which the log has.
-    /// Null, or what is wrong.
+    /// Reads the epochs of the offsets [<paramref name="start"/>, <paramref name="end"/>), which must be in
+    /// the log. Returns an error message, or null.
     /// </summary>
     public async EngineTask<string?> Run(Offset start, Offset end)
     {
@@ -49,7 +51,7 @@ internal sealed class EpochReading(IShard shard, LogStore store)
             }
             if (batch.EndOffset >= end)
             {
-                break;    // what follows may be torn
+                break;    // later batches may be torn
             }
             walker.Advance(batch);
         }

@@ -4,7 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Bytes of a file where its reader wants them, read in pieces of at least 64 KiB. Must be released.
+/// Buffered random access to a file, with reads of at least 64 KiB. The caller must call
+/// <see cref="Release"/>.
 /// </summary>
 internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
 {
@@ -16,7 +17,7 @@ internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
     private long _start;
     private int _count;
 
-    /// <summary>What the last loading has put here.</summary>
+    /// <summary>The bytes of the last successful load.</summary>
     public ReadOnlySpan<byte> Span =>
         _piece is null ? default : _piece.Span.Slice((int)(_start - _pieceStart), _count);
 
@@ -24,8 +25,8 @@ internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
     public bool HasFailed { get; private set; }
 
     /// <summary>
-    /// Loads exactly <paramref name="count"/> bytes. False when the file has not as many there, or cannot be
-    /// read.
+    /// Loads exactly <paramref name="count"/> bytes. Returns false if the file is too short or the read
+    /// fails.
     /// </summary>
     public async EngineTask<bool> Load(long start, long count)
     {
@@ -42,7 +43,9 @@ internal sealed class FileWindow(IShard shard, IDisk disk, IFile file)
         return true;
     }
 
-    /// <summary>Loads what is at hand from <paramref name="start"/> on, at least so many bytes.</summary>
+    /// <summary>
+    /// Loads at least <paramref name="least"/> bytes, plus all further bytes that are buffered.
+    /// </summary>
     public async EngineTask<bool> LoadSome(long start, int least)
     {
         if (!await Load(start, least))

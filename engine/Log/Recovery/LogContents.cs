@@ -6,23 +6,21 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What lies in a partition's directory, once what earlier crashes have left half done is finished or taken
-/// away.
+/// Lists the files of a partition's directory for recovery. Also finishes interrupted segment swaps and
+/// deletes files left over from crashes.
 /// </summary>
 internal sealed class LogContents(IShard shard, IDisk disk, string directory, Predicate<Offset> mayHaveGap)
 {
-    /// <summary>
-    /// Offset, size in bytes and time of the last change of each segment's file, ascending.
-    /// </summary>
+    /// <summary>The segment files, by ascending base offset.</summary>
     public List<(Offset BaseOffset, long SizeBytes, long ModifiedMs)> Segments { get; } = [];
 
-    /// <summary>Of the producers' snapshots, ascending.</summary>
+    /// <summary>The offsets of the producer snapshots, ascending.</summary>
     public List<Offset> Snapshots { get; } = [];
 
-    /// <summary>Null when the file is missing or means nothing.</summary>
+    /// <summary>The leader epoch checkpoint, or null if the file is missing or malformed.</summary>
     public LeaderEpochs? Epochs { get; private set; }
 
-    /// <summary>Null when all is well.</summary>
+    /// <summary>Reads and cleans up the directory. Returns an error message, or null.</summary>
     public async EngineTask<string?> Read()
     {
         if (await SwapCompletion.Run(shard, disk, directory) is { } problem)
@@ -76,8 +74,8 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
     }
 
     /// <summary>
-    /// A segment is deleted with its indexes, and only at either end of a log that has no gaps: one that has
-    /// left its index between others was lost.
+    /// Whether an index file without a segment proves that the segment was lost. Without compaction, segments
+    /// are deleted only at either end of the log, never in the middle.
     /// </summary>
     private bool IsLost(Offset baseOffset) =>
         Segments.Count > 0
@@ -85,7 +83,7 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
         && baseOffset < Segments[^1].BaseOffset
         && !mayHaveGap(baseOffset);
 
-    /// <summary>Kafka's name of a file, and its log directory's, for messages.</summary>
+    /// <summary>Names a segment file and its log directory for error messages.</summary>
     public string Describe(Offset baseOffset) =>
         $"file {directory}/{LogFileNames.Segment(baseOffset)} in {disk.Name}";
 }

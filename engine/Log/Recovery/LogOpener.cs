@@ -3,15 +3,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Opens a partition's log and finds out what it holds. What a killed process has left in the page cache is
-/// made durable before anybody reads it, where the settings ask for that. Opening an opened log again changes
-/// nothing, also after a crash half-way.
+/// Opens and recovers a partition's log. If the settings require syncing, data that a killed process left in
+/// the page cache is synced before it can be read. Recovery is idempotent, even if a crash interrupts it.
 /// </summary>
 public static class LogOpener
 {
     /// <summary>
-    /// Opens the log in <paramref name="directory"/>, which must exist; an empty directory is an empty log.
-    /// The result is offline, with a reason, when the files cannot be trusted or read.
+    /// Opens the log in <paramref name="directory"/>, which must exist. An empty directory gives an empty
+    /// log. If the files are corrupt or unreadable, returns an offline log with the reason.
     /// </summary>
     public static async EngineTask<PartitionLog> Open(
         IShard shard,
@@ -55,7 +54,7 @@ public static class LogOpener
         {
             place.Fail(problem);
         }
-        // The directory may have failed while this log was examined.
+        // The log directory may have failed during the recovery.
         recovery.State.OfflineReason = problem ?? place.OfflineReason;
         var log = new PartitionLog(shard, partition, recovery.Store, settings, recovery.State);
         Tell(shard.Trace, log, recovery.State.DroppedBytes);
@@ -65,7 +64,7 @@ public static class LogOpener
             new(shard, new LogStore(shard, place, directory), contents, settings, opening, isClean);
     }
 
-    /// <summary>A log that is not opened because its directory cannot be trusted.</summary>
+    /// <summary>Creates an offline log without reading any file, for an untrusted directory.</summary>
     public static PartitionLog Offline(
         IShard shard,
         LogDirectory place,

@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One attempt at opening a log from the files there are: believes what lies below a point, examines every
-/// batch above it. Keeps the longest prefix of sound, contiguous batches. What follows it in the last segment
-/// is a torn tail and is cut off; damage anywhere before is corruption.
+/// One attempt to recover a log. Trusts the batches below a given offset, scans all later ones, and keeps the
+/// longest prefix of valid, contiguous batches. Invalid bytes in the last segment go to
+/// <see cref="LogTail"/>, which truncates a torn write. In an earlier segment they mean corruption.
 /// </summary>
 internal sealed class LogRecovery
 {
@@ -17,7 +17,10 @@ internal sealed class LogRecovery
     private readonly SegmentFiles _files;
     private readonly bool _isTailWhole;
 
-    /// <summary>With <paramref name="isTailWhole"/> nothing is torn, so nothing is cut.</summary>
+    /// <summary>
+    /// <paramref name="isTailWhole"/> is true after a clean shutdown. An invalid tail is then an error and is
+    /// not truncated.
+    /// </summary>
     public LogRecovery(
         IShard shard,
         LogStore store,
@@ -40,17 +43,15 @@ internal sealed class LogRecovery
 
     public LogState State { get; }
 
-    /// <summary>
-    /// The files contradict each other in a way that examining more of them would not show.
-    /// </summary>
+    /// <summary>Whether the files contradict each other in a way that a longer scan would miss.</summary>
     public bool IsContradicted { get; private set; }
 
-    /// <summary>The log ends below an offset that it had reached, and its batches are sound.</summary>
+    /// <summary>Whether all batches are valid but the log ends below an offset it once reached.</summary>
     public bool IsShort { get; private set; }
 
     /// <summary>
-    /// Examines what lies above <paramref name="trusted"/>. Null when the log can be used; otherwise the
-    /// reason for people.
+    /// Scans the batches above <paramref name="trusted"/>. Returns an error message, or null if the log is
+    /// usable.
     /// </summary>
     public async EngineTask<string?> Run(Offset trusted)
     {
@@ -77,8 +78,9 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// A log that was closed has a snapshot of its end. Where offsets may be missing, a last batch that
-    /// claims a later one would not show otherwise.
+    /// Compares the end offset of a cleanly closed compacted log with its last producer snapshot, which was
+    /// taken at the end. Gaps are legal in such a log, so no other check detects a last batch whose base
+    /// offset is corrupt and too high.
     /// </summary>
     private string? FindJump()
     {
@@ -111,8 +113,8 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// Where the examination begins, and the producers' state there. The aborted transactions of its segment
-    /// must be known so far: without their index the examination begins at the segment's beginning.
+    /// Returns the offset at which the scan starts, and loads the producer state there. A scan can start
+    /// inside a segment only if the segment's transaction index is valid.
     /// </summary>
     private async EngineTask<Offset> FindBeginning(Offset trusted)
     {
@@ -130,8 +132,8 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// The checkpoint is behind, or gone, where it does not know the first record's epoch: then it is the
-    /// batches below <paramref name="from"/> that tell.
+    /// Reads the leader epochs from the batches below <paramref name="from"/> if the checkpoint file does not
+    /// cover the first record.
     /// </summary>
     private async EngineTask<string?> ReadEpochs(Offset from)
     {
@@ -155,8 +157,9 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// The producers' state to begin with, and the offset it is of. Retention may have deleted all that is
-    /// trusted and more: then the snapshot with which the first segment began speaks of the deleted batches.
+    /// Loads the newest usable producer snapshot and returns its offset. If retention has deleted past
+    /// <paramref name="trusted"/>, the snapshot at the first segment's base offset is still used, because it
+    /// covers the deleted batches.
     /// </summary>
     private async EngineTask<Offset> FindSnapshot(Offset trusted)
     {
@@ -196,8 +199,8 @@ internal sealed class LogRecovery
     }
 
     /// <summary>
-    /// Opens the segment's file, believes its indexes to the last entry below <paramref name="from"/>, and
-    /// takes the batches from there on.
+    /// Opens a segment, keeps its indexes up to the last entry below <paramref name="from"/>, and scans the
+    /// batches from that entry on.
     /// </summary>
     private async EngineTask<string?> ExamineOne(SegmentScan scan, Segment segment, Offset from)
     {
@@ -216,7 +219,9 @@ internal sealed class LogRecovery
         return status == IoStatus.Ok ? await scan.Run(segment, start.Expected) : "cannot be read";
     }
 
-    /// <summary>Another segment follows: this one was synced before that was made.</summary>
+    /// <summary>
+    /// Finishes a segment that is not the last. It was synced before the roll, so it cannot have a torn tail.
+    /// </summary>
     private async EngineTask<string?> EndSegment(SegmentScan scan, Segment segment, Offset next)
     {
         if (segment.SizeBytes < segment.File!.Length)
@@ -229,7 +234,8 @@ internal sealed class LogRecovery
             return $"ends at offset {scan.Expected}, but the segment after it begins at {next}";
         }
         segment.Seal(next);
-        // The next checkpoint lets recovery believe them, and syncs only those of the active segment.
+        // Sync the indexes now. Recovery trusts them after the next recovery checkpoint, but that checkpoint
+        // syncs only the indexes of the active segment.
         if (await _files.Save(segment, isSynced: true) != IoStatus.Ok)
         {
             return "has indexes that cannot be written";

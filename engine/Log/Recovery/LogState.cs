@@ -3,40 +3,38 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>What opening a log has found out about it so far.</summary>
+/// <summary>The state that recovery builds up and passes to the <see cref="PartitionLog"/>.</summary>
 internal sealed class LogState(Offset startOffset)
 {
-    /// <summary>First offset that is not deleted.</summary>
+    /// <summary>The log start offset.</summary>
     public Offset StartOffset { get; set; } = startOffset;
 
-    /// <summary>Next offset.</summary>
+    /// <summary>The log end offset.</summary>
     public Offset EndOffset { get; set; }
 
     public LeaderEpochs Epochs { get; set; } = new();
 
-    /// <summary>What the checkpoint file has of them.</summary>
+    /// <summary>The epochs that are in the leader epoch checkpoint file.</summary>
     public IReadOnlyList<EpochStart> SavedEpochs { get; set; } = [];
 
     public ProducerStates Producers { get; set; } = new();
 
-    /// <summary>Everything below is on the disk for good.</summary>
+    /// <summary>All batches below this offset are durable.</summary>
     public Offset RecoveryPoint { get; set; }
 
     /// <summary>The log ended below its recovery point, so its files are an older copy.</summary>
     public bool LacksRecords { get; set; }
 
-    /// <summary>Everything that was found is synced.</summary>
+    /// <summary>Whether all recovered batches are synced.</summary>
     public bool IsSynced { get; set; }
 
-    /// <summary>Of the active segment's first batch; -1 when it has none.</summary>
+    /// <summary>The max timestamp of the active segment's first batch, or -1 if there is none.</summary>
     public long FirstTimestampMs { get; set; } = -1;
 
-    /// <summary>Bytes cut off behind the last sound batch.</summary>
+    /// <summary>The number of bytes truncated after the last valid batch.</summary>
     public long DroppedBytes { get; set; }
 
-    /// <summary>
-    /// A sync of batches has failed: the device is trusted with no more, whichever log it is for.
-    /// </summary>
+    /// <summary>Whether syncing a segment failed. The whole log directory must then go offline.</summary>
     public bool HasSyncFailed { get; set; }
 
     /// <summary>Why the log cannot be used; null when it can.</summary>

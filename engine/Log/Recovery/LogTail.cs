@@ -3,13 +3,13 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Ends a log at its last sound batch: cuts off what a power cut can have left behind it. A log that syncs
-/// every group cuts nothing that one cannot have left; the others have no synced data to tell torn data from,
-/// so theirs is always cut.
+/// Truncates a torn write after the last valid batch of a log. If the log syncs every write, the tail is
+/// truncated only if a power failure can explain it. Other logs cannot tell synced data from torn data, so
+/// their invalid tail is always truncated.
 /// </summary>
 internal sealed class LogTail(IShard shard, IDisk disk, LogSettings settings, LogState state)
 {
-    /// <summary>Null when the segment now ends behind its last sound batch, durably.</summary>
+    /// <summary>Truncates and syncs the segment. Returns an error message, or null.</summary>
     public async EngineTask<string?> Cut(Segment segment, Offset expected)
     {
         var file = segment.File!;

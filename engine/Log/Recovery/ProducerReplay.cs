@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Finds the producers' state at an offset of a log that is open: from the newest snapshot before it and the
-/// batches in between, by their headers.
+/// Rebuilds the producer state at an offset of an open log. Loads the newest snapshot at or below that offset
+/// and replays the batch headers after it.
 /// </summary>
 internal sealed class ProducerReplay(IShard shard, LogStore store)
 {
     public ProducerStates States { get; private set; } = new();
 
-    /// <summary>Exactly what lies below <paramref name="end"/>, which is the end of a batch.</summary>
+    /// <summary>Replays the batches below <paramref name="end"/>, which must be a batch boundary.</summary>
     public async EngineTask<IoStatus> Run(Offset end)
     {
         var from = Offset.Zero;
@@ -34,7 +34,7 @@ internal sealed class ProducerReplay(IShard shard, LogStore store)
 
     private async EngineTask<IoStatus> Replay(Segment segment, Offset from, Offset end)
     {
-        // A handle of its own: the segment may not be loaded, and its indexes may be what is missing.
+        // Open the file directly, because this replay may be part of loading the segment's indexes.
         var opened = await store.Disk.Open(
             store.PathOf(LogFileNames.Segment(segment.BaseOffset)), OpenMode.Existing);
         if (opened.File is not { } file)
@@ -45,7 +45,7 @@ internal sealed class ProducerReplay(IShard shard, LogStore store)
         var walker = new BatchWalker(shard, store.Disk, file, near.Position, BatchWalker.LongPieceBytes);
         if (near.Position > 0 && (await walker.Peek(segment.SizeBytes))?.EndOffset != near.Offset + 1)
         {
-            // The index is wrong, which whoever reads by it will find and mend.
+            // The index is corrupt, so scan from the start. The next read that uses it will rebuild it.
             walker.Release();
             walker = new BatchWalker(shard, store.Disk, file, 0, BatchWalker.LongPieceBytes);
         }

@@ -3,11 +3,12 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Brings what belongs to a log into line with the batches that were found, and makes them durable.
+/// The last step of recovery. Adjusts the start offset, leader epochs and producer snapshots to the recovered
+/// batches, and syncs the log where needed.
 /// </summary>
 internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings settings)
 {
-    /// <summary>Null when the log can be used; otherwise the reason for people.</summary>
+    /// <summary>Returns an error message, or null if the log is usable.</summary>
     public async EngineTask<string?> Run(LogOpening opening)
     {
         if (state.EndOffset < opening.RecoveryPoint)
@@ -17,7 +18,7 @@ internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings se
         }
         state.StartOffset = Offset.Min(Offset.Max(state.StartOffset, opening.StartOffset), state.EndOffset);
         state.RecoveryPoint = opening.IsClean ? state.EndOffset : opening.RecoveryPoint;
-        // An epoch that was won at the end, without appending, stays.
+        // Keep an epoch that starts exactly at the log end and has no records yet.
         state.Epochs.TruncateFromEnd(state.EndOffset + 1);
         state.Epochs.TruncateFromStart(state.StartOffset);
         if (await store.Snapshots.DeleteAbove(state.EndOffset) != IoStatus.Ok)
@@ -34,10 +35,10 @@ internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings se
     }
 
     /// <summary>
-    /// A process that was killed may have left the newest segment's name, and bytes in it, that no power cut
-    /// would have spared. All other segments were synced before the next one was made. A truncation
-    /// that it was killed in may have cut the newest one and not synced that: it had lowered the recovery
-    /// point first.
+    /// Syncs the state that a killed process may have left only in the page cache. Always syncs the directory
+    /// entry of the active segment. Syncs its data if the settings limit unsynced records, or if a truncation
+    /// may have been interrupted. A truncation first lowers the recovery point to the segment's base offset.
+    /// Older segments were synced when the log rolled.
     /// </summary>
     private async EngineTask<string?> MakeDurable(LogOpening opening)
     {

@@ -4,9 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Reads one segment from some batch to its end while a log is opened: checks every batch, brings indexes,
-/// epochs and the producers' state up to it. No batch can be of an epoch older than the one before it, or
-/// newer than the newest there has been.
+/// Scans segments during recovery. Validates each batch and updates the indexes, leader epochs and producer
+/// state. A batch's leader epoch must be between that of the previous batch and the newest known epoch.
 /// </summary>
 internal sealed class SegmentScan(
     IShard shard, LogStore store, LogState state, LogOpening opening, bool mayHaveGaps, Offset producersFrom)
@@ -15,16 +14,17 @@ internal sealed class SegmentScan(
 
     private LeaderEpoch _lastEpoch = LeaderEpoch.None;
     private Lease _piece = shard.Buffers.Rent(PieceBytes);
-    private string? _impossible;    // a batch that is sound and yet cannot be
+    private string? _impossible;    // error for a batch with a valid CRC but a bad offset or epoch
 
-    /// <summary>Next offset, after the sound batches seen.</summary>
+    /// <summary>The end offset of the last valid batch.</summary>
     public Offset Expected { get; private set; } = state.StartOffset;
 
     public void Release() => _piece.Release();
 
     /// <summary>
-    /// The segment's batches are taken from its SizeBytes on, which then says where the sound ones end. Null
-    /// unless reading fails or a batch cannot be.
+    /// Scans from the segment's SizeBytes and advances it to the end of the last valid batch. Returns an
+    /// error message if a read fails or a batch with a valid CRC has an impossible offset or epoch; otherwise
+    /// null.
     /// </summary>
     public async EngineTask<string?> Run(Segment segment, Offset expected)
     {
@@ -85,8 +85,8 @@ internal sealed class SegmentScan(
     }
 
     /// <summary>
-    /// In a log that may have gaps, any higher offset could be right. So a sound batch of a lower one behind
-    /// it shows that one of the two has changed: no write leaves that.
+    /// Detects offsets that go backwards in a log that may have gaps. Such a log accepts any higher base
+    /// offset, so a corrupt one shows only when a lower one follows. A torn write cannot cause this.
     /// </summary>
     private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
         mayHaveGaps && BatchCheck.IsSoundAbove(bytes, segment.BaseOffset - 1)

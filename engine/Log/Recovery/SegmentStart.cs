@@ -3,27 +3,27 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Where in a segment the examination begins when everything below some offset is believed: at the batch of
-/// the last index entry below, or at the segment's beginning when its indexes cannot be used.
+/// Finds the position in a segment at which recovery starts to scan. This is the last index entry below the
+/// trusted offset, or the start of the segment if its indexes are unusable.
 /// </summary>
 internal sealed class SegmentStart(
     IShard shard, IDisk disk, SegmentFiles files, Segment segment, LogSettings settings)
 {
     public int Position { get; private set; }
 
-    /// <summary>Base offset of the batch there.</summary>
+    /// <summary>The base offset of the batch at <see cref="Position"/>.</summary>
     public Offset Expected { get; private set; } = segment.BaseOffset;
 
-    /// <summary>What is known of the batches before.</summary>
+    /// <summary>The index entries up to <see cref="Position"/>.</summary>
     public SegmentIndexes Indexes { get; private set; } =
         new(segment.BaseOffset, settings.IndexIntervalBytes);
 
-    /// <summary>Those whose marker lies below the point that is believed.</summary>
+    /// <summary>The aborted transactions whose marker is below the trusted offset.</summary>
     public AbortedTransactionIndex Aborted { get; private set; } = new();
 
     public SavedIndexes Saved { get; private set; }
 
-    /// <summary>Of the segment's first batch, when that lies before; otherwise -1.</summary>
+    /// <summary>The max timestamp of the first batch if the scan skips that batch, otherwise -1.</summary>
     public long FirstTimestampMs { get; private set; } = -1;
 
     public async EngineTask<IoStatus> Find(IFile file, Offset from)

@@ -4,12 +4,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>The producers' snapshots of one log: which there are, and reading and deleting them.</summary>
+/// <summary>Tracks, reads, writes and deletes the producer snapshot files of one log.</summary>
 internal sealed class SnapshotFiles(IShard shard, IDisk disk, string directory)
 {
     private readonly SortedSet<long> _offsets = [];
 
-    /// <summary>Where they are.</summary>
+    /// <summary>The partition's directory.</summary>
     public string Directory { get; set; } = directory;
 
     public bool Has(Offset at) => _offsets.Contains(at.Value);
@@ -17,12 +17,12 @@ internal sealed class SnapshotFiles(IShard shard, IDisk disk, string directory)
     public void Add(Offset at) => _offsets.Add(at.Value);
 
     /// <summary>
-    /// The newest that is at or below <paramref name="limit"/> and can be read, and where it was taken; null
-    /// when there is none.
+    /// Returns the newest valid snapshot at or below <paramref name="limit"/> with its offset, or null if
+    /// there is none.
     /// </summary>
     public async EngineTask<(Offset At, ProducerStates States)?> NewestUpTo(Offset limit)
     {
-        // Others may come and go while one is read.
+        // Copy the offsets, because snapshots may be added or deleted during a read.
         var below = _offsets.GetViewBetween(0, limit.Value < 0 ? 0 : limit.Value);
         var candidates = new List<long>(below.Reverse());
         foreach (var at in candidates)
@@ -40,7 +40,7 @@ internal sealed class SnapshotFiles(IShard shard, IDisk disk, string directory)
         return null;
     }
 
-    /// <summary>Takes one at this offset, durably.</summary>
+    /// <summary>Durably writes the snapshot for an offset.</summary>
     public async EngineTask<IoStatus> Write(Offset at, byte[] content)
     {
         var status = await AtomicFile.Write(disk, PathOf(at), content);
@@ -51,16 +51,16 @@ internal sealed class SnapshotFiles(IShard shard, IDisk disk, string directory)
         return status;
     }
 
-    /// <summary>Deletes those above <paramref name="end"/>, of batches that are not there any more.</summary>
+    /// <summary>Deletes the snapshots above <paramref name="end"/>, which cover removed batches.</summary>
     public EngineTask<IoStatus> DeleteAbove(Offset end) =>
         Delete(_offsets.GetViewBetween(end.Value + 1, long.MaxValue));
 
-    /// <summary>Deletes those below <paramref name="start"/>, of batches that are deleted.</summary>
+    /// <summary>Deletes the snapshots below <paramref name="start"/>.</summary>
     public EngineTask<IoStatus> DeleteBelow(Offset start) => start.Value == 0
         ? Delete([])
         : Delete(_offsets.GetViewBetween(0, start.Value - 1));
 
-    /// <summary>Deletes those in [from, end) of which <paramref name="isStray"/> says so.</summary>
+    /// <summary>Deletes the snapshots in [from, end) that match <paramref name="isStray"/>.</summary>
     public EngineTask<IoStatus> DeleteIn(Offset from, Offset end, Predicate<Offset> isStray)
     {
         var strays = new List<long>();

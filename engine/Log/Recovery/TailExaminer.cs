@@ -4,20 +4,20 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Tells a torn write from damage, at the first batch of the last segment that is not sound. A power cut may
-/// lose any sectors of what was not synced, so sound batches may follow a torn one. But it leaves a mark:
-/// a lost sector reads as zeros from where the synced bytes end, and bytes written in part only are at the
-/// end of the file. A batch before a sound one that shows no such sector was changed after it was written.
+/// Decides whether the first invalid batch of the last segment is a torn write or corruption. A power failure
+/// may lose any unsynced sector, so valid batches can follow a torn one. However, the unsynced part of a lost
+/// sector reads as zeros, and partly written bytes occur only at the end of the file. If a valid batch
+/// follows and no zeroed sector precedes it, the invalid batch was corrupted after it was written.
 /// </summary>
 /// <remarks>
-/// In doubt the answer is Torn: a log must open after any power cut. So it misses damage in the last batch,
-/// or in a batch that itself holds a whole aligned sector of zeros. Where the header is good, the next batch
-/// is looked for only where its length, or one bit turned over in it, says: records may hold bytes that look
-/// like batches.
+/// In doubt the result is Torn, because a log must open after any power failure. Corruption therefore goes
+/// undetected in the last batch, and in a batch that contains an aligned sector of zeros. If the invalid
+/// batch has a plausible header, the search for the next batch tries only its length field and all single-bit
+/// flips of it. A full scan could mistake record data for a batch.
 /// </remarks>
 internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long start, Offset expected)
 {
-    /// <summary>The least a disk loses; larger sectors are several of these.</summary>
+    /// <summary>The smallest unit that a disk loses. Larger sectors are multiples of it.</summary>
     private const int SectorBytes = 512;
 
     private const int BaseOffsetBytes = 8;
@@ -41,7 +41,7 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
         return isTorn ? TailVerdict.Torn : TailVerdict.Damaged;
     }
 
-    /// <summary>Where a sound batch begins behind the bad one; -1 when there is none.</summary>
+    /// <summary>Returns the position of a valid batch after the invalid one, or -1.</summary>
     private async EngineTask<long> FindSoundBehind()
     {
         if (!await _window.Load(start, StoredBatch.HeaderBytes))
@@ -120,9 +120,7 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
     private async EngineTask<bool> HasRightCrc(long size) =>
         await _window.Load(start, size) && BatchCheck.HasRightCrc(_window.Span, size);
 
-    /// <summary>
-    /// Whether a sector between the bad batch and <paramref name="sound"/> may have been lost.
-    /// </summary>
+    /// <summary>Whether a sector between the invalid batch and the next valid one reads as zeros.</summary>
     private async EngineTask<bool> HasLostSector(long sound)
     {
         for (var sector = start / SectorBytes * SectorBytes; sector < sound; sector += SectorBytes)
@@ -142,7 +140,8 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
     }
 
     /// <summary>
-    /// True when the batch begins with at least this many zeros anyway: losing them has changed nothing.
+    /// Whether the expected base offset itself starts with this many zero bytes. Such zeros are no sign of a
+    /// lost sector.
     /// </summary>
     private bool IsUnchangedByZeros(long count) =>
         count <= BaseOffsetBytes && expected.Value >> (int)(8 * (BaseOffsetBytes - count)) == 0;

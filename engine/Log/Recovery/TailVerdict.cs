@@ -1,14 +1,14 @@
 namespace Testbed.Log;
 
-/// <summary>What <see cref="TailExaminer"/> makes of the bytes behind a log's last sound batch.</summary>
+/// <summary>How <see cref="TailExaminer"/> classifies the bytes after a log's last valid batch.</summary>
 internal enum TailVerdict
 {
-    /// <summary>A write that a crash interrupted may look like this.</summary>
+    /// <summary>A crash during a write can explain the bytes.</summary>
     Torn,
 
-    /// <summary>No crash leaves this: bytes have changed that were on the disk.</summary>
+    /// <summary>No crash can explain the bytes, so stored data was corrupted.</summary>
     Damaged,
 
-    /// <summary>The disk fails.</summary>
+    /// <summary>A read failed.</summary>
     Unreadable,
 }

@@ -2,18 +2,17 @@ using System;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// Whether the aborted transactions that a segment's file tells are those that its batches tell.
-/// </summary>
+/// <summary>Checks a segment's stored transaction index against one rebuilt from its batches.</summary>
 /// <param name="isExact">
-/// False where compaction may have taken records away: the file may then tell more than the batches do.
+/// False if compaction may have removed records. The stored index may then have more entries, or entries that
+/// start at lower offsets.
 /// </param>
 internal sealed class AbortedProof(bool isExact)
 {
     public bool Holds(AbortedTransactionIndex told, AbortedTransactionIndex found) =>
         told.Bytes.Span.SequenceEqual(found.Bytes.Span) || (!isExact && Covers(told, found));
 
-    /// <summary>Both ascend by the offsets of their markers.</summary>
+    /// <summary>Whether each rebuilt entry has a stored match. Both are sorted by marker offset.</summary>
     private static bool Covers(AbortedTransactionIndex told, AbortedTransactionIndex found)
     {
         var next = 0;

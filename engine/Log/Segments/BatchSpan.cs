@@ -2,8 +2,6 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// What a log remembers of a stored batch: offsets [BaseOffset, EndOffset), bytes, largest timestamp.
-/// </summary>
+/// <summary>The offset range [BaseOffset, EndOffset), size and max timestamp of a stored batch.</summary>
 public readonly record struct BatchSpan(
     Offset BaseOffset, Offset EndOffset, int SizeBytes, long MaxTimestampMs);

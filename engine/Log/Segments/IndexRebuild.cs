@@ -3,22 +3,22 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Makes the indexes of one segment anew from its batches. The aborted transactions need the producers' state
-/// at the segment's beginning: it is the snapshot's of that name, or is found by reading what comes before.
+/// Rebuilds the indexes of one segment from its batches. The transaction index needs the producer state at
+/// the segment's base offset, which comes from a snapshot or from replaying earlier segments.
 /// </summary>
 internal sealed class IndexRebuild(IShard shard, LogStore store, int indexIntervalBytes)
 {
     private const int BytesAtOnce = 1024 * 1024;
 
     /// <summary>
-    /// Loads the segment with them; Failed when it has bytes that are no batch. Batches that are written
-    /// meanwhile are in them too.
+    /// Rebuilds the indexes and installs them in the segment, including batches written during the rebuild.
+    /// Returns Failed if the segment contains an invalid batch.
     /// </summary>
     public EngineTask<IoStatus> Run(Segment segment, IFile file) => Make(segment, file, proof: null);
 
     /// <summary>
-    /// Does so only if the aborted transactions of a loaded segment are not those of its batches: their file
-    /// has no checksum, and may be missing where there are none.
+    /// Verifies the transaction index of a loaded segment, and replaces the indexes if it does not match the
+    /// batches. The file has no checksum, and a lost file looks like a segment without aborted transactions.
     /// </summary>
     public EngineTask<IoStatus> Prove(Segment segment, bool isExact) =>
         Make(segment, segment.File!, new AbortedProof(isExact));
@@ -41,7 +41,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
         {
             if (walker.Position - restedAt >= BytesAtOnce)
             {
-                // What comes from the page cache comes at once: others have a turn in between.
+                // Yield to other work, because reads from the page cache complete without waiting.
                 restedAt = walker.Position;
                 await shard.Delay(0);
             }

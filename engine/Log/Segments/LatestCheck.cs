@@ -3,13 +3,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Whether the latest timestamp that a segment's index files tell is that of a batch. Searches by time pass
-/// over a whole segment by it, and no checksum vouches for it.
+/// Verifies the largest timestamp in a segment's time index against the batch that it points to. Timestamp
+/// searches skip whole segments based on this value, and index files have no checksum.
 /// </summary>
 internal static class LatestCheck
 {
     /// <summary>
-    /// False when no batch of the file's first <paramref name="sizeBytes"/> has it, or that cannot be read.
+    /// Returns false if that batch has another timestamp, is unreadable or is not within the first
+    /// <paramref name="sizeBytes"/> bytes.
     /// </summary>
     public static async EngineTask<bool> IsRight(
         IShard shard, IDisk disk, IFile file, SegmentIndexes indexes, int sizeBytes)

@@ -4,7 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The segments of one log, oldest first; the last one is active, the only one written to, and held for that.
+/// The segments of one log, oldest first. The last is the active segment, which is pinned so that its file
+/// stays open for writing.
 /// </summary>
 internal sealed class LogStore(IShard shard, LogDirectory place, string directory)
 {
@@ -27,7 +28,7 @@ internal sealed class LogStore(IShard shard, LogDirectory place, string director
 
     public Segment Active => _segments[^1];
 
-    /// <summary>Of all segments' files.</summary>
+    /// <summary>The total size of all segments.</summary>
     public long SizeBytes
     {
         get
@@ -83,13 +84,16 @@ internal sealed class LogStore(IShard shard, LogDirectory place, string director
     }
 
     /// <summary>
-    /// Deletes the snapshots in [<paramref name="from"/>, <paramref name="end"/>) at which no segment begins,
-    /// or none any more: only of the newest segment's offsets is a recovery glad to have them.
+    /// Deletes the producer snapshots in [<paramref name="from"/>, <paramref name="end"/>) that are not at a
+    /// segment's base offset. Such snapshots speed up recovery only in the newest segment.
     /// </summary>
     public EngineTask<IoStatus> DeleteStraySnapshots(Offset from, Offset end) =>
         Snapshots.DeleteIn(from, end, at => IndexOfBase(at) < 0);
 
-    /// <summary>Takes segments out, at either end or in the middle, never the active one alone.</summary>
+    /// <summary>
+    /// Removes segments from the list, not from disk. If the range includes the active segment, the last
+    /// remaining segment becomes active.
+    /// </summary>
     public void RemoveRange(int index, int count)
     {
         for (var i = index; i < index + count; i++)
@@ -108,7 +112,7 @@ internal sealed class LogStore(IShard shard, LogDirectory place, string director
         }
     }
 
-    /// <summary>Puts a segment in place of several that are not active.</summary>
+    /// <summary>Replaces a range of inactive segments with one segment.</summary>
     public void Replace(int index, int count, Segment segment)
     {
         Invariant.Assert(index + count < _segments.Count);

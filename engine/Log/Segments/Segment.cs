@@ -4,38 +4,36 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One file of consecutive batches, named after its first offset, and the indexes beside it. The last one of
-/// a log is held by its writer; of the others, file and indexes are open only while somebody holds them, and
-/// for as long after as <see cref="SegmentCache"/> can afford.
+/// A log segment: one file of consecutive batches, with its indexes and its caches of batch positions and
+/// validated ranges. The active segment is always open. Other segments are open while a
+/// <see cref="SegmentHold"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them.
 /// </summary>
 internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeBytes)
 {
-    private bool _isUndated;     // batches have come since ModifiedMs
-    private uint? _provenCrc;    // of the aborted transactions that were right when it was unloaded
+    private bool _isUndated;     // batches were written since ModifiedMs was set
+    private uint? _provenCrc;    // CRC of the verified transaction index, kept across an unload
 
-    // Consumers and followers read what was written last, or go on where a read has ended.
+    // Most fetches start at a recently written batch or where an earlier fetch ended.
     private KnownBatches? _written;
     private KnownBatches? _readEnds;
 
     public Offset BaseOffset { get; } = baseOffset;
 
-    /// <summary>
-    /// Exclusive end of the offsets the segment may hold: of those written, or where the next one begins.
-    /// </summary>
+    /// <summary>The exclusive end of the written offsets, or the next segment's base offset.</summary>
     public Offset EndOffset { get; private set; } = endOffset;
 
-    /// <summary>Bytes written: always the end of a batch.</summary>
+    /// <summary>The number of bytes written. Always a batch boundary.</summary>
     public int SizeBytes { get; private set; } = (int)sizeBytes;
 
-    /// <summary>What need not be checked again before it is served.</summary>
+    /// <summary>The byte ranges that can be served without another validation.</summary>
     public CheckedRanges Checked { get; private set; } = new();
 
-    /// <summary>What of its bytes is wrong, for people; null while nothing has been found to be.</summary>
+    /// <summary>The error message if corruption was found, otherwise null.</summary>
     public string? Damage { get; set; }
 
     public bool IsDamageTold { get; set; }
 
-    /// <summary>Null while nobody needs it.</summary>
+    /// <summary>The open file, or null while the segment is not loaded.</summary>
     public IFile? File { get; private set; }
 
     public SegmentIndexes? Indexes { get; private set; }
@@ -44,19 +42,17 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public AbortedTransactionIndex? Aborted { get; private set; }
 
     /// <summary>
-    /// The aborted transactions are those of the segment's batches: this process has seen to that.
+    /// Whether this process built <see cref="Aborted"/> or verified it against the batches.
     /// </summary>
     public bool IsAbortedProven { get; private set; }
 
-    /// <summary>Largest timestamp of its batches, -1 without any; null while nobody has looked.</summary>
+    /// <summary>The largest timestamp; -1 if there is none, null if not loaded yet.</summary>
     public long? MaxTimestampMs { get; set; }
 
-    /// <summary>Of its first batch, -1 without any; null while nobody has looked.</summary>
+    /// <summary>The max timestamp of the first batch; -1 if there is none, null if not loaded yet.</summary>
     public long? FirstTimestampMs { get; set; }
 
-    /// <summary>
-    /// When its file was changed last, in milliseconds since 1970; see <see cref="Date"/>.
-    /// </summary>
+    /// <summary>The file's modification time in Unix milliseconds. See <see cref="Date"/>.</summary>
     public long ModifiedMs { get; set; }
 
     public bool IsLoaded => Indexes is not null;
@@ -65,22 +61,22 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public long IndexBytes =>
         Indexes!.Offsets.Bytes.Length + Indexes.Times.Bytes.Length + Aborted!.Bytes.Length;
 
-    /// <summary>Space may be set aside on the disk for what is still to be written (preallocate).</summary>
+    /// <summary>Whether the file may have preallocated space beyond its end.</summary>
     public bool HasSpareSpace { get; set; }
 
-    /// <summary>Those who need the file open.</summary>
+    /// <summary>The pin count. The file stays open while it is positive.</summary>
     public int Holders { get; set; }
 
-    /// <summary>No longer part of its log: the file is closed with its last holder.</summary>
+    /// <summary>Whether the segment was removed from its log. The last unpin closes the file.</summary>
     public bool IsRetired { get; set; }
 
-    /// <summary>Among the segments that are open though nobody holds them.</summary>
+    /// <summary>The node in the cache's LRU list while the segment is open but not pinned.</summary>
     public LinkedListNode<Segment>? IdlePlace { get; set; }
 
-    /// <summary>Those who wait while it is loaded; the first of them loads it.</summary>
+    /// <summary>The callers waiting for the segment to load. The first of them does the loading.</summary>
     public List<EngineOp<IoStatus>> Loading { get; } = [];
 
-    /// <summary>How much of the index files is on the disk already, in entries.</summary>
+    /// <summary>The number of bytes of each index that are already on disk.</summary>
     public SavedIndexes Saved { get; set; }
 
     public void Load(IFile file, SegmentIndexes indexes, AbortedTransactionIndex aborted)
@@ -92,12 +88,12 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         MaxTimestampMs = indexes.MaxTimestampMs;
     }
 
-    /// <summary>The file has been written to, and nobody has asked for the date.</summary>
+    /// <summary>Records a write, so that the next <see cref="Date"/> call updates the time.</summary>
     public void MarkChanged() => _isUndated = true;
 
     /// <summary>
-    /// What was written until now counts as written now: asking for the date at every batch would cost more
-    /// than it is worth.
+    /// Sets <see cref="ModifiedMs"/> to the current time if batches were written since the last call. This
+    /// avoids reading the wall clock for every batch.
     /// </summary>
     public void Date(long wallMs)
     {
@@ -118,7 +114,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         _readEnds = null;
     }
 
-    /// <summary>A batch now lies at the end of the file.</summary>
+    /// <summary>Updates the size, indexes and caches for a batch at the end of the file.</summary>
     public void OnWritten(in BatchSpan batch)
     {
         Invariant.Assert(batch.BaseOffset >= EndOffset || SizeBytes == 0);
@@ -133,8 +129,8 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     }
 
     /// <summary>
-    /// Whether a batch that was read back can be one of this segment behind <paramref name="previousEnd"/>:
-    /// its offset is covered by no checksum.
+    /// Whether the offsets of a batch read from disk are within this segment and not below
+    /// <paramref name="previousEnd"/>. The CRC does not cover the base offset.
     /// </summary>
     public bool CanHold(in StoredBatch batch, Offset previousEnd) =>
         batch.BaseOffset >= previousEnd
@@ -142,10 +138,10 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         && batch.EndOffset <= EndOffset
         && IsNear(batch);
 
-    /// <summary>Whether index entries have room for the batch's offsets.</summary>
+    /// <summary>Whether the batch's offsets fit into the 32-bit relative offsets of the indexes.</summary>
     public bool IsNear(in StoredBatch batch) => batch.EndOffset - 1 - BaseOffset <= int.MaxValue;
 
-    /// <summary>Where the batch begins that begins at this offset, if that is known; otherwise -1.</summary>
+    /// <summary>Returns the cached position of the batch with this base offset, or -1.</summary>
     public int PositionOf(Offset offset) =>
         offset <= BaseOffset ? 0
         : _written?.PositionOf(offset) is { } written and >= 0 ? written
@@ -155,12 +151,12 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public bool Knows(int position) => _written?.Has(position) == true || _readEnds?.Has(position) == true;
 
     /// <summary>
-    /// Where the batches begin at which reads have ended. They are told by who reads, which takes time: what
-    /// is added after a truncation to those from before is of no effect.
+    /// The positions of the batches that follow recent reads. A truncation replaces this object, so that a
+    /// reader that took it before the truncation cannot add stale positions.
     /// </summary>
     public KnownBatches ReadEnds => _readEnds ??= new KnownBatches();
 
-    /// <summary>Only what lies before these is left.</summary>
+    /// <summary>Shrinks the in-memory state to this end offset and size. Does not change the file.</summary>
     public void Cut(Offset endOffset, int sizeBytes)
     {
         EndOffset = endOffset;
@@ -171,7 +167,9 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         _readEnds = null;
     }
 
-    /// <summary>The next segment begins at <paramref name="next"/>: nothing can come between.</summary>
+    /// <summary>
+    /// Ends appends to this segment. <paramref name="next"/> is the base offset of the next segment.
+    /// </summary>
     public void Seal(Offset next)
     {
         Invariant.Assert(next >= EndOffset);
@@ -181,14 +179,14 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     }
 
     /// <summary>
-    /// Where some batches of a segment begin that somebody is likely to ask for: whoever does needs no index. The
-    /// newest so many are known.
+    /// Caches the file positions of the last 64 batches added. A fetch that starts at one of them needs no
+    /// index lookup.
     /// </summary>
     internal sealed class KnownBatches
     {
         private const int Count = 64;
 
-        // A ring: the newest is at (_added - 1) % Count.
+        // A ring buffer. The newest entry is at (_added - 1) % Count.
         private readonly OffsetPosition[] _batches = new OffsetPosition[Count];
         private long _added;
 
@@ -198,9 +196,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
             _added++;
         }
 
-        /// <summary>
-        /// The batch that begins exactly at <paramref name="offset"/>; -1 when it is not known.
-        /// </summary>
+        /// <summary>Returns the position of the batch with this base offset, or -1 if not cached.</summary>
         public int PositionOf(Offset offset)
         {
             var oldest = _added > Count ? _added - Count : 0;
@@ -215,7 +211,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
             return -1;
         }
 
-        /// <summary>Whether a batch is known that begins at this position.</summary>
+        /// <summary>Whether a cached batch starts at this position.</summary>
         public bool Has(int position)
         {
             var oldest = _added > Count ? _added - Count : 0;
@@ -231,14 +227,14 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     }
 
     /// <summary>
-    /// Which bytes of a segment this process has written, or has found to be sound batches. What is forgotten is
-    /// only checked once more.
+    /// The byte ranges of a segment that this process has written or validated. The number of ranges is
+    /// limited; a dropped range is validated again on its next read.
     /// </summary>
     internal sealed class CheckedRanges
     {
         private const int RangesMax = 64;
 
-        private readonly List<(int Start, int End)> _ranges = [];    // ascending; they do not touch
+        private readonly List<(int Start, int End)> _ranges = [];    // ascending, never adjacent
 
         public bool Covers(int start, int end)
         {
@@ -246,13 +242,13 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
             return index > 0 && _ranges[index - 1].End >= end;
         }
 
-        /// <summary>Batches lie in [start, end).</summary>
+        /// <summary>Marks the bytes [start, end) as valid and merges adjacent ranges.</summary>
         public void Add(int start, int end)
         {
             Invariant.Assert(start < end);
             if (_ranges.Count > 0 && _ranges[^1].End == start)
             {
-                _ranges[^1] = (_ranges[^1].Start, end);    // what is written comes behind all else
+                _ranges[^1] = (_ranges[^1].Start, end);    // fast path for appends
                 return;
             }
             var first = CountUpTo(start);
@@ -282,7 +278,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
             }
         }
 
-        /// <summary>What is known of the bytes before <paramref name="end"/>.</summary>
+        /// <summary>Returns a copy that covers only the bytes before <paramref name="end"/>.</summary>
         public CheckedRanges UpTo(int end)
         {
             var kept = new CheckedRanges();

@@ -4,19 +4,18 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Segments of all logs of one log directory that are open though nobody holds them just now. There are only
-/// so many descriptors, and so much memory for indexes: the longest unused give way, and all of them when the
-/// disk is short of descriptors.
+/// An LRU cache of the open but unpinned segments of one log directory. Limits their file descriptors and
+/// index memory. Closes all of them when the disk runs out of file descriptors.
 /// </summary>
 internal sealed class SegmentCache(IDisk disk) : IWork
 {
-    private readonly LinkedList<Segment> _idle = new();    // longest unused first
+    private readonly LinkedList<Segment> _idle = new();    // least recently used first
     private long _idleIndexBytes;
 
-    /// <summary>Segments that are open and held by nobody.</summary>
+    /// <summary>The number of segments that are open but not pinned.</summary>
     public int IdleCount => _idle.Count;
 
-    /// <summary>One more needs the segment's file. It may have to be loaded first.</summary>
+    /// <summary>Pins a segment, so that its file is not closed. Does not load the segment.</summary>
     public void Hold(Segment segment)
     {
         segment.Holders++;
@@ -47,7 +46,7 @@ internal sealed class SegmentCache(IDisk disk) : IWork
         }
     }
 
-    /// <summary>The disk is short of descriptors.</summary>
+    /// <summary>Closes all unpinned segments. The disk calls this when it needs file descriptors.</summary>
     public void Run(long token)
     {
         while (_idle.Count > 0)
@@ -56,7 +55,7 @@ internal sealed class SegmentCache(IDisk disk) : IWork
         }
     }
 
-    /// <summary>The segment is no longer part of its log.</summary>
+    /// <summary>Closes a segment that was removed from its log, as soon as it is not pinned.</summary>
     public void Retire(Segment segment)
     {
         segment.IsRetired = true;
@@ -91,7 +90,7 @@ internal sealed class SegmentCache(IDisk disk) : IWork
     }
 }
 
-/// <summary>One reader's hold on a segment's file: it stays open whatever becomes of the log.</summary>
+/// <summary>Pins a segment for one reader. Its file stays open even if the log removes the segment.</summary>
 public sealed class SegmentHold
 {
     private readonly SegmentCache _cache;

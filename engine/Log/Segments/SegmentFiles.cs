@@ -4,14 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The index files beside the segments of one log. They only ever grow while a segment does, and are written
-/// behind the log: what a crash leaves of them is checked when they are read, and made anew when it is wrong.
+/// Reads, writes and deletes the index files of one log. The files are append-only while their segment grows,
+/// and are written later than the batches. A crash can leave them incomplete, so they are validated when read
+/// and rebuilt if invalid.
 /// </summary>
 internal sealed class SegmentFiles(LogStore store)
 {
     /// <summary>
-    /// Brings what is new of a loaded segment's indexes to the disk, for good with
-    /// <paramref name="isSynced"/>; new names are not synced.
+    /// Writes the unsaved index entries of a loaded segment, and syncs the files if
+    /// <paramref name="isSynced"/> is true. Does not sync the directory.
     /// </summary>
     public async EngineTask<IoStatus> Save(Segment segment, bool isSynced)
     {
@@ -36,9 +37,7 @@ internal sealed class SegmentFiles(LogStore store)
         return status;
     }
 
-    /// <summary>
-    /// A segment's indexes as its files have them; null when one is missing or cannot be right.
-    /// </summary>
+    /// <summary>Reads the offset and time indexes. Returns null if either is missing or invalid.</summary>
     public async EngineTask<SegmentIndexes?> Read(Segment segment, int intervalBytes)
     {
         var offsets = await Bytes(segment, LogFileNames.OffsetIndexSuffix) is { } offsetBytes
@@ -53,7 +52,7 @@ internal sealed class SegmentFiles(LogStore store)
     }
 
     /// <summary>
-    /// The aborted transactions of a segment: none when there is no file; null when it cannot be right.
+    /// Reads the transaction index. Returns an empty index if the file is missing, and null if it is invalid.
     /// </summary>
     public async EngineTask<AbortedTransactionIndex?> ReadAborted(Segment segment)
     {
@@ -65,9 +64,7 @@ internal sealed class SegmentFiles(LogStore store)
         return index is { Count: > 0 } && index.At(index.Count - 1).Last >= EndOf(segment) ? null : index;
     }
 
-    /// <summary>
-    /// Takes the index files of a segment away, whichever there are; the names are not synced.
-    /// </summary>
+    /// <summary>Deletes the index files of a segment, if any. Does not sync the directory.</summary>
     public async EngineTask<IoStatus> Delete(Offset baseOffset)
     {
         foreach (var suffix in LogFileNames.IndexSuffixes)
@@ -81,7 +78,10 @@ internal sealed class SegmentFiles(LogStore store)
         return IoStatus.Ok;
     }
 
-    /// <summary>Of the last segment it is not known before it has been examined.</summary>
+    /// <summary>
+    /// Returns the segment's end offset, or the largest possible one for a last segment that recovery has not
+    /// scanned yet.
+    /// </summary>
     private static Offset EndOf(Segment segment) => segment.EndOffset > segment.BaseOffset
         ? segment.EndOffset
         : segment.BaseOffset + int.MaxValue;
@@ -98,14 +98,14 @@ internal sealed class SegmentFiles(LogStore store)
         var kept = (int)Math.Min(savedBytes, file.Length);
         if (file.Length > kept && content.Length > 0)
         {
-            // Something else is there. It is replaced as a whole: recovery may believe what was synced.
+            // The file has stale content. Replace it atomically, because recovery may trust its synced part.
             store.Disk.Close(file);
             return await AtomicFile.Write(store.Disk, path, content);
         }
         var done = file.Length > kept ? await store.Disk.Truncate(file, kept) : new IoResult(IoStatus.Ok);
         if (done.IsOk && content.Length > kept)
         {
-            // The index may grow meanwhile, into another array.
+            // The index may grow into a new array during this write, which leaves content unchanged.
             done = await store.Disk.Write(file, kept, [content[kept..]]);
         }
         if (done.IsOk && isSynced)

@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Opens segments that somebody needs: the file, and its indexes as their files have them. Indexes that are
-/// missing or cannot be right are made anew from the segment.
+/// Opens segment files and loads their indexes on demand. Rebuilds missing or invalid indexes from the
+/// segment.
 /// </summary>
 internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore store)
 {
     private readonly SegmentFiles _files = new(store);
 
-    /// <summary>Loads a segment that the caller holds; several may ask at once.</summary>
+    /// <summary>Loads a segment that the caller has pinned. Concurrent calls share one load.</summary>
     public async EngineTask<IoStatus> Load(Segment segment)
     {
         Invariant.Assert(segment.Holders > 0);
@@ -19,8 +19,8 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
     }
 
     /// <summary>
-    /// The same, and its aborted transactions are right: who reads committed records, or compacts, relies on
-    /// them. That takes reading the segment, once.
+    /// Loads a segment and verifies its transaction index, on which read_committed fetches and compaction
+    /// rely. The first verification scans the whole segment.
     /// </summary>
     public async EngineTask<IoStatus> LoadProven(Segment segment)
     {
@@ -28,13 +28,13 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
         return status == IoStatus.Ok && !segment.IsAbortedProven ? await Once(segment, Prove) : status;
     }
 
-    /// <summary>The indexes have turned out to be wrong: they are made anew, and their files too.</summary>
+    /// <summary>Rebuilds the indexes and their files after a reader has found a wrong entry.</summary>
     public EngineTask<IoStatus> Rebuild(Segment segment) =>
         Once(segment, loaded => Remake(loaded, loaded.File!));
 
     /// <summary>
-    /// The last index entry at or below an offset of a loaded segment, or the segment's beginning; a batch is
-    /// there that ends with the entry's offset.
+    /// Returns the last index entry at or below an offset of a loaded segment, or the segment's start. If the
+    /// entry does not match its batch, rebuilds the indexes and returns the start.
     /// </summary>
     public async EngineTask<(IoStatus Status, OffsetPosition Entry)> Near(Segment segment, Offset offset)
     {
@@ -52,7 +52,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
             : (await Rebuild(segment), beginning);
     }
 
-    /// <summary>Who asks for the same meanwhile waits for the one who does it.</summary>
+    /// <summary>Runs the step, or shares the result of a step already running for this segment.</summary>
     private async EngineTask<IoStatus> Once(Segment segment, Func<Segment, EngineTask<IoStatus>> step)
     {
         var done = new EngineOp<IoStatus>(shard);
@@ -96,8 +96,9 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
     {
         if (status == IoStatus.Ok && segment != store.Active)
         {
-            // They are only a help: a failure shows when something that matters is written. But a power cut
-            // must not leave a part of them that looks like all. The active segment's are its writer's work.
+            // Errors are ignored, because indexes can be rebuilt and the next log write detects a bad disk.
+            // Sync so that a power failure cannot leave a partial index that looks complete. LogWriter saves
+            // the indexes of the active segment.
             await _files.Save(segment, isSynced: true);
             await store.Disk.SyncDirectory(store.Directory);
         }

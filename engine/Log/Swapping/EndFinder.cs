@@ -3,10 +3,10 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
-/// <summary>Finds out where the last batch of a segment ends.</summary>
+/// <summary>Finds the end offset of a segment by reading all its batches.</summary>
 internal sealed class EndFinder(Offset baseOffset) : IBatchTaker
 {
-    /// <summary>Exclusive; the segment's base while no batch has been seen.</summary>
+    /// <summary>The exclusive end offset, or the base offset if no batch was read.</summary>
     public Offset End { get; private set; } = baseOffset;
 
     public bool IsDone => false;

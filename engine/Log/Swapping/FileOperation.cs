@@ -1,10 +1,10 @@
 namespace Testbed.Log;
 
-/// <summary>One step in a partition's directory.</summary>
-/// <param name="Kind">What is done.</param>
-/// <param name="Name">To which file; empty for the directory.</param>
-/// <param name="To">Its new name, where it gets one; empty otherwise.</param>
-/// <param name="MayBeMissing">It is no failure that there is no such file.</param>
+/// <summary>A delete, rename or sync to perform in a partition's directory.</summary>
+/// <param name="Kind">The kind of operation.</param>
+/// <param name="Name">The file name, or empty for a directory sync.</param>
+/// <param name="To">The new name for a rename, otherwise empty.</param>
+/// <param name="MayBeMissing">Whether a missing file counts as success.</param>
 public readonly record struct FileOperation(
     FileOperationKind Kind, string Name, string To, bool MayBeMissing)
 {

@@ -1,13 +1,13 @@
 namespace Testbed.Log;
 
-/// <summary>What is done to a file of a partition's directory.</summary>
+/// <summary>The kinds of <see cref="FileOperation"/>.</summary>
 public enum FileOperationKind
 {
     Delete,
 
-    /// <summary>Renames it over what may be there; durable when it completes.</summary>
+    /// <summary>Renames the file durably, replacing any file with the new name.</summary>
     Rename,
 
-    /// <summary>Makes all before it survive a power cut.</summary>
+    /// <summary>Syncs the directory, which makes all earlier operations durable.</summary>
     SyncNames,
 }

@@ -3,10 +3,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Carries out steps in a partition's directory, one after the other.</summary>
+/// <summary>Executes a list of file operations in a partition's directory, in order.</summary>
 public static class FileOperations
 {
-    /// <summary>Ends at the first that fails, with its status; Ok when all are done.</summary>
+    /// <summary>Stops at the first failure and returns its status. Returns Ok if all succeed.</summary>
     public static async EngineTask<IoStatus> Run(
         IDisk disk, string directory, IReadOnlyList<FileOperation> operations)
     {

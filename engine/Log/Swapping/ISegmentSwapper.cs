@@ -3,20 +3,20 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>The log whose segments compaction replaces.</summary>
+/// <summary>Lets the log cleaner replace segments of a log with a compacted segment.</summary>
 public interface ISegmentSwapper
 {
     /// <summary>
-    /// Asked just before the point of no return: whether all these segments are still in the log, next to one
-    /// another and unchanged. From yes on nothing deletes, truncates or closes them until
-    /// <see cref="Replace"/> has completed (KAFKA-7278).
+    /// Called by the cleaner just before it commits the swap. Returns true if the segments are still in the
+    /// log, adjacent and unchanged. The log must then not delete, truncate or close them until
+    /// <see cref="Replace"/> completes (KAFKA-7278).
     /// </summary>
     bool TryClaim(IReadOnlyList<Offset> oldBases);
 
     /// <summary>
-    /// The cleaned segment is committed: its files have the suffix `.swap`. Takes it into use in the old
-    /// ones' place; <see cref="SegmentSwap.Complete"/> are the steps, in the only order that survives a power
-    /// cut. Anything but Ok takes the log offline until it is opened again.
+    /// Called by the cleaner after the new files have the suffix `.swap`. Replaces the old segments using the
+    /// crash-safe steps of <see cref="SegmentSwap.Complete"/>. A failure takes the log offline until it is
+    /// reopened.
     /// </summary>
     EngineTask<IoStatus> Replace(IReadOnlyList<Offset> oldBases, CleanedSegment cleaned);
 }

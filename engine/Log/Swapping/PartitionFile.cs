@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// A file of a partition's directory that is named after an offset: 20 digits, what it holds, where it is in
-/// its life; `00000000000000000042.index.swap`.
+/// The parsed name of a segment, index or snapshot file: a 20-digit offset, the suffix of its kind and an
+/// optional suffix of its stage. Example: `00000000000000000042.index.swap`.
 /// </summary>
 public readonly record struct PartitionFile(Offset Base, PartitionFileKind Kind, PartitionFileStage Stage)
 {
-    /// <summary>The files of one segment, the log first.</summary>
+    /// <summary>The file kinds that make up a segment, the `.log` file first.</summary>
     public static ReadOnlySpan<PartitionFileKind> SegmentKinds =>
     [
         PartitionFileKind.Log, PartitionFileKind.OffsetIndex, PartitionFileKind.TimeIndex,
@@ -21,7 +21,7 @@ public readonly record struct PartitionFile(Offset Base, PartitionFileKind Kind,
 
     public PartitionFile In(PartitionFileStage stage) => this with { Stage = stage };
 
-    /// <summary>False for a file with any other name.</summary>
+    /// <summary>Returns false if the name does not have this form.</summary>
     public static bool TryParse(string name, out PartitionFile file)
     {
         file = default;

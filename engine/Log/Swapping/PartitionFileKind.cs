@@ -1,20 +1,20 @@
 namespace Testbed.Log;
 
-/// <summary>What a file of a partition's directory holds, of those named after an offset.</summary>
+/// <summary>The kind of content in a <see cref="PartitionFile"/>.</summary>
 public enum PartitionFileKind
 {
-    /// <summary>Batches.</summary>
+    /// <summary>`.log`: record batches.</summary>
     Log = 0,
 
-    /// <summary>Where offsets are in the log.</summary>
+    /// <summary>`.index`: maps offsets to file positions.</summary>
     OffsetIndex,
 
-    /// <summary>Where timestamps are in the log.</summary>
+    /// <summary>`.timeindex`: maps timestamps to offsets.</summary>
     TimeIndex,
 
-    /// <summary>Aborted transactions. Not every segment has one.</summary>
+    /// <summary>`.txnindex`: aborted transactions. Not every segment has this file.</summary>
     TransactionIndex,
 
-    /// <summary>Producers' state below the offset.</summary>
+    /// <summary>`.snapshot`: the producer state at the offset.</summary>
     Snapshot,
 }

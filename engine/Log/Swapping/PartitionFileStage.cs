@@ -1,20 +1,20 @@
 namespace Testbed.Log;
 
 /// <summary>
-/// Where a file of a partition's directory is in its life. Kafka's suffixes, so that either's directories can
-/// be recovered by the other.
+/// The lifecycle stage of a <see cref="PartitionFile"/>. The suffixes are Kafka's, so that Kafka and Testbed
+/// can recover each other's directories.
 /// </summary>
 public enum PartitionFileStage
 {
-    /// <summary>In use.</summary>
+    /// <summary>No suffix: the file is part of the log.</summary>
     Live = 0,
 
     /// <summary>`.cleaned`: compaction is writing it; nothing depends on it.</summary>
     Cleaned,
 
-    /// <summary>`.swap`: whole and synced, and about to replace others.</summary>
+    /// <summary>`.swap`: complete and synced, and about to replace old segments.</summary>
     Swap,
 
-    /// <summary>`.deleted`: replaced or expired; goes when no reader can have it open.</summary>
+    /// <summary>`.deleted`: replaced or expired, and waiting for its delayed deletion.</summary>
     Deleted,
 }

@@ -4,23 +4,25 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The steps by which a cleaned segment takes the place of others. At any point a restart finds the old
-/// content or the new, whatever of it a power cut has left; see <see cref="SwapRecovery"/>.
+/// Lists the renames that replace old segments with a compacted segment. After a crash at any step,
+/// <see cref="SwapRecovery"/> restores either the old or the new content.
 /// </summary>
 /// <remarks>
 /// <code>
-/// written     BASE.log.cleaned and its indexes, synced, names synced         old
-/// Commit      indexes .cleaned -> .swap                                      old
-///             .log.cleaned -> .log.swap                                      new from here on
-/// Complete    every old file -> .deleted                                     new
-///             .log.swap -> .log, indexes likewise                            new
+/// phase       step                                                      content after a crash
+/// (before)    BASE.log.cleaned, its indexes and the directory synced    old
+/// Commit      indexes: .cleaned -> .swap                                old
+///             .log.cleaned -> .log.swap                                 new
+/// Complete    every old file -> .deleted                                new
+///             .log.swap -> .log, then the indexes                       new
 /// </code>
-/// The log comes last when it commits and first when it completes: recovery takes a `.log.swap` for proof
-/// that the rest of its files is there, and deletes live files in its range for as long as it sees one.
+/// Commit renames the `.log` file last, because recovery takes a `.log.swap` as proof that its indexes exist.
+/// Complete renames it before its indexes, because recovery deletes all live files in the range of a
+/// `.log.swap`.
 /// </remarks>
 public static class SegmentSwap
 {
-    /// <summary>From `.cleaned` to `.swap`; the last step is the one that counts.</summary>
+    /// <summary>Returns the renames from `.cleaned` to `.swap`. The last one commits the swap.</summary>
     public static List<FileOperation> Commit(CleanedSegment cleaned)
     {
         var steps = new List<FileOperation>();
@@ -36,7 +38,7 @@ public static class SegmentSwap
         return steps;
     }
 
-    /// <summary>From `.swap` to the name in use, after the old files have got out of the way.</summary>
+    /// <summary>Returns the renames that mark the old files as deleted and then remove `.swap`.</summary>
     public static List<FileOperation> Complete(IReadOnlyList<Offset> oldBases, CleanedSegment cleaned)
     {
         var steps = new List<FileOperation>();

@@ -5,14 +5,14 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Brings a partition's directory, before it is opened, to where an interrupted compaction was going; see
-/// <see cref="SwapRecovery"/>.
+/// Finishes or rolls back an interrupted compaction before a log is opened, by executing the steps that
+/// <see cref="SwapRecovery"/> computes.
 /// </summary>
 public static class SwapCompletion
 {
     /// <summary>
-    /// Null when the directory holds live files only, of these kinds; otherwise why not, in words. Then the
-    /// log must not be opened: what it holds is not known.
+    /// Returns null once no `.cleaned`, `.swap` or `.deleted` file remains. Otherwise returns an error
+    /// message, and the log must not be opened because its content is uncertain.
     /// </summary>
     public static async EngineTask<string?> Run(IShard shard, IDisk disk, string directory)
     {

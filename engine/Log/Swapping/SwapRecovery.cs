@@ -4,29 +4,32 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What an opening log does about files that an interrupted compaction, or an interrupted deletion, has left:
-/// decided from the names alone and the ends of the segments to be swapped in. Afterwards only live files are
-/// left, and they are the old content or the new. Being interrupted itself, any number of times, it comes to
-/// the same.
+/// Computes the file operations that clean up after an interrupted compaction or deletion. Uses only the file
+/// names and the end offsets of the `.swap` segments. Afterwards only live files remain, with either the old
+/// or the new content. The result is the same even if crashes interrupt the cleanup.
 /// </summary>
 /// <remarks>
-/// Kafka's rules (LogLoader), so that each can open what the other has left:
+/// The rules are those of Kafka's LogLoader, so that Kafka and Testbed can open each other's directories:
 /// <code>
-/// X.deleted                      deleted
-/// X.cleaned                      deleted: nothing depends on it yet
-/// X.swap at or above the lowest  deleted: it was not committed. Kafka renames the log before its indexes,
-///   base with a .cleaned file      this engine after them, and splits several at once (KAFKA-6264)
-/// any other BASE.log.swap        the live segments with a base in [BASE, its end) are deleted, then it is
-///                                  renamed, then its indexes
-/// any other X.swap               is renamed: of its segment the log has been already
+/// X.deleted                       delete it
+/// X.cleaned                       delete it; nothing depends on it yet
+/// X.swap at or above the lowest   delete it; the swap was not committed. Kafka renames the log before its
+///   offset of a .cleaned file       indexes, Testbed after them. A Kafka segment split swaps in several
+///                                   segments at once (KAFKA-6264)
+/// any other BASE.log.swap         delete the live segments with a base offset in [BASE, its end offset),
+///                                   then rename it, then its indexes
+/// any other X.swap                rename it; its .log file was already renamed
 /// </code>
-/// A segment of this engine ends where those it replaces did, so its end says what it replaces. One of
-/// Kafka's may end earlier: then the later ones stay as they were, which is no less right, because they hold
-/// everything that they held.
+/// A segment compacted by Testbed ends where the replaced segments ended, so its end offset identifies them.
+/// A segment compacted by Kafka may end earlier. The later source segments then stay uncompacted, which loses
+/// no data.
 /// </remarks>
 public static class SwapRecovery
 {
-    /// <summary>The segments to be swapped in whose end <see cref="Plan"/> has to know, by base.</summary>
+    /// <summary>
+    /// Returns the base offsets of the committed `.log.swap` files, whose end offsets <see cref="Plan"/>
+    /// needs.
+    /// </summary>
     public static List<Offset> SwapsToRead(IReadOnlyList<string> names)
     {
         var files = FilesOf(names);
@@ -44,7 +47,7 @@ public static class SwapRecovery
 
     /// <param name="names">All names in the directory, in ordinal order.</param>
     /// <param name="swapEnds">
-    /// For each of <see cref="SwapsToRead"/> where its last batch ends; its base if it has none.
+    /// The end offset of each segment from <see cref="SwapsToRead"/>, or its base offset if it is empty.
     /// </param>
     public static List<FileOperation> Plan(
         IReadOnlyList<string> names, SortedDictionary<Offset, Offset> swapEnds)
@@ -53,7 +56,8 @@ public static class SwapRecovery
         var lowestCleaned = LowestCleaned(files);
         var steps = new List<FileOperation>();
 
-        // Without the .cleaned files a log would look committed: it goes first, and its indexes next.
+        // Delete uncommitted .log.swap files first and their indexes next. They would look committed once the
+        // .cleaned files are deleted.
         foreach (var file in files)
         {
             if (file.Stage == PartitionFileStage.Swap
@@ -120,7 +124,7 @@ public static class SwapRecovery
         }
     }
 
-    /// <summary>Each stage is durable before the next begins, which may rely on it.</summary>
+    /// <summary>Adds a directory sync after a non-empty phase, because the next phase relies on it.</summary>
     private static void SyncIfAny(List<FileOperation> steps, int first)
     {
         if (steps.Count > first)

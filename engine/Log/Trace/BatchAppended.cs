@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A leader gave a batch its offsets; it is on its way to the disk.</summary>
+/// <summary>A leader or follower appended a batch. The batch is queued but not written yet.</summary>
 public readonly record struct BatchAppended(
     TopicPartition Partition, Offset BaseOffset, Offset EndOffset, LeaderEpoch Epoch, uint Crc)
     : ITraceEvent

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// A compacted segment is about to take the place of others. A crash does not keep it from that: it is done
-/// when the log is opened.
+/// A compacted segment was written and is about to be swapped in. If the node crashes during the swap,
+/// recovery may complete it.
 /// </summary>
 public readonly record struct CleanedSegmentWritten(TopicPartition Partition, Offset BaseOffset) : ITraceEvent
 {

@@ -2,9 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// A compaction has ended before its end. What was not swapped in by then is as it was before.
-/// </summary>
+/// <summary>A compaction failed. Segments that were not swapped yet are unchanged.</summary>
 public readonly record struct CleaningStopped(TopicPartition Partition, string Reason) : ITraceEvent
 {
     public string Name => "cleaning-stopped";

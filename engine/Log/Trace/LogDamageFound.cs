@@ -2,10 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// Stored bytes that a reader asked for are not those that were written. They are not served; the rest of the
-/// log is.
-/// </summary>
+/// <summary>A read found corrupt data. That read fails, but the rest of the log is still served.</summary>
 public readonly record struct LogDamageFound(TopicPartition Partition, string Reason) : ITraceEvent
 {
     public string Name => "log-damage-found";

@@ -3,9 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>A log directory has failed: all its partitions are offline.</summary>
-/// <param name="Directory">As the settings name it.</param>
-/// <param name="Reason">For people.</param>
-/// <param name="Remedy">What to do, for people; null where a restart of the node is enough.</param>
+/// <param name="Directory">The path as configured.</param>
+/// <param name="Reason">The error message.</param>
+/// <param name="Remedy">Instructions for the operator, or null if restarting the node is enough.</param>
 public readonly record struct LogDirectoryFailed(string Directory, string Reason, string? Remedy = null)
     : ITraceEvent
 {

@@ -3,7 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// A log was read from disk: it holds [StartOffset, EndOffset); DroppedBytes of a torn tail were cut off.
+/// A log was opened with the offsets [StartOffset, EndOffset). Recovery truncated a torn tail of
+/// DroppedBytes.
 /// </summary>
 public readonly record struct LogOpened(
     TopicPartition Partition, Offset StartOffset, Offset EndOffset, long DroppedBytes)

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Records below the offset are deleted, whether or not their bytes are still there.</summary>
+/// <summary>The log start offset advanced. Records below it are deleted but may still be on disk.</summary>
 public readonly record struct LogStartMoved(TopicPartition Partition, Offset StartOffset) : ITraceEvent
 {
     public string Name => "log-start-moved";

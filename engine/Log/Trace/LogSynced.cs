@@ -2,9 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// All batches below <paramref name="EndOffset"/>, which were written before, are synced now (flush.ms).
-/// </summary>
+/// <summary>A separate sync made all batches below <paramref name="EndOffset"/> durable (flush.ms).</summary>
 public readonly record struct LogSynced(TopicPartition Partition, Offset EndOffset) : ITraceEvent
 {
     public string Name => "log-synced";

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>A log was cut, durably: it holds [StartOffset, EndOffset).</summary>
+/// <summary>A truncation is durable. The log now has the offsets [StartOffset, EndOffset).</summary>
 public readonly record struct LogTruncated(TopicPartition Partition, Offset StartOffset, Offset EndOffset)
     : ITraceEvent
 {

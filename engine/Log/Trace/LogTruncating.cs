@@ -3,7 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What a log holds from an offset on goes from here on, until it is truncated: a crash may come in between.
+/// A truncation to <paramref name="EndOffset"/> is starting. A crash before <see cref="LogTruncated"/> may
+/// leave it partly done.
 /// </summary>
 public readonly record struct LogTruncating(TopicPartition Partition, Offset EndOffset) : ITraceEvent
 {

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// A log can no longer be trusted or written; its partition answers KAFKA_STORAGE_ERROR from now on.
+/// A log is corrupt or cannot be written. Requests for its partition now fail with KAFKA_STORAGE_ERROR.
 /// </summary>
 public readonly record struct LogWentOffline(TopicPartition Partition, string Reason) : ITraceEvent
 {

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// All batches below <paramref name="EndOffset"/> are in the file, and synced where the settings ask for it.
+/// All batches below <paramref name="EndOffset"/> are written, and synced if the settings require it.
 /// </summary>
 public readonly record struct LogWritten(TopicPartition Partition, Offset EndOffset, bool IsSynced)
     : ITraceEvent

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Compaction has removed a commit or abort marker whose horizon was over.</summary>
+/// <summary>Compaction removed a commit or abort marker whose delete horizon had passed.</summary>
 public readonly record struct MarkerRemoved(TopicPartition Partition, ProducerId ProducerId, Offset Offset)
     : ITraceEvent
 {

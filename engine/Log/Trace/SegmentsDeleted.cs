@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Retention has deleted the oldest segments of a log, durably: all below StartOffset.</summary>
+/// <summary>Retention durably deleted all segments below StartOffset.</summary>
 public readonly record struct SegmentsDeleted(TopicPartition Partition, int Count, Offset StartOffset)
     : ITraceEvent
 {

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Compaction has removed a tombstone whose horizon was over.</summary>
+/// <summary>Compaction removed a tombstone whose delete horizon had passed.</summary>
 public readonly record struct TombstoneRemoved(TopicPartition Partition, Offset Offset) : ITraceEvent
 {
     public string Name => "tombstone-removed";

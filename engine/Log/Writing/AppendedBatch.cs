@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>The offsets [BaseOffset, EndOffset) a batch got.</summary>
+/// <summary>The offsets [BaseOffset, EndOffset) of an appended batch.</summary>
 public readonly record struct AppendedBatch(Offset BaseOffset, Offset EndOffset);

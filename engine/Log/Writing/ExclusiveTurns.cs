@@ -4,15 +4,17 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// What changes the segments of a log behind its writer (truncation, deletion, compaction's last step,
-/// closing) takes turns, in the order asked for.
+/// An asynchronous FIFO lock on the segments of one log. Truncation, retention, compaction swaps, flushing
+/// and closing take it. Appends do not.
 /// </summary>
 internal sealed class ExclusiveTurns(IShard shard)
 {
     private readonly Queue<EngineOp<bool>> _waiting = new();
     private bool _isTaken;
 
-    /// <summary>Completes when it is the caller's turn, who must end it.</summary>
+    /// <summary>
+    /// Completes when the caller holds the lock. The caller must then call <see cref="End"/>.
+    /// </summary>
     public EngineOp<bool> Take()
     {
         var turn = new EngineOp<bool>(shard);
@@ -28,7 +30,7 @@ internal sealed class ExclusiveTurns(IShard shard)
         return turn;
     }
 
-    /// <summary>True when it is the caller's turn at once.</summary>
+    /// <summary>Takes the lock if it is free. Returns false otherwise.</summary>
     public bool TryTake()
     {
         if (_isTaken)

@@ -3,14 +3,14 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Has a log's written records synced in time (flush.ms). Its timer runs for the oldest unsynced record, and
-/// is set only in logs with that setting.
+/// Syncs a log flush.ms after its oldest unsynced record was written. Logs without that setting have no
+/// timer.
 /// </summary>
 internal sealed class FlushTimer(IShard shard, PartitionLog log) : IWork
 {
     private TimerId? _timer;
 
-    /// <summary>Records have been written and not synced.</summary>
+    /// <summary>Starts the timer unless it is running. Called after a write without a sync.</summary>
     public void Begin()
     {
         if (_timer is null && log.Settings.FlushMs < long.MaxValue)
@@ -19,7 +19,7 @@ internal sealed class FlushTimer(IShard shard, PartitionLog log) : IWork
         }
     }
 
-    /// <summary>All written records are synced, or the log has ended.</summary>
+    /// <summary>Cancels the timer. Called when the log is synced, closed or offline.</summary>
     public void End()
     {
         if (_timer is { } timer)

@@ -3,10 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>
-/// What is done to a log as a whole while nobody else changes its segments: bringing it to the disk, and
-/// ending it.
-/// </summary>
+/// <summary>Flushes and closes a log while holding its segment lock.</summary>
 internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer)
 {
     private readonly LinkedListNode<PartitionLog> _place = log.Place.Add(log);
@@ -25,7 +22,7 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
         return isDone;
     }
 
-    /// <summary>Syncs all written records, if some are not.</summary>
+    /// <summary>Syncs the log if any written record is unsynced.</summary>
     public async EngineTask SyncWritten()
     {
         await Turns.Take();
@@ -54,13 +51,17 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
     }
 
     /// <summary>
-    /// Completes when everything appended by now is on the disk for good; with false when the disk failed.
+    /// Queues a recovery checkpoint at the log end. Completes when all appended batches are durable, or with
+    /// false if the disk failed.
     /// </summary>
     public EngineOp<bool> Reach(bool beginsSegment)
     {
         var reached = new EngineOp<bool>(shard);
         var snapshot = ProducerSnapshot.Format(log.Producers);
-        var checkpoint = new RecoveryCheckpoint(log.EndOffset, snapshot, beginsSegment) { EndsSegment = true };
+        var checkpoint = new RecoveryCheckpoint(log.EndOffset, snapshot, beginsSegment)
+        {
+            EndsSegment = true,
+        };
         writer.Add(new PendingBatch(default, default, null, checkpoint, null, reached));
         return reached;
     }

@@ -5,9 +5,10 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Brings appended batches to the disk: all batches of one loop turn share one write, and one sync where the
-/// settings ask for it. Owns the pending batches; stops at checkpoints. After a failed write or sync it writes
-/// nothing more (a sync that fails is never tried over).
+/// Writes the queued batches of one log in order. Batches appended in one iteration of the shard's event loop
+/// form a group, which shares one write and, if the settings require it, one sync. Between groups the writer
+/// saves recovery checkpoints and creates new segments. After a failed write or sync it writes nothing more;
+/// a failed sync is never retried.
 /// </summary>
 internal sealed class LogWriter(
     IShard shard, PartitionLog log, LogStore store, EpochFile epochs, LogSettings settings)
@@ -20,16 +21,18 @@ internal sealed class LogWriter(
     private readonly Queue<PendingBatch> _pending = new();
     private readonly List<PendingBatch> _group = [];                 // being written now
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];        // the bytes of _group
-    private bool _isRunning;                                         // the loop runs or is about to
-    private readonly List<EngineOp<bool>> _whenIdle = [];            // completed when the loop ends
+    private bool _isRunning;                                         // WriteAll is running or scheduled
+    private readonly List<EngineOp<bool>> _whenIdle = [];            // completed when WriteAll ends
     private LogSettings _settings = settings;
-    private bool _isGroupSynced;                                     // settings may change meanwhile
+    private bool _isGroupSynced;    // stored because settings may change during a sync
 
     public bool HasFailed { get; private set; }
 
     public void Apply(LogSettings changed) => _settings = changed;
 
-    /// <summary>Takes a batch over; it is written after this turn's other work.</summary>
+    /// <summary>
+    /// Takes ownership of a batch. It is written after the work already queued on the shard.
+    /// </summary>
     public void Add(in PendingBatch batch)
     {
         Invariant.Assert(!HasFailed);
@@ -49,7 +52,7 @@ internal sealed class LogWriter(
         return synced;
     }
 
-    /// <summary>Completes once every batch added so far is written, or will never be.</summary>
+    /// <summary>Completes when all queued batches are written, or dropped after a failure.</summary>
     public EngineOp<bool> WhenIdle()
     {
         var idle = new EngineOp<bool>(shard);
@@ -61,7 +64,7 @@ internal sealed class LogWriter(
         return idle;
     }
 
-    /// <summary>The log directory has failed: nothing more is written.</summary>
+    /// <summary>Drops the queued batches and stops writing. Called when the log directory fails.</summary>
     public void GiveUp()
     {
         if (!HasFailed)
@@ -168,8 +171,8 @@ internal sealed class LogWriter(
     }
 
     /// <summary>
-    /// Those within the segment before the one that has just ended. The recovery point's file may be behind
-    /// and still speak of an offset of the latter.
+    /// After a roll, deletes the producer snapshots inside the second-newest inactive segment. Those inside
+    /// the segment just rolled are kept, because the recovery point on disk may still be in that segment.
     /// </summary>
     private async EngineTask<IoStatus> DropSnapshots()
     {
@@ -187,7 +190,7 @@ internal sealed class LogWriter(
         var done = new IoResult(IoStatus.Ok);
         if (checkpoint.EndsSegment && active.HasSpareSpace)
         {
-            // Its length stays: what was set aside behind it goes.
+            // Truncating to the current length frees the preallocated space.
             done = await store.Disk.Truncate(active.File!, active.SizeBytes);
             active.HasSpareSpace = false;
         }
@@ -222,7 +225,7 @@ internal sealed class LogWriter(
         return done.Status;
     }
 
-    /// <summary>Up to the next checkpoint or sync.</summary>
+    /// <summary>Moves queued batches into the group, up to the next checkpoint, sync or size limit.</summary>
     private void TakeGroup()
     {
         var groupBytes = 0L;
@@ -303,17 +306,17 @@ internal sealed class LogWriter(
 }
 
 /// <summary>
-/// A batch with its offsets, on the way to the disk. The owner's lease is held until it is there.
+/// An entry in the writer's queue: a batch, or a request for a sync or recovery checkpoint.
 /// </summary>
-/// <param name="Span">What the log remembers of it.</param>
+/// <param name="Span">The offsets, size and max timestamp of the batch.</param>
 /// <param name="Bytes">The batch.</param>
-/// <param name="Owner">Keeps the bytes alive; null when the log need not.</param>
-/// <param name="Checkpoint">What has to be done before it is written; usually nothing.</param>
+/// <param name="Owner">The lease on the bytes, released after the write. Null if none is needed.</param>
+/// <param name="Checkpoint">A recovery checkpoint to save before the batch is written. Usually null.</param>
 /// <param name="Reached">
-/// Completed when the checkpoint is reached, or without a checkpoint when all before is synced; there is no
-/// batch then.
+/// Set only for an entry without a batch. Completed when the checkpoint is saved or, without a checkpoint,
+/// when all earlier batches are synced.
 /// </param>
-/// <param name="Aborted">The transaction that this marker aborts.</param>
+/// <param name="Aborted">The aborted transaction if the batch is an abort marker, otherwise null.</param>
 internal readonly record struct PendingBatch(
     BatchSpan Span,
     ReadOnlyMemory<byte> Bytes,

@@ -3,9 +3,10 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// The active segment as it will be when all that is appended has been written. Decides, when a batch is
-/// appended, whether it begins another segment: by size, time, index size, and because an index holds offsets
-/// as 31 bits behind the segment's first. A log that syncs anyway also gets checkpoints within a segment.
+/// Decides at append time whether a batch starts a new segment. For this it tracks the active segment
+/// including the batches that are not written yet. The log rolls on segment.bytes, segment.ms or
+/// segment.index.bytes, or when a relative offset would exceed 31 bits. A log that syncs every write also
+/// gets recovery checkpoints within a segment.
 /// </summary>
 internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
 {
@@ -15,12 +16,12 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
     private Offset _baseOffset;
     private long _sizeBytes;
     private long _bytesSinceEntry;
-    private int _entries;              // of the offset index; the time index has at most as many
-    private long _firstTimestampMs;    // -1: there is none
+    private int _entries;              // offset index entries; the time index has at most as many
+    private long _firstTimestampMs;    // -1 if there is none
     private Instant _since;
-    private long _earlierMs;           // of segment.ms
+    private long _earlierMs;           // jitter subtracted from segment.ms
 
-    /// <summary>A segment begins, rolled earlier than segment.ms by at most its jitter.</summary>
+    /// <summary>Starts tracking an empty segment and chooses its random jitter.</summary>
     public void Begin(Offset baseOffset, LogSettings settings)
     {
         _hasSegment = true;
@@ -35,7 +36,7 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
         _earlierMs = spreadMs <= 0 ? 0 : _jitter.Between(0, spreadMs);
     }
 
-    /// <summary>The segment has been found, or cut, like this.</summary>
+    /// <summary>Starts tracking an existing segment after recovery or truncation.</summary>
     public void Resume(Segment active, long firstTimestampMs, LogSettings settings)
     {
         Begin(active.BaseOffset, settings);
@@ -46,15 +47,18 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
     }
 
     /// <summary>
-    /// What comes before this batch, whose producer is not in the state yet; usually null.
+    /// Returns the recovery checkpoint to save before this batch, usually null. Must be called before the
+    /// batch is applied to the producer state.
     /// </summary>
-    /// <param name="logEnd">Compaction may have left a copy nothing between there and the batch.</param>
-    /// <param name="batch">Comes next.</param>
-    /// <param name="settings">Of the log.</param>
+    /// <param name="logEnd">
+    /// The log end offset. On a follower, compaction may leave a gap between it and the batch.
+    /// </param>
+    /// <param name="batch">The batch being appended.</param>
+    /// <param name="settings">The log's settings.</param>
     public RecoveryCheckpoint? Before(Offset logEnd, in BatchSpan batch, LogSettings settings)
     {
         RecoveryCheckpoint? checkpoint = null;
-        // Segments follow one another without gap, but for one that no index could hold.
+        // A new segment starts at the log end, unless the gap is too large for relative offsets.
         var at = batch.EndOffset - logEnd > int.MaxValue ? batch.BaseOffset : logEnd;
         if (MustRoll(batch, settings, shard.Now))
         {
@@ -80,7 +84,7 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
                 || next.EndOffset - _baseOffset > int.MaxValue));
 
     /// <summary>
-    /// The batch will lie at the segment's end. Grows as <see cref="SegmentIndexes"/> will.
+    /// Counts the batch and predicts the entries that <see cref="SegmentIndexes"/> will add.
     /// </summary>
     private void Add(in BatchSpan batch, LogSettings settings)
     {
@@ -98,8 +102,8 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
     }
 
     /// <summary>
-    /// By the records' timestamps, so that a copy rolls where the original has; by the clock when they have
-    /// none.
+    /// Returns the segment's age by record timestamps, so that followers roll at the same offsets as the
+    /// leader. Uses the clock if the first batch has no timestamp.
     /// </summary>
     private long AgeMs(in BatchSpan next, Instant now) => _firstTimestampMs >= 0
         ? next.MaxTimestampMs - _firstTimestampMs
@@ -112,19 +116,17 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
 }
 
 /// <summary>
-/// A point of the log behind which recovery need not look: once it is reached, everything below is on the
-/// disk for good, and so are the indexes and the producers' state at exactly this offset.
+/// An offset at which recovery can start. Once the checkpoint is saved, all batches below the offset, their
+/// indexes and a producer snapshot at exactly that offset are durable.
 /// </summary>
-/// <param name="At">Everything below is written before.</param>
+/// <param name="At">The offset. All batches below it are written before the checkpoint is saved.</param>
 /// <param name="Snapshot">
-/// The producers' state after all below and nothing above (KAFKA-6683), taken when the batch behind it was
-/// appended; null at the beginning of a log.
+/// The producer state that covers exactly the batches below the offset (KAFKA-6683). Captured just before the
+/// next batch was appended. Null for a log's first segment.
 /// </param>
-/// <param name="BeginsSegment">A new segment begins here.</param>
+/// <param name="BeginsSegment">Whether the log rolls at this offset.</param>
 internal sealed record RecoveryCheckpoint(Offset At, byte[]? Snapshot, bool BeginsSegment)
 {
-    /// <summary>
-    /// Nothing more is expected in the segment that ends here: it needs no more space than it takes.
-    /// </summary>
+    /// <summary>Whether to free the segment's preallocated space, as no more writes are expected.</summary>
     public bool EndsSegment { get; init; } = BeginsSegment;
 }
