@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>Questions about error codes that callers and logs ask.</summary>
+/// <summary>Extension methods for <see cref="ErrorCode"/>.</summary>
 public static class ErrorCodes
 {
     /// <summary>

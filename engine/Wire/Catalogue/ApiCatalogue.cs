@@ -3,13 +3,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire;
 
-/// <summary>All APIs that have a schema, by key. Made from the headings of the schema files.</summary>
+/// <summary>Looks up Kafka APIs by key. The data is generated from the headers of the schema files.</summary>
 public static class ApiCatalogue
 {
     /// <summary>All keys, ascending.</summary>
     public static ReadOnlySpan<ApiKey> Keys => Schemas.Keys;
 
-    /// <summary>The entry of a key that came from outside; false when no API has it.</summary>
+    /// <summary>Looks up a key received from the network. Returns false if it is unknown.</summary>
     public static bool TryFind(short key, out ApiEntry entry) => Schemas.TryFind(key, out entry);
 
     public static ApiEntry Of(ApiKey key)
@@ -20,16 +20,16 @@ public static class ApiCatalogue
     }
 
     /// <summary>
-    /// Reads a request's body in a version that the entry has. Throws
-    /// <see cref="MalformedMessageException"/>.
+    /// Reads a request body. The version must be supported. Throws <see cref="MalformedMessageException"/>
+    /// for invalid bytes.
     /// </summary>
     public static IRequest ReadRequest(ApiKey key, ref WireReader reader, short version) =>
         Schemas.ReadRequest(key, ref reader, version);
 
-    /// <summary>The same for a response's body.</summary>
+    /// <summary>Reads a response body, like <see cref="ReadRequest"/>.</summary>
     public static IResponse ReadResponse(ApiKey key, ref WireReader reader, short version) =>
         Schemas.ReadResponse(key, ref reader, version);
 
-    /// <summary>A response's body with nothing set.</summary>
+    /// <summary>Creates a response body with default values.</summary>
     public static IResponse NewResponse(ApiKey key) => Schemas.NewResponse(key);
 }

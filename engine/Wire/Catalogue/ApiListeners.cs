@@ -2,7 +2,7 @@ using System;
 
 namespace Testbed.Wire;
 
-/// <summary>Where Kafka serves an API.</summary>
+/// <summary>The kinds of listener on which Kafka serves an API.</summary>
 [Flags]
 public enum ApiListeners
 {

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>The logs that coordinators keep; each numbers its record types for itself.</summary>
+/// <summary>The internal topics of the coordinators. Each has its own numbering of record types.</summary>
 public enum CoordinatorLog
 {
     /// <summary>__consumer_offsets: offsets and groups of all kinds.</summary>

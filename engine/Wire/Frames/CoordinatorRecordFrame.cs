@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// Key and value of a record of a coordinator's log. The key carries the type, the value its version; a
-/// record without a value deletes what its key names.
+/// Reads and writes the records of coordinator topics such as __consumer_offsets. The key starts with the
+/// record type and the value with its version. A record with a null value is a tombstone.
 /// <code>
 /// key    int16 type | body at version 0
 /// value  int16 version | body
@@ -21,9 +21,7 @@ public static class CoordinatorRecordFrame
     public static void WriteValue(WireWriter writer, ICoordinatorValue value, short version) =>
         VersionPrefix.Write(writer, value, version);
 
-    /// <summary>
-    /// Null for a type that no schema has: a newer broker wrote it, and readers pass over it.
-    /// </summary>
+    /// <summary>Returns null for an unknown type, written by a newer broker. Skip such records.</summary>
     public static ICoordinatorKey? ReadKey(CoordinatorLog log, ref WireReader reader)
     {
         var type = reader.ReadInt16();
@@ -35,7 +33,7 @@ public static class CoordinatorRecordFrame
         };
     }
 
-    /// <summary>The value that belongs to a key of this type, which <see cref="ReadKey"/> knew.</summary>
+    /// <summary>Reads the value for a record type that <see cref="ReadKey"/> has recognized.</summary>
     public static ICoordinatorValue ReadValue(
         CoordinatorLog log, short type, ref WireReader reader, out short version)
     {

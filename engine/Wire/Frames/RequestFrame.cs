@@ -3,7 +3,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Wire;
 
 /// <summary>
-/// A request or response as it goes over a connection.
+/// Reads and writes the size prefix and header of a request. Requests and responses have these layouts:
 /// <code>
 /// int32 size | request header (api key, api version, correlation id, client id) | body
 /// int32 size | response header (correlation id)                                 | body
@@ -12,8 +12,8 @@ namespace Testbed.Wire;
 public static class RequestFrame
 {
     /// <summary>
-    /// Reads the header behind the size. Its version follows from the API and version it names, known to us
-    /// or not in that version (ApiVersions is answered in any case, KIP-511). An unknown API is malformed.
+    /// Reads the header that follows the size prefix. Accepts unsupported API versions, because ApiVersions
+    /// must get a response at any version (KIP-511). An unknown API key counts as malformed.
     /// </summary>
     public static RequestHeader ReadHeader(ref WireReader reader)
     {

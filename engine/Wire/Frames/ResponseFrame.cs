@@ -2,12 +2,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Wire;
 
-/// <summary>An answer as it goes over a connection; drawn in <see cref="RequestFrame"/>.</summary>
+/// <summary>
+/// Reads and writes the size prefix and header of a response. <see cref="RequestFrame"/> shows the layout.
+/// </summary>
 public static class ResponseFrame
 {
-    /// <summary>
-    /// Reads the header behind the size, of the answer to a request of this API and version.
-    /// </summary>
+    /// <summary>Reads the header after the size prefix. Key and version are those of the request.</summary>
     public static ResponseHeader ReadHeader(ref WireReader reader, ApiKey key, short version) =>
         ResponseHeader.Read(ref reader, ApiCatalogue.Of(key).ResponseHeaderVersion(version));
 

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Wire;
 
 /// <summary>
-/// A message behind its own version: values of coordinator records, the consumer protocol's blobs, markers
-/// and others.
+/// Reads and writes messages that are prefixed with their version, such as coordinator record values,
+/// consumer protocol metadata and transaction markers.
 /// <code>
 /// int16 version | body
 /// </code>
@@ -17,7 +17,7 @@ public static class VersionPrefix
         message.Write(writer, version);
     }
 
-    /// <summary>A version that the schema does not have is malformed. Bytes may follow.</summary>
+    /// <summary>Reads a message and allows trailing bytes. An unknown version counts as malformed.</summary>
     public static T Read<T>(ref WireReader reader, out short version)
         where T : IMessage<T>
     {
@@ -26,8 +26,8 @@ public static class VersionPrefix
     }
 
     /// <summary>
-    /// Null when the bytes are no such message. Later versions only add fields at the end: they are read as
-    /// the newest one known.
+    /// Reads a message, or returns null if it is malformed. A newer version is read as the highest known
+    /// version, because new versions only append fields.
     /// </summary>
     public static T? ReadOrNull<T>(ReadOnlyMemory<byte> bytes)
         where T : class, IMessage<T>

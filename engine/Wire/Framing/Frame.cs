@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// One whole frame without its length. The bytes lie in a buffer shared with other frames; whoever takes the
-/// frame holds the buffer and releases it once.
+/// One complete request or response without its size prefix. Several frames may share a reference-counted
+/// buffer. The receiver of the frame must release <see cref="Buffer"/> exactly once.
 /// </summary>
 public readonly struct Frame(Lease buffer, int start, int sizeBytes)
 {

@@ -6,41 +6,41 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// Cuts a byte stream into frames (int32 length, then as many bytes) without copying those that lie in one
-/// piece:
-///
-///     buffer  | taken frames | begun frame      | room for what comes |
-///             0              _start             _filled               capacity
-///
-/// Taken frames share the buffer with what is received behind them. When a frame does not fit behind them it
-/// moves to another buffer, whose size follows the bytes that have come, not the length that was announced: a
-/// client cannot make us allocate more than a few times what it sends. In a buffer larger than
-/// <see cref="FreshMaxBytes"/> lies one frame and nothing behind it, so that a small frame never keeps a
-/// large buffer.
+/// Splits a byte stream into frames, each an int32 length followed by that many bytes. A frame that fits into
+/// the current buffer is not copied.
+/// <code>
+/// buffer  | returned frames | partial frame | free space |
+///         0                 _start          _filled      capacity
+/// </code>
+/// Returned frames share the buffer with later data. A partial frame that does not fit moves to a new buffer.
+/// That buffer grows with the bytes received, not with the declared length, so a client can force an
+/// allocation of only a few times what it sends. A buffer larger than <see cref="FreshMaxBytes"/> holds a
+/// single frame, so that a small frame never retains a large buffer.
 /// </summary>
 public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
 {
-    /// <summary>The largest buffer that is rented before its bytes have come.</summary>
+    /// <summary>The largest buffer that is rented before any data for it has arrived.</summary>
     public const int FreshMaxBytes = 256 * 1024;
 
     private const int LengthBytes = sizeof(int);
     private const int BufferMinBytes = 16 * 1024;
     private const int RoomMinBytes = 1024;
-    private const int GrowthFactor = 4;    // a frame is copied 1/3 times on the way to its full size
+    private const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
 
     private Lease? _buffer;
     private int _start;
     private int _filled;
-    private int _largestBytes;                   // of the frames taken from this buffer, with their lengths
-    private int _usualBytes = BufferMinBytes;    // what the next buffer may hold; at most FreshMaxBytes
+    private int _largestBytes;                   // largest frame in this buffer, with its prefix
+    private int _usualBytes = BufferMinBytes;    // size of the next buffer; at most FreshMaxBytes
 
-    /// <summary>Bytes of the frame begun and not complete.</summary>
+    /// <summary>The bytes received so far of the partial frame.</summary>
     public int BegunBytes => _filled - _start;
 
     private bool IsLarge => _buffer!.Capacity > FreshMaxBytes;
 
     /// <summary>
-    /// Where the next bytes of the stream go; never empty. Asked for when all whole frames have been taken.
+    /// Returns the non-empty space for the next receive. Call only after <see cref="TryTake"/> has returned
+    /// all complete frames.
     /// </summary>
     public Memory<byte> Room()
     {
@@ -73,9 +73,8 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     }
 
     /// <summary>
-    /// Takes the next frame when all of it is here; the caller releases its buffer. Throws
-    /// <see cref="MalformedMessageException"/> for a length that is negative or above the limit, as soon as
-    /// it is read.
+    /// Returns the next frame if it is complete. The caller must release its buffer. Throws
+    /// <see cref="MalformedMessageException"/> as soon as a negative or oversized length arrives.
     /// </summary>
     public bool TryTake(out Frame frame)
     {
@@ -90,7 +89,9 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         return true;
     }
 
-    /// <summary>Gives the buffer back when no frame is begun: an idle connection holds no memory.</summary>
+    /// <summary>
+    /// Releases the buffer unless it has a partial frame, so idle connections use no memory.
+    /// </summary>
     public void ReleaseIfIdle()
     {
         if (BegunBytes == 0)
@@ -99,7 +100,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         }
     }
 
-    /// <summary>Gives the buffer back; frames taken stay with their holders.</summary>
+    /// <summary>Releases the assembler's reference to the buffer. Returned frames stay valid.</summary>
     public void Release()
     {
         if (_buffer is not null)
@@ -125,7 +126,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
             : throw new MalformedMessageException(MalformedReason.FrameLength, 0);
     }
 
-    /// <summary>Bytes that the begun frame still lacks; any number while its length is not known.</summary>
+    /// <summary>Returns the bytes missing from the partial frame, or a default if that is unknown.</summary>
     private int MissingBytes() => TryLength(out var size) ? LengthBytes + size - BegunBytes : RoomMinBytes;
 
     private void MoveOn()
@@ -146,8 +147,8 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     }
 
     /// <summary>
-    /// The buffer is given back: the next one holds frames as large as this one did, and half as many bytes
-    /// when they were smaller.
+    /// Chooses the size of the next buffer from the largest frame in the current one. The size shrinks by at
+    /// most half each time.
     /// </summary>
     private void LearnUsualBytes()
     {

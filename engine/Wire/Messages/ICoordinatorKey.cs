@@ -1,8 +1,8 @@
 namespace Testbed.Wire;
 
-/// <summary>The key of a record of a coordinator's log; always version 0.</summary>
+/// <summary>The key of a record in a coordinator topic. Keys always have version 0.</summary>
 public interface ICoordinatorKey : IMessage
 {
-    /// <summary>The number that tells its kind in the frame.</summary>
+    /// <summary>The type id that precedes the serialized key.</summary>
     short RecordType { get; }
 }

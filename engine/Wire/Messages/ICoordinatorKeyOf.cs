@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of the class of such a record.</summary>
+/// <summary>The static members of a generated coordinator key class.</summary>
 public interface ICoordinatorKey<TSelf> : ICoordinatorKey, IMessage<TSelf>
     where TSelf : ICoordinatorKey<TSelf>
 {

@@ -1,8 +1,8 @@
 namespace Testbed.Wire;
 
-/// <summary>The value of a record of a coordinator's log.</summary>
+/// <summary>The value of a record in a coordinator topic.</summary>
 public interface ICoordinatorValue : IMessage
 {
-    /// <summary>The number that tells its kind in the frame.</summary>
+    /// <summary>The type id, which is serialized in the record's key.</summary>
     short RecordType { get; }
 }

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of the class of such a record.</summary>
+/// <summary>The static members of a generated coordinator value class.</summary>
 public interface ICoordinatorValue<TSelf> : ICoordinatorValue, IMessage<TSelf>
     where TSelf : ICoordinatorValue<TSelf>
 {

@@ -2,12 +2,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire;
 
-/// <summary>A message of Kafka's protocol or one of its records, at any of its versions.</summary>
+/// <summary>A Kafka protocol message or record. One generated class covers all its versions.</summary>
 public interface IMessage
 {
     /// <summary>
-    /// Writes the body, without header or length. A version that the message does not have, or that lacks a
-    /// field which is set and must not be dropped, is a broken program (<see cref="InvariantException"/>).
+    /// Writes the body, without header or length. Throws <see cref="InvariantException"/> if the version is
+    /// unsupported, or if it lacks a field that is set and not ignorable.
     /// </summary>
     void Write(WireWriter w, short version);
 }

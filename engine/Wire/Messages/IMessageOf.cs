@@ -1,12 +1,12 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of a message's class itself.</summary>
+/// <summary>The static members of a generated message class.</summary>
 public interface IMessage<TSelf> : IMessage
     where TSelf : IMessage<TSelf>
 {
     /// <summary>
-    /// Reads a body; byte fields are slices of what the reader reads, not copies. Throws
-    /// <see cref="MalformedMessageException"/>; asking for a version outside the range is a broken program.
+    /// Reads a body. Byte fields are slices of the input, not copies. Throws
+    /// <see cref="MalformedMessageException"/> for invalid bytes. An unsupported version fails an assertion.
     /// </summary>
     static abstract TSelf Read(ref WireReader r, short version);
 
@@ -15,7 +15,8 @@ public interface IMessage<TSelf> : IMessage
     static abstract short HighestVersion { get; }
 
     /// <summary>
-    /// First version with compact lengths and tagged fields (KIP-482); short.MaxValue: none.
+    /// The first version with compact lengths and tagged fields (KIP-482), or short.MaxValue if there is
+    /// none.
     /// </summary>
     static abstract short FirstFlexibleVersion { get; }
 }

@@ -3,6 +3,6 @@ namespace Testbed.Wire;
 /// <summary>A record of the metadata log.</summary>
 public interface IMetadataRecord : IMessage
 {
-    /// <summary>The number that tells its kind in the frame.</summary>
+    /// <summary>The type id that precedes the serialized record.</summary>
     short RecordType { get; }
 }

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of the class of such a record.</summary>
+/// <summary>The static members of a generated metadata record class.</summary>
 public interface IMetadataRecord<TSelf> : IMetadataRecord, IMessage<TSelf>
     where TSelf : IMetadataRecord<TSelf>
 {

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of the class of a request's body.</summary>
+/// <summary>The static members of a generated request class.</summary>
 public interface IRequest<TSelf> : IRequest, IMessage<TSelf>
     where TSelf : IRequest<TSelf>
 {

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
-/// <summary>What is known of the class of a response's body.</summary>
+/// <summary>The static members of a generated response class.</summary>
 public interface IResponse<TSelf> : IResponse, IMessage<TSelf>
     where TSelf : IResponse<TSelf>
 {

@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire;
 
-/// <summary>What generated code asserts about the version it is told to read or write.</summary>
+/// <summary>Version checks that the generated message classes call when they read or write.</summary>
 internal static class Versions
 {
     public static void Require(short version, int lowest, int highest)
@@ -38,7 +38,7 @@ internal static class Versions
         }
     }
 
-    /// <summary>A record in a frame that names the version: one that we do not have is malformed.</summary>
+    /// <summary>Reads a message whose version came from the input. An unknown version is malformed.</summary>
     public static T Read<T>(ref WireReader reader, short version)
         where T : IMessage<T>
     {

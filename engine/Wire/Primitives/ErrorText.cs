@@ -4,12 +4,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire;
 
-/// <summary>Error messages quote what a client has sent, and have to fit in an answer all the same.</summary>
+/// <summary>
+/// Shortens error messages, which may quote client input, so that they fit into a response.
+/// </summary>
 public static class ErrorText
 {
     /// <summary>
-    /// The message; its first <see cref="Limits.ErrorMessageMaxLength"/> characters when it is longer than a
-    /// string can be.
+    /// Returns the message unchanged if it fits into a protocol string, otherwise shortened by
+    /// <see cref="Short"/>.
     /// </summary>
     [return: NotNullIfNotNull(nameof(message))]
     public static string? Fit(string? message) =>
@@ -19,7 +21,10 @@ public static class ErrorText
             ? message
             : Short(message);
 
-    /// <summary>Cut to <see cref="Limits.ErrorMessageMaxLength"/> characters, with dots.</summary>
+    /// <summary>
+    /// Truncates a message longer than <see cref="Limits.ErrorMessageMaxLength"/> characters and appends
+    /// "...".
+    /// </summary>
     public static string Short(string message) =>
         message.Length <= Limits.ErrorMessageMaxLength
             ? message

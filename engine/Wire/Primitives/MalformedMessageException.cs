@@ -3,14 +3,14 @@ using System;
 namespace Testbed.Wire;
 
 /// <summary>
-/// Bytes from outside that are not a message. Caught by the connection, which closes, and by readers of logs,
-/// for which the record is corrupt.
+/// Thrown when input bytes are not a valid message. A connection handles it by closing; a log reader treats
+/// the record as corrupt.
 /// </summary>
 public sealed class MalformedMessageException(MalformedReason reason, int position)
     : Exception($"malformed message: {reason} at byte {position}")
 {
     public MalformedReason Reason { get; } = reason;
 
-    /// <summary>Bytes from the start of what was read, up to the offending value or just behind it.</summary>
+    /// <summary>The byte position in the input, at or just after the invalid value.</summary>
     public int Position { get; } = position;
 }

@@ -1,15 +1,15 @@
 namespace Testbed.Wire;
 
-/// <summary>Why bytes are not a message.</summary>
+/// <summary>The reason why a message could not be parsed.</summary>
 public enum MalformedReason
 {
-    /// <summary>A value, length or count reaches beyond the bytes that are there.</summary>
+    /// <summary>A value, length or count extends beyond the end of the input.</summary>
     Truncated,
 
     /// <summary>A length or count below -1.</summary>
     NegativeLength,
 
-    /// <summary>Null where the version allows none.</summary>
+    /// <summary>A null in a field that is not nullable in this version.</summary>
     UnexpectedNull,
 
     /// <summary>A variable-length integer that is longer than its value needs, or than 32 bits.</summary>
@@ -21,16 +21,16 @@ public enum MalformedReason
     /// <summary>Tag numbers that do not ascend, or one that comes twice.</summary>
     TagOrder,
 
-    /// <summary>A tagged field whose size is not that of its value.</summary>
+    /// <summary>A tagged field whose declared size differs from the size of its value.</summary>
     TagSize,
 
-    /// <summary>A tagged field that its version does not have.</summary>
+    /// <summary>A known tagged field in a message version that does not support it.</summary>
     TagNotInVersion,
 
-    /// <summary>A marker that is neither absent nor present.</summary>
+    /// <summary>An invalid null indicator before a nullable struct.</summary>
     PresenceMarker,
 
-    /// <summary>A frame whose version is not 1.</summary>
+    /// <summary>A metadata record whose frame version is not 1.</summary>
     UnknownFrame,
 
     /// <summary>A record of a type that no schema describes.</summary>
@@ -39,7 +39,7 @@ public enum MalformedReason
     /// <summary>A record in a version that its schema does not have.</summary>
     UnknownVersion,
 
-    /// <summary>An API key or version that the broker cannot even parse the header of.</summary>
+    /// <summary>An unknown API key, for which the request header cannot be parsed.</summary>
     UnknownApi,
 
     /// <summary>A frame whose length is negative or above the limit.</summary>

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire;
 
-/// <summary>A part of what a writer has written: bytes in memory, or a range of a file.</summary>
+/// <summary>One part of a <see cref="WireWriter"/>'s output: bytes in memory or a range of a file.</summary>
 public readonly struct OutgoingPiece
 {
     private readonly ReadOnlyMemory<byte> _memory;

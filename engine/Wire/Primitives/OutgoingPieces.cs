@@ -3,14 +3,15 @@ using System;
 namespace Testbed.Wire;
 
 /// <summary>
-/// The pieces of a writer, for one foreach: buffer, splice, buffer, ... Empty buffer pieces are left out.
+/// Enumerates a <see cref="WireWriter"/>'s output once, in order. Slices of its buffer alternate with the
+/// record data that was not copied. Empty slices are skipped.
 /// </summary>
 public ref struct OutgoingPieces
 {
     private readonly ReadOnlyMemory<byte> _buffer;
     private readonly ReadOnlySpan<Splice> _splices;
-    private int _position;      // bytes of the buffer already handed out
-    private int _splice;        // splices already handed out
+    private int _position;      // buffer bytes already returned
+    private int _splice;        // splices already returned
 
     internal OutgoingPieces(ReadOnlyMemory<byte> buffer, ReadOnlySpan<Splice> splices)
     {

@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// A `records` field: null, bytes in memory, or a range of a file that the connection sends without reading
-/// it. What the bytes mean is not the message's business.
+/// The value of a `records` field: null, bytes in memory, or a file range that the connection sends without
+/// copying. The message classes do not parse these bytes.
 /// </summary>
 public readonly struct RecordData
 {
@@ -28,18 +28,18 @@ public readonly struct RecordData
         File,
     }
 
-    /// <summary>No records; not null.</summary>
+    /// <summary>An empty, non-null value.</summary>
     public static RecordData Empty => Copied(default);
 
     public bool IsNull => _content == Content.Null;
 
-    /// <summary>True when the bytes stay in a file.</summary>
+    /// <summary>Whether the value is a file range.</summary>
     public bool IsFile => _content == Content.File;
 
     /// <summary>Bytes on the wire; 0 for null.</summary>
     public int SizeBytes => IsFile ? _range.Count : _memory.Length;
 
-    /// <summary>The bytes; empty for null. A file range has none at hand.</summary>
+    /// <summary>The bytes, empty for null. Must not be used for a file range.</summary>
     public ReadOnlyMemory<byte> Memory
     {
         get
@@ -58,13 +58,16 @@ public readonly struct RecordData
         }
     }
 
-    /// <summary>The writer may point at the bytes instead of copying them.</summary>
+    /// <summary>Whether the writer may reference the bytes instead of copying them.</summary>
     internal bool IsLent => _content == Content.Lent;
 
-    /// <summary>Bytes that a writer copies.</summary>
+    /// <summary>Wraps bytes that the writer will copy.</summary>
     public static RecordData Copied(ReadOnlyMemory<byte> bytes) => new(Content.Copied, bytes, default);
 
-    /// <summary>Bytes that stay as they are until what the writer wrote has been sent.</summary>
+    /// <summary>
+    /// Wraps bytes that the writer may reference without copying. They must not change until the message has
+    /// been sent.
+    /// </summary>
     public static RecordData Lent(ReadOnlyMemory<byte> bytes) => new(Content.Lent, bytes, default);
 
     public static RecordData Of(FileRange range)

@@ -1,6 +1,6 @@
 namespace Testbed.Wire;
 
 /// <summary>
-/// Something that belongs between two bytes of a writer's buffer and is sent from where it is.
+/// Record data that is sent at a position of the writer's buffer without being copied there.
 /// </summary>
 internal readonly record struct Splice(int Position, OutgoingPiece Piece);

@@ -7,11 +7,10 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// Reads Kafka's primitives from one frame, front to back. Strict: every length and count is compared with
-/// the bytes that remain before anything is allocated, so what a message costs is proportional to its size.
-/// Everything that cannot be read throws <see cref="MalformedMessageException"/>. Byte fields are slices of
-/// the frame. `compact` selects the encoding of flexible versions (KIP-482): uvarint of length + 1 instead of
-/// int16 or int32.
+/// Reads Kafka's primitive types sequentially from one frame. Checks every length and count against the
+/// remaining bytes before allocating, so memory use is proportional to the message size. Invalid input throws
+/// <see cref="MalformedMessageException"/>. Byte fields are slices of the frame. `compact` selects the
+/// encoding of flexible versions (KIP-482): a uvarint of length + 1 instead of an int16 or int32.
 /// </summary>
 public ref struct WireReader(ReadOnlyMemory<byte> bytes)
 {
@@ -21,7 +20,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     private readonly ReadOnlyMemory<byte> _memory = bytes;
     private readonly ReadOnlySpan<byte> _span = bytes.Span;
     private int _position;              // next byte to read, 0 <= _position <= _end
-    private int _end = bytes.Length;    // of what may be read now: the frame, or the tagged field being read
+    private int _end = bytes.Length;    // end of the frame, or of the current tagged field
 
     /// <summary>Bytes read so far.</summary>
     public readonly int Position => _position;
@@ -31,7 +30,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
 
     public readonly MalformedMessageException Malformed(MalformedReason reason) => new(reason, _position);
 
-    /// <summary>For messages that must fill their bytes exactly.</summary>
+    /// <summary>Throws if any bytes remain.</summary>
     public readonly void RequireEnd()
     {
         if (_position != _end)
@@ -111,7 +110,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     public RecordData ReadNullableRecords(bool compact) =>
         ReadNullableBytes(compact) is { } bytes ? RecordData.Copied(bytes) : default;
 
-    /// <summary>The next bytes as they are, not copied.</summary>
+    /// <summary>Returns the next bytes without copying them.</summary>
     public ReadOnlyMemory<byte> ReadSlice(int sizeBytes)
     {
         var start = _position;
@@ -120,7 +119,8 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>
-    /// Elements of an array, each of which takes at least <paramref name="smallest"/> bytes.
+    /// Reads an array length. Throws if the remaining input cannot hold that many elements of at least
+    /// <paramref name="smallest"/> bytes.
     /// </summary>
     public int ReadCount(bool compact, int smallest)
     {
@@ -128,7 +128,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         return count >= 0 ? count : throw Malformed(MalformedReason.UnexpectedNull);
     }
 
-    /// <summary>The same, or -1 for a null array.</summary>
+    /// <summary>Like <see cref="ReadCount"/>, but returns -1 for a null array.</summary>
     public int ReadNullableCount(bool compact, int smallest)
     {
         var count = compact ? ReadCompactLength() : ReadInt32();
@@ -139,7 +139,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         return count <= Remaining / smallest ? count : throw Malformed(MalformedReason.Truncated);
     }
 
-    /// <summary>Before a nullable struct: an int8, -1 for null.</summary>
+    /// <summary>Reads the int8 before a nullable struct. Returns false for null (-1).</summary>
     public bool ReadPresence() => ReadInt8() switch
     {
         -1 => false,
@@ -147,7 +147,7 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         _ => true,
     };
 
-    /// <summary>Before a nullable struct in a tagged field: a uvarint, 0 for null and 1 otherwise.</summary>
+    /// <summary>Reads the uvarint before a nullable struct in a tagged field: 0 for null, else 1.</summary>
     public bool ReadTaggedPresence() => ReadUVarInt() switch
     {
         0 => false,
@@ -163,8 +163,8 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     }
 
     /// <summary>
-    /// Reads a tag's number, which must be above <paramref name="tag"/>, and its size: until
-    /// <see cref="EndTag"/>, which needs what this returns, only the bytes of this field can be read.
+    /// Reads a tag number, which must be above the previous <paramref name="tag"/>, and the field's size.
+    /// Limits reading to that field until the caller passes the return value to <see cref="EndTag"/>.
     /// </summary>
     public int BeginTag(ref long tag)
     {
@@ -201,11 +201,11 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         }
     }
 
-    /// <summary>The rest of a tagged field that the schema does not know.</summary>
+    /// <summary>Reads the value of a tagged field that is not in the schema.</summary>
     public UnknownTag ReadUnknownTag(long tag) => new((uint)tag, ReadSlice(Remaining));
 
     /// <summary>
-    /// The tagged fields of a struct for which the schema knows none; null when there are none.
+    /// Reads the tagged fields of a struct whose schema defines none. Returns null if there are none.
     /// </summary>
     public List<UnknownTag>? ReadUnknownTags()
     {
@@ -239,7 +239,8 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         length == -1 ? null : throw Malformed(MalformedReason.NegativeLength);
 
     /// <summary>
-    /// Replacement characters take three bytes: what was read must fit when it is written back.
+    /// Whether the string can be serialized again. It may have grown, because each replacement character
+    /// takes three bytes.
     /// </summary>
     private static bool IsWritable(string text, int length) =>
         length <= Limits.StringMaxBytes / 3

@@ -8,15 +8,14 @@ using Testbed.Foundation;
 namespace Testbed.Wire;
 
 /// <summary>
-/// Writes Kafka's primitives into one rented buffer, which grows by doubling. Records that stay in a file, or
-/// that are lent, are not copied: what has been written is the list of <see cref="Pieces"/>. Reusable:
-/// <see cref="Reset"/> keeps the buffer, <see cref="Release"/> gives it back. Nothing is allocated once
-/// buffer and list have their size. `compact` as in <see cref="WireReader"/>. Wrong input is a broken
-/// program, never a wrong client.
+/// Writes Kafka's primitive types into a pooled buffer that grows by doubling. File ranges and large
+/// <see cref="RecordData.Lent"/> records are not copied, so the output is a list of <see cref="Pieces"/>. A
+/// writer reused through <see cref="Reset"/> stops allocating once it has grown. See <see cref="WireReader"/>
+/// for `compact`. An invalid argument is a bug in the caller and fails an assertion.
 /// </summary>
 public sealed class WireWriter(IBuffers buffers)
 {
-    /// <summary>Lent records of at least so many bytes are not copied.</summary>
+    /// <summary>The size from which <see cref="RecordData.Lent"/> records are not copied.</summary>
     public const int LentMinBytes = 4096;
 
     private const int FirstCapacity = 512;
@@ -24,22 +23,22 @@ public sealed class WireWriter(IBuffers buffers)
 
     private readonly List<Splice> _splices = [];    // ascending by position
     private Lease? _lease;
-    private byte[] _bytes = [];                     // those of the lease
+    private byte[] _bytes = [];                     // the array of _lease
     private int _position;                          // bytes written into the buffer
     private long _splicedBytes;                     // sum of the splices' sizes
     private int _frameStart = NoFrame;
-    private long _frameSplicedBytes;                // of the splices before the open frame
+    private long _frameSplicedBytes;                // _splicedBytes at the start of the open frame
     private int _openTags;                          // tagged fields begun and not ended
-    private bool _isQueued;                         // a connection holds the buffer too
+    private bool _isQueued;                         // a connection also references the buffer
 
-    /// <summary>Bytes written, splices included.</summary>
+    /// <summary>The size of the output, including record data that was not copied.</summary>
     public long SizeBytes => _position + _splicedBytes;
 
-    /// <summary>What has been written, in order. Valid until the next write, reset or release.</summary>
+    /// <summary>The output, in order. Valid until the next write, reset or release.</summary>
     public OutgoingPieces Pieces => new(_bytes.AsMemory(0, _position), CollectionsMarshal.AsSpan(_splices));
 
     /// <summary>
-    /// What has been written, when none of it stays elsewhere. Valid as long as the pieces are.
+    /// The output as one block, if all of it was copied. Valid until the next write, reset or release.
     /// </summary>
     public ReadOnlyMemory<byte> Written
     {
@@ -50,9 +49,7 @@ public sealed class WireWriter(IBuffers buffers)
         }
     }
 
-    /// <summary>
-    /// Forgets what has been written and keeps the buffer, unless a connection may still be sending it.
-    /// </summary>
+    /// <summary>Clears the output. Keeps the buffer unless a connection may still be sending it.</summary>
     public void Reset()
     {
         if (_isQueued)
@@ -66,9 +63,7 @@ public sealed class WireWriter(IBuffers buffers)
         _openTags = 0;
     }
 
-    /// <summary>
-    /// Forgets what has been written and gives the buffer back. The writer can be used again.
-    /// </summary>
+    /// <summary>Clears the output and releases the buffer. The writer can be used again.</summary>
     public void Release()
     {
         Reset();
@@ -76,9 +71,9 @@ public sealed class WireWriter(IBuffers buffers)
     }
 
     /// <summary>
-    /// Queues all that has been written on the connection, which then holds the buffer too: after the reset
-    /// that must follow another one is used. Lent bytes cannot be sent this way: nobody would know how long
-    /// they must stay.
+    /// Queues the output on the connection, which retains the buffer. The caller must then call
+    /// <see cref="Reset"/>, which switches to a new buffer. Uncopied in-memory records are not supported,
+    /// because their owner could not tell when the send has finished.
     /// </summary>
     public void SendTo(IConnection connection)
     {
@@ -141,7 +136,7 @@ public sealed class WireWriter(IBuffers buffers)
         _position += PutUVarInt(_bytes.AsSpan(_position), value);
     }
 
-    /// <summary>At most <see cref="Limits.StringMaxBytes"/> bytes of UTF-8.</summary>
+    /// <summary>Writes a string of at most <see cref="Limits.StringMaxBytes"/> UTF-8 bytes.</summary>
     public void WriteString(bool compact, string value)
     {
         var size = Encoding.UTF8.GetByteCount(value);
@@ -173,7 +168,7 @@ public sealed class WireWriter(IBuffers buffers)
         }
     }
 
-    /// <summary>Copies the bytes.</summary>
+    /// <summary>Writes the length and a copy of the bytes.</summary>
     public void WriteBytes(bool compact, ReadOnlyMemory<byte> value)
     {
         WriteCount(compact, value.Length);
@@ -209,10 +204,10 @@ public sealed class WireWriter(IBuffers buffers)
         }
     }
 
-    /// <summary>Bytes without a length.</summary>
+    /// <summary>Writes bytes without a length prefix.</summary>
     public void WriteRaw(ReadOnlySpan<byte> value) => value.CopyTo(Take(value.Length));
 
-    /// <summary>The length of bytes or of an array.</summary>
+    /// <summary>Writes the length of a byte field or an array.</summary>
     public void WriteCount(bool compact, int count)
     {
         if (compact)
@@ -245,15 +240,13 @@ public sealed class WireWriter(IBuffers buffers)
 
     public void WriteTaggedPresence(bool isPresent) => WriteUVarInt(isPresent ? 1u : 0u);
 
-    /// <summary>
-    /// Begins the tagged fields of a struct: <paramref name="known"/> of its own, and unknown ones.
-    /// </summary>
+    /// <summary>Writes the number of tagged fields of a struct, known plus unknown.</summary>
     public void WriteTagCount(int known, List<UnknownTag>? unknown) =>
         WriteUVarInt((uint)(known + (unknown?.Count ?? 0)));
 
     /// <summary>
-    /// Begins a tagged field, after the unknown ones from <paramref name="next"/> with lower numbers. Its
-    /// size is put in by <see cref="EndTag"/>, which takes what this returns.
+    /// Starts a tagged field. First writes the unknown fields from index <paramref name="next"/> that have
+    /// lower tags. Pass the return value to <see cref="EndTag"/>.
     /// </summary>
     public int BeginTag(int tag, List<UnknownTag>? unknown, ref int next)
     {
@@ -268,9 +261,7 @@ public sealed class WireWriter(IBuffers buffers)
         return _position;
     }
 
-    /// <summary>
-    /// Puts the size before the field: one byte is reserved for it, and larger fields are shifted.
-    /// </summary>
+    /// <summary>Fills in the field's size. Shifts the value if the size needs more than one byte.</summary>
     public void EndTag(int start)
     {
         _openTags--;
@@ -285,14 +276,14 @@ public sealed class WireWriter(IBuffers buffers)
         encoded[..(extra + 1)].CopyTo(_bytes.AsSpan(start - 1));
     }
 
-    /// <summary>The tagged fields of a struct that has none of its own.</summary>
+    /// <summary>Writes the tagged fields of a struct whose schema defines none.</summary>
     public void WriteUnknownTags(List<UnknownTag>? unknown)
     {
         WriteTagCount(0, unknown);
         WriteUnknownTags(unknown, 0);
     }
 
-    /// <summary>Those from <paramref name="next"/> on.</summary>
+    /// <summary>Writes the unknown tagged fields from index <paramref name="next"/> on.</summary>
     public void WriteUnknownTags(List<UnknownTag>? unknown, int next)
     {
         for (; unknown is not null && next < unknown.Count; next++)
@@ -328,7 +319,7 @@ public sealed class WireWriter(IBuffers buffers)
 
     private void AddSplice(OutgoingPiece piece)
     {
-        Invariant.Assert(_openTags == 0);    // the size of a tagged field counts the buffer only
+        Invariant.Assert(_openTags == 0);    // EndTag would not count the spliced bytes
         if (piece.SizeBytes > 0)
         {
             _splices.Add(new Splice(_position, piece));

@@ -9,7 +9,7 @@ namespace Testbed.Wire.Records;
 /// bit  3    timestamp type     0 create time, 1 log append time
 /// bit  4    transactional
 /// bit  5    control            holds a control record, which consumers do not see
-/// bit  6    delete horizon     base timestamp says when tombstones and markers may go (KIP-534)
+/// bit  6    delete horizon     base timestamp is when tombstones and markers expire (KIP-534)
 /// bits 7-15 not assigned
 /// </code>
 /// </remarks>
@@ -22,7 +22,7 @@ public readonly record struct BatchAttributes(short Bits)
     private const int DeleteHorizonBit = 0x40;
     private const int AssignedMask = 0x7F;
 
-    /// <summary>The codec as it stands there, 0 to 7.</summary>
+    /// <summary>The raw codec id, 0 to 7.</summary>
     public int CodecId => Bits & CodecMask;
 
     public TimestampType TimestampType =>
@@ -36,7 +36,7 @@ public readonly record struct BatchAttributes(short Bits)
 
     public bool HasUnassignedBits => (Bits & ~AssignedMask) != 0;
 
-    /// <summary>False when the codec's number is not assigned.</summary>
+    /// <summary>Returns false if the codec id is unknown.</summary>
     public bool TryGetCodec(out CompressionCodec codec)
     {
         codec = (CompressionCodec)CodecId;

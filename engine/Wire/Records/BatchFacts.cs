@@ -2,24 +2,24 @@ using Testbed.Compression;
 
 namespace Testbed.Wire.Records;
 
-/// <summary>What the check of a batch has found, so far as appending it needs to know.</summary>
+/// <summary>The properties of a validated batch that the broker needs to append it.</summary>
 public readonly record struct BatchFacts
 {
-    /// <summary>Of the batch as it was sent.</summary>
+    /// <summary>The size of the batch as the producer sent it.</summary>
     public required int SizeBytes { get; init; }
 
-    /// <summary>At least 1; the last offset delta is one less.</summary>
+    /// <summary>The number of records, at least 1.</summary>
     public required int RecordsCount { get; init; }
 
-    /// <summary>The timestamp type to be stored: the topic's.</summary>
+    /// <summary>The timestamp type to store, from the topic's settings.</summary>
     public required TimestampType TimestampType { get; init; }
 
     /// <summary>
-    /// The max timestamp to be stored: of the records, -1 if all are below that, or the append time.
+    /// The max timestamp to store: the log append time, or the largest record timestamp but at least -1.
     /// </summary>
     public required long MaxTimestampMs { get; init; }
 
-    /// <summary>Offset delta of the first record with that time; -1 if there is none.</summary>
+    /// <summary>The offset delta of the first record with the max timestamp, or -1.</summary>
     public required int MaxTimestampOffsetDelta { get; init; }
 
     /// <summary>The codec of the batch as it was sent.</summary>
@@ -28,11 +28,11 @@ public readonly record struct BatchFacts
     /// <summary>The codec to be stored.</summary>
     public required CompressionCodec StoredCodec { get; init; }
 
-    /// <summary>Whether timestamp type or max timestamp of the batch are not those to be stored.</summary>
+    /// <summary>Whether the header's timestamp type or max timestamp must be rewritten.</summary>
     public required bool NeedsStamp { get; init; }
 
     public int LastOffsetDelta => RecordsCount - 1;
 
-    /// <summary>Whether the records have to be packed anew, as compression.type demands.</summary>
+    /// <summary>Whether compression.type requires recompressing the records.</summary>
     public bool NeedsReencode => StoredCodec != Codec;
 }

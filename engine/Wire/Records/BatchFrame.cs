@@ -4,8 +4,9 @@ using System.Buffers.Binary;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The outline of the batch that some bytes begin with. <paramref name="SizeBytes"/> is the whole batch as
-/// its length field has it, also where only a part is there; 0 where that field is missing or wrong.
+/// The result of checking the length and magic of the first batch in a buffer. <paramref name="SizeBytes"/>
+/// is the declared size of the whole batch, even if the buffer holds only a part. It is 0 if the length is
+/// missing or invalid.
 /// </summary>
 public readonly record struct BatchFrame(BatchFraming Framing, long SizeBytes)
 {

@@ -1,20 +1,20 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>What stands at the beginning of bytes that should hold record batches.</summary>
+/// <summary>Classifies the start of a buffer that should contain record batches.</summary>
 public enum BatchFraming
 {
-    /// <summary>A whole batch of format 2. Its checksum and contents have not been looked at.</summary>
+    /// <summary>A complete batch of format 2. Its CRC and records have not been checked.</summary>
     Whole = 0,
 
-    /// <summary>Fewer bytes than the batch has; none at all is the end.</summary>
+    /// <summary>An incomplete batch, or an empty buffer.</summary>
     Partial,
 
-    /// <summary>A batch length that no batch can have.</summary>
+    /// <summary>The batch length is below the minimum.</summary>
     LengthTooSmall,
 
-    /// <summary>A whole message set of format 0 or 1, which are not served.</summary>
+    /// <summary>A complete message of format 0 or 1. These formats are not supported.</summary>
     Legacy,
 
-    /// <summary>A magic that no release has written.</summary>
+    /// <summary>The magic byte is above 2.</summary>
     MagicUnknown,
 }

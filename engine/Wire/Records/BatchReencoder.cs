@@ -6,19 +6,17 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Packs the records of a checked batch with another codec, where compression.type of the topic demands one.
-/// The records themselves stay as the producer wrote them.
+/// Recompresses a validated batch with the codec that the topic's compression.type requires. The records
+/// themselves do not change.
 /// </summary>
 public static class BatchReencoder
 {
     /// <summary>
-    /// Fills <paramref name="output"/>, which is cleared, with the batch as it is to be stored, timestamps
-    /// included; offset and leader epoch are still the producer's. The facts are those of the same batch and
-    /// rules, and <paramref name="unpacked"/> is the validator's scratch.
+    /// Overwrites <paramref name="output"/> with the recompressed batch, including its final timestamps. Does
+    /// not set the base offset or leader epoch. <paramref name="facts"/> and <paramref name="unpacked"/> must
+    /// be the result and the scratch buffer from validating this batch with these rules.
     /// </summary>
-    /// <returns>
-    /// None, or MessageTooLarge when the batch has grown beyond what the topic allows.
-    /// </returns>
+    /// <returns>None, or MessageTooLarge if the new batch exceeds max.message.bytes.</returns>
     public static ErrorCode Reencode(
         ReadOnlySpan<byte> batch,
         in BatchFacts facts,

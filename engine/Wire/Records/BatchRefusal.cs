@@ -3,10 +3,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Wire.Records;
 
-/// <summary>Why a batch is refused; made only for those that are.</summary>
+/// <summary>The error for a rejected batch. Accepted batches do not allocate one.</summary>
 internal sealed record BatchRefusal(ErrorCode Error, string Message, bool IsOfContent)
 {
-    /// <summary>The records that were refused one by one.</summary>
+    /// <summary>The errors of individual records.</summary>
     public IReadOnlyList<RecordError> RecordErrors { get; init; } = Array.Empty<RecordError>();
 
     public static BatchRefusal OfOutline(ErrorCode error, string message) => new(error, message, false);

@@ -6,22 +6,22 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Decides whether what a producer sent for one partition may be appended: exactly one right batch of format
-/// 2, looked at record by record.
+/// Validates the data that a producer sent for one partition, which must be exactly one batch of format 2.
+/// Checks the framing and CRC, then the header fields, then every record.
 /// </summary>
 /// <remarks>
-/// The checks and their order are those of Kafka's ProduceRequest.validateRecords, UnifiedLog and
-/// LogValidator, so that a batch with several flaws gets the same answer. Where Kafka answers
-/// UNKNOWN_SERVER_ERROR or stores what its own readers refuse, the answer here is the proper code. Nothing
-/// is allocated for a good batch without a codec.
+/// The checks run in the order of Kafka's ProduceRequest.validateRecords, UnifiedLog and LogValidator, so
+/// that a batch with several defects gets the same error. Where Kafka returns UNKNOWN_SERVER_ERROR, or stores
+/// a batch that its own readers reject, this class returns a specific error. A valid uncompressed batch
+/// causes no allocation.
 /// </remarks>
 public static class BatchValidator
 {
-    private const short ZstdVersionMin = 7;    // of Produce (KIP-110)
+    private const short ZstdVersionMin = 7;    // first Produce version that allows zstd (KIP-110)
 
     /// <summary>
-    /// While a batch is unpacked piece by piece, records above this part of the memory allowed are not read
-    /// as a whole.
+    /// During streaming decompression, a record is buffered only up to the memory limit divided by this
+    /// value.
     /// </summary>
     private const int LargeRecordPart = 64;
 
@@ -30,8 +30,7 @@ public static class BatchValidator
     /// <param name="apiVersion">Version of the Produce request.</param>
     /// <param name="nowMs">The broker's wall clock.</param>
     /// <param name="scratch">
-    /// Cleared and filled with the unpacked records of a packed batch, where <see cref="BatchReencoder"/>
-    /// finds them.
+    /// Overwritten with the decompressed records, which <see cref="BatchReencoder"/> can then reuse.
     /// </param>
     public static BatchVerdict Validate(
         ReadOnlySpan<byte> records, ProduceRules rules, short apiVersion, long nowMs, ByteBuffer scratch)
@@ -60,8 +59,8 @@ public static class BatchValidator
     }
 
     /// <summary>
-    /// Looks at the records while they are unpacked. They are never in memory together, so the batch keeps
-    /// its codec whatever compression.type says.
+    /// Validates a large batch while decompressing it. The records are never all in memory, so the batch
+    /// keeps its codec regardless of compression.type.
     /// </summary>
     private static BatchVerdict ValidateStreamed(
         RecordBatch batch, ProduceRules rules, long nowMs, ByteBuffer window)
@@ -137,7 +136,8 @@ public static class BatchValidator
             : null;
 
     /// <summary>
-    /// A part of a batch behind the first may be damage to the first, whose checksum is yet to come.
+    /// Rejects a second batch. An incomplete one is not rejected yet, because it may result from corruption
+    /// of the first batch, whose CRC is checked later.
     /// </summary>
     private static BatchRefusal? RefusalOfSecond(ReadOnlySpan<byte> rest) =>
         BatchFrame.Of(rest).Framing switch
@@ -208,8 +208,8 @@ public static class BatchValidator
     }
 
     /// <summary>
-    /// A producer id needs epoch and sequence; without one they mean nothing, and clients fill in what they
-    /// like.
+    /// Requires an epoch and a sequence if the batch has a producer id. Otherwise both are ignored, because
+    /// clients send arbitrary values.
     /// </summary>
     private static string? FlawOfProducer(RecordBatch batch)
     {
@@ -241,7 +241,7 @@ public static class BatchValidator
             {
                 return Malformed(flaw);
             }
-            // Whether the broker's clock counts is for the topic to say, not for the batch.
+            // Ignore the batch's timestamp type, because only the topic can select LogAppendTime.
             var timestampMs = unchecked(batch.BaseTimestamp + record.TimestampDelta);
             latest.See(timestampMs, index);
             var error = FlawOf(record, timestampMs, batch, rules, window);

@@ -4,7 +4,7 @@ using System.Collections.Generic;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Whether a produced batch may be appended: facts if so, an error code and its reasons if not.
+/// The result of <see cref="BatchValidator"/>: the properties of a valid batch, or an error.
 /// </summary>
 public readonly struct BatchVerdict
 {
@@ -16,23 +16,23 @@ public readonly struct BatchVerdict
 
     public bool IsOk => _refusal is null;
 
-    /// <summary>Known when the batch is accepted.</summary>
+    /// <summary>Set only if the batch is valid.</summary>
     public BatchFacts Facts { get; }
 
     /// <summary>None when the batch may be appended.</summary>
     public ErrorCode Error => _refusal?.Error ?? ErrorCode.None;
 
-    /// <summary>For the producer; null when there is no error.</summary>
+    /// <summary>The error message for the producer, or null if the batch is valid.</summary>
     public string? Message => _refusal?.Message;
 
     /// <summary>
-    /// The records that were refused one by one; at most <see cref="Foundation.Limits.RecordErrorsMax"/>.
+    /// The errors of individual records, at most <see cref="Foundation.Limits.RecordErrorsMax"/>.
     /// </summary>
     public IReadOnlyList<RecordError> RecordErrors => _refusal?.RecordErrors ?? Array.Empty<RecordError>();
 
     /// <summary>
-    /// True when the outline was right and the contents were refused. Kafka's answer names the log start
-    /// offset then, and -1 otherwise.
+    /// True if the framing was valid but the content was rejected. Kafka's error response has the log start
+    /// offset in that case, and -1 otherwise.
     /// </summary>
     public bool IsContentRefused => _refusal is { IsOfContent: true };
 }

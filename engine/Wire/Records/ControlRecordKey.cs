@@ -4,8 +4,7 @@ using System.Buffers.Binary;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The key of a control record: version (int16), type (int16). Versions above 0 may append fields, which are
-/// passed over.
+/// The key of a control record: version (int16), type (int16). Fields that later versions append are ignored.
 /// </summary>
 public readonly record struct ControlRecordKey(short Version, short TypeId)
 {
@@ -17,7 +16,7 @@ public readonly record struct ControlRecordKey(short Version, short TypeId)
     {
     }
 
-    /// <summary>The type, or null when it is none that is known: such a record is passed over.</summary>
+    /// <summary>The type, or null if it is unknown. Readers skip records of unknown types.</summary>
     public ControlRecordType? Type =>
         TypeId is >= (short)ControlRecordType.Abort and <= (short)ControlRecordType.KRaftVoters
             ? (ControlRecordType)TypeId

@@ -4,8 +4,8 @@ using System.Buffers.Binary;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The value of a commit or abort marker: version (int16), epoch of the coordinator that wrote it (int32).
-/// Versions above 0 may append fields, which are passed over.
+/// The value of a commit or abort marker: version (int16), coordinator epoch (int32). Fields that later
+/// versions append are ignored.
 /// </summary>
 public readonly record struct EndTransactionMarker(short Version, int CoordinatorEpoch)
 {
@@ -37,7 +37,7 @@ public readonly record struct EndTransactionMarker(short Version, int Coordinato
         BinaryPrimitives.WriteInt32BigEndian(bytes[2..], CoordinatorEpoch);
     }
 
-    /// <summary>Appends the marker as the one record of a control batch that the builder has begun.</summary>
+    /// <summary>Appends the marker as the only record of the builder's current control batch.</summary>
     public void AppendTo(RecordBatchBuilder builder, long timestampMs, bool isCommit)
     {
         Span<byte> key = stackalloc byte[ControlRecordKey.SizeBytes];

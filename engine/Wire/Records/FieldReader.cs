@@ -4,12 +4,12 @@ using System.Runtime.CompilerServices;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Reads the fields of one record, in order. The first fault sticks: every field after it is empty, so that a
-/// caller may read on and ask once.
+/// Reads the fields of one record in order. After the first error all further fields read as empty, so the
+/// caller needs to check <see cref="Fault"/> only once at the end.
 /// </summary>
 /// <remarks>
-/// Every record of every produced batch passes here. The methods are inlined and the rare paths are static,
-/// so that the rest and the fault stay in registers: a walk takes a third of the time.
+/// This code runs for every produced record. The methods are inlined and the rare paths are static, so that
+/// the struct's fields stay in registers. That makes parsing three times as fast.
 /// </remarks>
 internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
 {
@@ -60,7 +60,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return value;
     }
 
-    /// <summary>A length, -1 for null, and as many bytes.</summary>
+    /// <summary>Reads a length-prefixed key or value. A length of -1 means null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public OptionalBytes KeyOrValue()
     {
@@ -76,7 +76,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return OptionalBytes.Null;
     }
 
-    /// <summary>A header's key: a length that is not negative, and as many bytes.</summary>
+    /// <summary>Reads a length-prefixed header key, which must not be null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> HeaderKey()
     {
@@ -89,7 +89,7 @@ internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return Take(length);
     }
 
-    /// <summary>The headers to the end of the record, each of them walked once here.</summary>
+    /// <summary>Reads and validates all headers of the record.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public RecordHeaders Headers()
     {
@@ -146,7 +146,9 @@ internal ref struct FieldReader(ReadOnlySpan<byte> bytes)
         return taken;
     }
 
-    /// <summary>Passes a number of that size; a size of 0 or below is why it could not be read.</summary>
+    /// <summary>
+    /// Advances past a varint. A size of 0 or less is an error code of <see cref="ZigZagVarint"/>.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Skip(int varintSize)
     {

@@ -1,17 +1,17 @@
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Gives the records of one batch in order. A type parameter and never a variable of this type: that way the
-/// validator's loop costs nothing more for having two readers.
+/// Reads the records of one batch in order. Used only as a generic constraint, so that the validator's loop
+/// supports two readers without virtual calls.
 /// </summary>
 internal interface IRecordSource
 {
     /// <summary>Records read so far; also the index of the next.</summary>
     int ReadCount { get; }
 
-    /// <summary>None while all is well, and after the last record if the records end there.</summary>
+    /// <summary>The first parse error, or None. Bytes after the last record are an error.</summary>
     RecordFault Fault { get; }
 
-    /// <summary>False after the last record and at a fault.</summary>
+    /// <summary>Returns false after the last record or on an error.</summary>
     bool TryRead(out RecordView record);
 }

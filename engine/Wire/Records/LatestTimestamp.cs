@@ -1,8 +1,8 @@
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The latest time among records and the first record that has it. Begins at "none", which is -1: times
-/// below it do not count, as in Kafka.
+/// Tracks the largest timestamp in a batch and the first record that has it. Starts at -1 (no timestamp) and
+/// ignores lower values, as Kafka does.
 /// </summary>
 internal struct LatestTimestamp
 {

@@ -2,9 +2,7 @@ using System;
 
 namespace Testbed.Wire.Records;
 
-/// <summary>
-/// Bytes, or null, which is not the same as no bytes: a record without a value is a tombstone.
-/// </summary>
+/// <summary>A nullable span of bytes. Null differs from empty: only a null value is a tombstone.</summary>
 public readonly ref struct OptionalBytes
 {
     private readonly bool _isThere;
@@ -17,7 +15,7 @@ public readonly ref struct OptionalBytes
 
     public static OptionalBytes Null => default;
 
-    /// <summary>The bytes; none when null.</summary>
+    /// <summary>The bytes, empty if the value is null.</summary>
     public ReadOnlySpan<byte> Bytes { get; }
 
     public bool IsNull => !_isThere;

@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// One whole record batch of format 2 as it stands in memory. Only the outline is known to be right:
-/// checksum and records are the reader's to check. Patched by <see cref="RecordBatchPatch"/>.
+/// A read-only view of one complete record batch of format 2. Only its length and magic are validated; the
+/// caller must check the CRC and the records. <see cref="RecordBatchPatch"/> modifies a batch.
 /// </summary>
 public readonly ref struct RecordBatch
 {
-    /// <summary>In producer id, producer epoch and base sequence: there is none.</summary>
+    /// <summary>The producer id, producer epoch and base sequence of a non-idempotent batch.</summary>
     public const int NoProducer = -1;
 
     /// <summary>The timestamp of records that have none.</summary>
@@ -18,7 +18,9 @@ public readonly ref struct RecordBatch
 
     private readonly ReadOnlySpan<byte> _bytes;
 
-    /// <summary>The bytes are exactly one batch, as <see cref="BatchFrame.Of"/> has found it.</summary>
+    /// <summary>
+    /// The bytes must be exactly one complete batch according to <see cref="BatchFrame.Of"/>.
+    /// </summary>
     public RecordBatch(ReadOnlySpan<byte> bytes)
     {
         Invariant.Assert(BatchFrame.Of(bytes) == new BatchFrame(BatchFraming.Whole, bytes.Length));
@@ -56,22 +58,20 @@ public readonly ref struct RecordBatch
 
     public int RecordsCount => Int32(BatchLayout.RecordsCount);
 
-    /// <summary>The records, packed if the attributes name a codec.</summary>
+    /// <summary>The records, compressed if the attributes specify a codec.</summary>
     public ReadOnlySpan<byte> Body => _bytes[BatchLayout.Records..];
 
-    /// <summary>What the checksum covers.</summary>
+    /// <summary>The bytes that the CRC covers.</summary>
     public ReadOnlySpan<byte> Checked => _bytes[BatchLayout.Attributes..];
 
     public bool IsCrcValid => Crc32C.Of(Checked) == Crc;
 
     public bool HasProducerId => ProducerId > NoProducer;
 
-    /// <summary>
-    /// Offset of the last record. Offsets wrap in a batch that lies about them; none such is stored.
-    /// </summary>
+    /// <summary>The offset of the last record. Can overflow only in an invalid, unstored batch.</summary>
     public long LastOffset => unchecked(BaseOffset + LastOffsetDelta);
 
-    /// <summary>Sequence of the last record, or none.</summary>
+    /// <summary>The sequence number of the last record, or -1 if the batch has none.</summary>
     public int LastSequence =>
         BaseSequence < 0 ? NoProducer : SequenceNumber.Plus(BaseSequence, Math.Max(LastOffsetDelta, 0));
 
@@ -81,8 +81,8 @@ public readonly ref struct RecordBatch
     public long OffsetOf(in RecordView record) => unchecked(BaseOffset + record.OffsetDelta);
 
     /// <summary>
-    /// The time of a record: of the whole batch where the broker's clock counts, otherwise the record's own.
-    /// Sums wrap, as they do in the writer, so that every timestamp can be told.
+    /// Returns the batch's max timestamp for LogAppendTime, otherwise the record's own timestamp. The sum
+    /// wraps around like the writer's delta, so that every 64-bit timestamp can be represented.
     /// </summary>
     public long TimestampOf(in RecordView record) => Attributes.TimestampType == TimestampType.LogAppendTime
         ? MaxTimestamp

@@ -6,17 +6,17 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Builds batches, one after the other, in leased memory: <see cref="Begin"/>, records, <see cref="Build"/>.
+/// Builds record batches in pooled memory. Call <see cref="Begin"/>, append the records, then call
+/// <see cref="Build"/>. The builder is reusable.
 /// </summary>
 /// <remarks>
-/// The batch belongs to the caller once it is built. Offsets ascend within a batch; the first record's time
-/// is the base timestamp. Whatever has been begun and not built is dropped by <see cref="Begin"/> and <see
-/// cref="Release"/>.
+/// Offsets must increase within a batch. The first record's timestamp becomes the base timestamp.
+/// <see cref="Begin"/> and <see cref="Release"/> discard an unfinished batch.
 /// </remarks>
 public sealed class RecordBatchBuilder(IBuffers buffers)
 {
-    private readonly ByteBuffer _plain = new(buffers);     // header, then the records as they are
-    private readonly ByteBuffer _packed = new(buffers);    // header, then the records packed
+    private readonly ByteBuffer _plain = new(buffers);     // header and uncompressed records
+    private readonly ByteBuffer _packed = new(buffers);    // header and compressed records
     private RecordBatchOptions _options = RecordBatchOptions.Default;
     private bool _isBegun;
     private int _lastOffsetDelta;     // of the last record, -1 before the first
@@ -25,7 +25,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
 
     public int RecordsCount { get; private set; }
 
-    /// <summary>What the batch would be if it were built now without a codec.</summary>
+    /// <summary>The current size of the batch before compression.</summary>
     public int SizeInBytes => _plain.Length;
 
     public void Begin(RecordBatchOptions options)
@@ -63,7 +63,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         Count(offsetDelta, timestampMs);
     }
 
-    /// <summary>Appends a record of another batch at an offset of its own: what compaction keeps.</summary>
+    /// <summary>Copies a record from another batch with a given offset delta. Used by compaction.</summary>
     public void AppendAt(int offsetDelta, long timestampMs, in RecordView record)
     {
         Anchor(timestampMs);
@@ -81,7 +81,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         Count(offsetDelta, timestampMs);
     }
 
-    /// <summary>Finishes the batch and hands it over.</summary>
+    /// <summary>Finishes the batch. The caller must release the returned bytes.</summary>
     public LeasedBytes Build()
     {
         Invariant.Assert(_isBegun);
@@ -101,7 +101,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         return batch;
     }
 
-    /// <summary>Gives all memory back. The builder can be used again.</summary>
+    /// <summary>Releases the buffers. The builder can be used again.</summary>
     public void Release()
     {
         _isBegun = false;
@@ -109,9 +109,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         _packed.Release();
     }
 
-    /// <summary>
-    /// The first record's time becomes the base timestamp, unless a delete horizon stands there.
-    /// </summary>
+    /// <summary>Sets the base timestamp from the first record, unless it holds a delete horizon.</summary>
     private void Anchor(long timestampMs)
     {
         Invariant.Assert(_isBegun);
@@ -121,7 +119,7 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         }
     }
 
-    /// <summary>Distance to the base timestamp. It may wrap, and wraps back when it is read.</summary>
+    /// <summary>Returns the timestamp delta. An overflow cancels out when the record is read.</summary>
     private long DeltaOf(long timestampMs) => unchecked(timestampMs - _baseTimestampMs);
 
     private void Count(int offsetDelta, long timestampMs)

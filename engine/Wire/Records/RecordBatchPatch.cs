@@ -5,30 +5,30 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Changes to the header of a whole batch, in place. Each leaves the batch as right as it was: what lies
-/// inside the checksum renews it.
+/// Modifies the header of a complete batch in place. Methods that change a field covered by the CRC also
+/// recompute the CRC.
 /// </summary>
 public static class RecordBatchPatch
 {
-    /// <summary>Outside the checksum.</summary>
+    /// <summary>Sets the base offset, which the CRC does not cover.</summary>
     public static void SetBaseOffset(Span<byte> batch, long baseOffset) =>
         BinaryPrimitives.WriteInt64BigEndian(batch[BatchLayout.BaseOffset..], baseOffset);
 
-    /// <summary>Outside the checksum.</summary>
+    /// <summary>Sets the leader epoch, which the CRC does not cover.</summary>
     public static void SetPartitionLeaderEpoch(Span<byte> batch, int leaderEpoch) =>
         BinaryPrimitives.WriteInt32BigEndian(batch[BatchLayout.PartitionLeaderEpoch..], leaderEpoch);
 
-    /// <summary>The broker's clock counts from now on: every record of the batch is of that time.</summary>
+    /// <summary>Switches the batch to LogAppendTime, which gives all its records this timestamp.</summary>
     public static void SetLogAppendTime(Span<byte> batch, long nowMs) =>
         SetTimestamps(batch, TimestampType.LogAppendTime, nowMs);
 
-    /// <summary>
-    /// The records' own times count again; their latest is <paramref name="maxTimestampMs"/>.
-    /// </summary>
+    /// <summary>Switches the batch to CreateTime and sets its max timestamp.</summary>
     public static void SetCreateTime(Span<byte> batch, long maxTimestampMs) =>
         SetTimestamps(batch, TimestampType.CreateTime, maxTimestampMs);
 
-    /// <summary>What a checked batch needs before it is appended, other than offset and epoch.</summary>
+    /// <summary>
+    /// Sets the timestamp type and max timestamp that validation determined, if they differ.
+    /// </summary>
     public static void Stamp(Span<byte> batch, in BatchFacts facts)
     {
         Invariant.Assert(facts.SizeBytes == batch.Length);
@@ -38,7 +38,7 @@ public static class RecordBatchPatch
         }
     }
 
-    /// <summary>Renews the checksum after the caller has changed what it covers.</summary>
+    /// <summary>Recomputes the CRC after the caller has modified the batch.</summary>
     public static void RenewCrc(Span<byte> batch) =>
         BinaryPrimitives.WriteUInt32BigEndian(
             batch[BatchLayout.Crc..], Crc32C.Of(batch[BatchLayout.Attributes..]));

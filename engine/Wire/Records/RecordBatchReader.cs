@@ -3,17 +3,17 @@ using System;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Walks batches that stand one behind the other, as in a segment or in the answer to a fetch, and stops at
-/// the first thing that is not a whole batch of format 2.
+/// Iterates over consecutive batches, as in a segment or a fetch response. Stops at the first bytes that are
+/// not a complete batch of format 2.
 /// </summary>
 public ref struct RecordBatchReader(ReadOnlySpan<byte> bytes)
 {
-    /// <summary>What has not been read.</summary>
+    /// <summary>The unread bytes.</summary>
     public ReadOnlySpan<byte> Rest { get; private set; } = bytes;
 
     /// <summary>
-    /// Why the walk has stopped: at the end it is Partial with an empty <see cref="Rest"/>; a fetch may cut
-    /// the last batch, which is Partial with a rest.
+    /// The reason why reading stopped. Partial with an empty <see cref="Rest"/> is the normal end. Partial
+    /// with remaining bytes is a truncated last batch, which a fetch response may contain.
     /// </summary>
     public BatchFrame Ending { get; private set; }
 

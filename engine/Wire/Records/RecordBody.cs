@@ -3,13 +3,13 @@ using Testbed.Compression;
 
 namespace Testbed.Wire.Records;
 
-/// <summary>The records of a batch, unpacked where they are packed.</summary>
+/// <summary>Provides the records of a batch, decompressing them if necessary.</summary>
 public static class RecordBody
 {
     /// <summary>
-    /// Sets <paramref name="records"/> to the unpacked records: the batch's own bytes, or those of
-    /// <paramref name="scratch"/>, which is cleared and filled with <paramref name="maxBytes"/> at most.
-    /// Unavailable means that the batch names a codec that does not exist.
+    /// Sets <paramref name="records"/> to the uncompressed records. A compressed batch is decompressed into
+    /// <paramref name="scratch"/>, which is overwritten with at most <paramref name="maxBytes"/> bytes.
+    /// Returns Unavailable for an unknown codec.
     /// </summary>
     public static DecompressStatus Open(
         RecordBatch batch, ByteBuffer scratch, int maxBytes, out ReadOnlySpan<byte> records)

@@ -1,6 +1,4 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>
-/// Why one record was refused: its index in the batch and a text for the producer (KIP-467).
-/// </summary>
+/// <summary>A rejected record: its index in the batch and a message for the producer (KIP-467).</summary>
 public readonly record struct RecordError(int BatchIndex, string Message);

@@ -1,19 +1,17 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>
-/// What is wrong with the form of a record. All but None make the batch unreadable from there on.
-/// </summary>
+/// <summary>An error in the encoding of a record. It makes the rest of the batch unreadable.</summary>
 public enum RecordFault
 {
     None = 0,
 
-    /// <summary>The batch counts fewer than zero records.</summary>
+    /// <summary>The record count in the batch header is negative.</summary>
     CountNegative,
 
-    /// <summary>The batch ends before it has as many records as it counts.</summary>
+    /// <summary>The batch has fewer records than its header declares.</summary>
     TooFewRecords,
 
-    /// <summary>Bytes follow the last record that the batch counts.</summary>
+    /// <summary>Bytes follow the last declared record.</summary>
     BytesAfterRecords,
 
     /// <summary>A record's length is negative or goes beyond the batch.</summary>
@@ -25,10 +23,10 @@ public enum RecordFault
     /// <summary>Bytes follow the headers within a record.</summary>
     BytesAfterHeaders,
 
-    /// <summary>A number has bits beyond its width.</summary>
+    /// <summary>A varint exceeds 32 bits, or a varlong 64 bits.</summary>
     NumberTooWide,
 
-    /// <summary>A key or value has a length below -1, which is null.</summary>
+    /// <summary>A key or value has a length below -1 (-1 means null).</summary>
     FieldLength,
 
     /// <summary>A negative number of headers, or more than the record has room for.</summary>

@@ -1,7 +1,8 @@
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// A record to be written, without its headers: these follow it, and their count and size are told here.
+/// The fields of a record to write. The headers are written separately, so only their count and size are
+/// included.
 /// </summary>
 internal readonly ref struct RecordFields
 {
@@ -19,7 +20,7 @@ internal readonly ref struct RecordFields
 
     public required int HeadersSizeBytes { get; init; }
 
-    /// <summary>What the record's length says: everything behind it, headers too.</summary>
+    /// <summary>The value of the record's length field: all bytes after it, including the headers.</summary>
     public int SizeBytes =>
         AttributesBytes + ZigZagVarint.SizeOf(TimestampDelta) + ZigZagVarint.SizeOf(OffsetDelta)
         + RecordWriter.SizeOf(Key) + RecordWriter.SizeOf(Value)

@@ -1,16 +1,18 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>Why a single record of an otherwise good batch is refused.</summary>
+/// <summary>The reason why a well-formed record is rejected.</summary>
 internal enum RecordFlaw
 {
     None = 0,
 
-    /// <summary>A compacted topic keeps the last value of each key.</summary>
+    /// <summary>The record has no key, but the topic is compacted.</summary>
     NullKey,
 
     /// <summary>The create time is too far from the broker's clock.</summary>
     TimestampOutOfRange,
 
-    /// <summary>The batch claims the broker's clock, and there is no create time to fall back to.</summary>
+    /// <summary>
+    /// The producer set LogAppendTime, and the record's create time cannot be used instead.
+    /// </summary>
     TimestampTypeSet,
 }

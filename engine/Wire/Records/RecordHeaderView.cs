@@ -3,7 +3,7 @@ using System;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// One header of a record: a key, which is text by custom and bytes on the wire, and a value or null.
+/// A parsed record header. The key is raw bytes, by convention text. The value may be null.
 /// </summary>
 public readonly ref struct RecordHeaderView(ReadOnlySpan<byte> key, OptionalBytes value)
 {

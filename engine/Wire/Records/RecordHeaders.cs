@@ -3,12 +3,12 @@ using System;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The headers of a record that has been read, in their encoded form and order. Only a reader that has
-/// walked them makes this, so walking them again finds no fault.
+/// The encoded headers of a parsed record, in order. The record reader has already validated them, so
+/// enumeration cannot fail.
 /// </summary>
 public readonly ref struct RecordHeaders
 {
-    /// <summary>A header with an empty key and a null value.</summary>
+    /// <summary>The size of the smallest header: an empty key and a null value.</summary>
     internal const int HeaderBytesMin = 2;
 
     internal RecordHeaders(int count, ReadOnlySpan<byte> encoded)
@@ -19,7 +19,7 @@ public readonly ref struct RecordHeaders
 
     public int Count { get; }
 
-    /// <summary>The headers as they stand in the record, without their count.</summary>
+    /// <summary>The encoded headers, without the count that precedes them.</summary>
     internal ReadOnlySpan<byte> Encoded { get; }
 
     public RecordHeadersWalk GetEnumerator() => new(this);

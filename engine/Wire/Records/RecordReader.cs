@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Walks the unpacked records of one batch. Allocates nothing; believes no length before it has seen that the
-/// bytes are there.
+/// Iterates over the uncompressed records of one batch without allocating. Checks every length against the
+/// remaining bytes.
 /// </summary>
 public ref struct RecordReader(ReadOnlySpan<byte> records, int recordsCount) : IRecordSource
 {
@@ -17,10 +17,10 @@ public ref struct RecordReader(ReadOnlySpan<byte> records, int recordsCount) : I
     /// <summary>The bytes after the records read so far.</summary>
     internal readonly ReadOnlySpan<byte> Rest => _rest;
 
-    /// <summary>None while all is well, and after the last record if the records end there.</summary>
+    /// <summary>The first parse error, or None. Bytes after the last record are an error.</summary>
     public RecordFault Fault { get; private set; }
 
-    /// <summary>False behind the last record and at a fault.</summary>
+    /// <summary>Returns false after the last record or on an error.</summary>
     public bool TryRead(out RecordView record)
     {
         var size = ZigZagVarint.Read(_rest, out int length);
@@ -57,7 +57,8 @@ public ref struct RecordReader(ReadOnlySpan<byte> records, int recordsCount) : I
     }
 
     /// <summary>
-    /// Why no record begins here, whose length would be a number of that size; None at the end.
+    /// Returns the reason why no further record can be read, or None at the normal end.
+    /// <paramref name="varintSize"/> is the result of reading the record's length.
     /// </summary>
     internal static RecordFault FaultAt(int recordsCount, int readCount, bool isEnd, int varintSize)
     {

@@ -1,6 +1,8 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>One record of a batch, where it stands. Offset and time are told by its batch.</summary>
+/// <summary>
+/// A view of one record inside a batch. Its offset and timestamp are relative to the batch.
+/// </summary>
 /// <remarks>
 /// <code>
 /// record: length (varint, of what follows), attributes (int8, none assigned), timestamp delta (varlong),
@@ -29,7 +31,7 @@ public readonly ref struct RecordView
 
     public byte Attributes { get; }
 
-    /// <summary>Milliseconds behind the batch's base timestamp.</summary>
+    /// <summary>Milliseconds after the batch's base timestamp.</summary>
     public long TimestampDelta { get; }
 
     public int OffsetDelta { get; }

@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Wire.Records;
 
-/// <summary>Writes single records in the form that <see cref="RecordView"/> draws.</summary>
+/// <summary>Serializes single records. <see cref="RecordView"/> shows the layout.</summary>
 internal static class RecordWriter
 {
     private const int NullLength = -1;

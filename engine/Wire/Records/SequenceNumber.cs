@@ -5,9 +5,7 @@ namespace Testbed.Wire.Records;
 /// <summary>Sequence numbers of idempotent producers: 0 to 2147483647, then 0 again (KIP-98).</summary>
 public static class SequenceNumber
 {
-    /// <summary>
-    /// The number <paramref name="count"/> records behind <paramref name="sequence"/>; neither is negative.
-    /// </summary>
+    /// <summary>Adds a record count to a sequence number, wrapping to 0. Neither may be negative.</summary>
     public static int Plus(int sequence, int count)
     {
         Invariant.Assert(sequence >= 0);

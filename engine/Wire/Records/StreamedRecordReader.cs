@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Walks the records of a batch while it is unpacked, so that memory is bounded whatever the batch unpacks
-/// to. Finds the same faults as <see cref="RecordReader"/> does in the unpacked records.
+/// Iterates over the records of a batch while decompressing it, so that memory use does not depend on the
+/// decompressed size. Reports the same errors as <see cref="RecordReader"/>.
 /// </summary>
 /// <remarks>
-/// Records up to a given size are read whole. Of larger ones the reader passes over keys, values and headers:
-/// it tells whether the key is null and nothing else of them.
+/// Records up to a given size are returned complete. For larger records the reader skips the key, value and
+/// headers, and reports only whether the key is null.
 /// </remarks>
 public ref struct StreamedRecordReader : IRecordSource
 {
@@ -19,20 +19,20 @@ public ref struct StreamedRecordReader : IRecordSource
     private readonly int _recordsCount;
     private readonly long _unpackedMaxBytes;
     private readonly int _wholeMaxBytes;
-    private readonly bool _isPlain;         // there is no codec: _whole has all records
-    private readonly ByteBuffer _window;    // what is unpacked and still needed
+    private readonly bool _isPlain;         // uncompressed batch; _whole reads all records
+    private readonly ByteBuffer _window;    // decompressed bytes that are still needed
     private StreamDecompressor _packed;
-    private RecordReader _whole;            // reads the records that are whole in the window
-    private ReadOnlySpan<byte> _before;     // what the window had from the last record on
-    private int _at;                        // of the next unread byte in the window, after _whole has ended
+    private RecordReader _whole;            // reads the complete records in the window
+    private ReadOnlySpan<byte> _before;     // the window from the start of the last record read
+    private int _at;                        // next unread position in the window, once _whole has ended
     private long _unpackedBytes;
-    private bool _isUnpacked;               // to the end, or as far as possible
-    private int _leftBytes;                 // of a large record that is being read
+    private bool _isUnpacked;               // decompression has finished or failed
+    private int _leftBytes;                 // unread bytes of the current large record
 
-    /// <param name="batch">A batch whose frame is whole.</param>
-    /// <param name="window">Cleared and used for what is unpacked.</param>
-    /// <param name="unpackedMaxBytes">The most bytes that the records may unpack to.</param>
-    /// <param name="wholeMaxBytes">The largest record that is read whole.</param>
+    /// <param name="batch">A complete batch.</param>
+    /// <param name="window">A buffer that is overwritten with decompressed data.</param>
+    /// <param name="unpackedMaxBytes">The maximum decompressed size of the batch.</param>
+    /// <param name="wholeMaxBytes">The size of the largest record that is returned complete.</param>
     public StreamedRecordReader(
         RecordBatch batch,
         ByteBuffer window,
@@ -61,15 +61,15 @@ public ref struct StreamedRecordReader : IRecordSource
 
     public int ReadCount { get; private set; }
 
-    /// <summary>None while all is well, and after the last record if the records end there.</summary>
+    /// <summary>The first parse error, or None. Bytes after the last record are an error.</summary>
     public RecordFault Fault { get; private set; }
 
-    /// <summary>The first problem of the packed bytes; it counts more than a fault.</summary>
+    /// <summary>The first decompression error. It takes precedence over <see cref="Fault"/>.</summary>
     public DecompressStatus Status { get; private set; }
 
     /// <summary>
-    /// The record that was read last, with its length before it. Empty when it was too large to be read as a
-    /// whole.
+    /// The bytes of the last record read, including its length prefix. Empty if the record was too large to
+    /// return complete.
     /// </summary>
     public readonly ReadOnlySpan<byte> Encoded => _before[..^_whole.Rest.Length];
 
@@ -86,7 +86,7 @@ public ref struct StreamedRecordReader : IRecordSource
         return true;
     }
 
-    /// <summary>Unpacks the rest, which tells whether the packed bytes are sound and not too many.</summary>
+    /// <summary>Decompresses the rest, to check that the data is valid and within the size limit.</summary>
     public DecompressStatus Finish()
     {
         while (!_isUnpacked)
@@ -99,7 +99,7 @@ public ref struct StreamedRecordReader : IRecordSource
 
     public readonly void Dispose() => _packed.Dispose();
 
-    /// <summary>The record that the window ends in or before, or why there is none.</summary>
+    /// <summary>Reads a record that is not completely in the window, decompressing more as needed.</summary>
     private bool TryBeyondWindow(out RecordView record)
     {
         record = default;
@@ -162,7 +162,7 @@ public ref struct StreamedRecordReader : IRecordSource
             Fail(RecordFault.BytesAfterHeaders);
             Pass(_leftBytes);
         }
-        // Where the batch ends within the record, that is the fault, whatever the fields seemed to be.
+        // If the batch ends inside the record, report that instead of any field error.
         Fault = _leftBytes > 0 ? RecordFault.RecordLength : Fault;
         ReadWindow(ReadCount + 1);
         var key = hasKey ? new OptionalBytes([]) : OptionalBytes.Null;
@@ -184,7 +184,7 @@ public ref struct StreamedRecordReader : IRecordSource
         return PassNumber(size) ? value : 0;
     }
 
-    /// <summary>Enough of the record for one number, if the record has as much.</summary>
+    /// <summary>Returns enough bytes for one varint, limited to the current record.</summary>
     private ReadOnlySpan<byte> FieldStart()
     {
         Unpack(Limits.VarLongMaxBytes);
@@ -202,7 +202,7 @@ public ref struct StreamedRecordReader : IRecordSource
         return Fault == RecordFault.None;
     }
 
-    /// <summary>Passes a length and as many bytes. False for null.</summary>
+    /// <summary>Skips a length-prefixed field. Returns false if the field is null.</summary>
     private bool PassField()
     {
         var length = Number();
@@ -258,7 +258,9 @@ public ref struct StreamedRecordReader : IRecordSource
 
     private void Fail(RecordFault fault) => Fault = Fault == RecordFault.None ? fault : Fault;
 
-    /// <summary>False when the batch ends before so many unread bytes are there.</summary>
+    /// <summary>
+    /// Decompresses until this many bytes are unread. Returns false if the batch ends first.
+    /// </summary>
     private bool Unpack(long count)
     {
         while (UnreadBytes < count && !_isUnpacked)

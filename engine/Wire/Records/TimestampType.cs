@@ -1,6 +1,8 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>Whose clock the timestamps of a batch are from (message.timestamp.type, KIP-32).</summary>
+/// <summary>
+/// Whether the producer or the broker sets the timestamps (message.timestamp.type, KIP-32).
+/// </summary>
 public enum TimestampType
 {
     CreateTime = 0,

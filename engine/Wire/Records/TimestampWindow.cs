@@ -1,9 +1,9 @@
 namespace Testbed.Wire.Records;
 
-/// <summary>The create times that a topic takes at some moment, both ends included.</summary>
+/// <summary>The inclusive range of create times that a topic currently accepts.</summary>
 internal readonly record struct TimestampWindow(long EarliestMs, long LatestMs)
 {
-    /// <summary>Bounds beyond all time are its ends. The settings are not negative.</summary>
+    /// <summary>Computes the range, saturating on overflow. The settings must not be negative.</summary>
     public static TimestampWindow Of(ProduceRules rules, long nowMs)
     {
         var beforeMs = rules.TimestampBeforeMaxMs;

@@ -7,24 +7,24 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// Signed numbers of variable length: zigzag (0, -1, 1, -2, ... become 0, 1, 2, 3, ...), then seven bits a
-/// byte, lowest first, the high bit set in all but the last.
+/// Reads and writes signed varints. Zigzag encoding maps 0, -1, 1, -2, ... to 0, 1, 2, 3, ... Each byte then
+/// holds seven bits, lowest first, and all bytes but the last have the high bit set.
 /// </summary>
 /// <remarks>
-/// A number with needless zero groups is read, as Kafka reads it; one with bits beyond its width is not.
-/// (Kafka's reader drops such bits, so that other readers would see other numbers.)
+/// Redundant zero groups are accepted, as in Kafka. Bits beyond 32 or 64 are rejected. Kafka's reader drops
+/// such bits, so other readers could decode a different number.
 /// </remarks>
 public static class ZigZagVarint
 {
-    /// <summary>Returned by the readers: the bytes end within the number.</summary>
+    /// <summary>Returned by Read if the input ends inside the number.</summary>
     public const int Cut = 0;
 
-    /// <summary>Returned by the readers: the number is wider than 32 or 64 bits.</summary>
+    /// <summary>Returned by Read if the number exceeds 32 or 64 bits.</summary>
     public const int TooWide = -1;
 
     private const int BitsPerByte = 7;
     private const ulong HighBits = 0x8080808080808080;
-    private const int AtOnceMax = 4;    // bytes of a number that is read without a loop
+    private const int AtOnceMax = 4;    // varints of up to this many bytes are read without a loop
 
     public static int SizeOf(int value) => SizeOf((ulong)Zigzag(value));
 
@@ -76,7 +76,7 @@ public static class ZigZagVarint
         return ReadOneByOne(bytes, sizeMax, lastGroupMax, out groups);
     }
 
-    /// <summary>The groups of the four lowest bytes, side by side.</summary>
+    /// <summary>Concatenates the 7-bit groups of the four lowest bytes.</summary>
     private static ulong Joined(ulong bytes) =>
         (bytes & 0x7F)
         | ((bytes >> 1) & (0x7F << 7))
