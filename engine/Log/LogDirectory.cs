@@ -152,3 +152,11 @@ public sealed class LogDirectory
 
     internal void Remove(LinkedListNode<PartitionLog> place) => _logs.Remove(place);
 }
+
+/// <summary>
+/// Notified when a log directory fails. Called on the directory's shard after its logs have gone offline.
+/// </summary>
+public interface ILogDirectoryListener
+{
+    void OnFailed(LogDirectory directory);
+}

@@ -58,3 +58,7 @@ public readonly record struct StoredBatch(
         return Read(batch);
     }
 }
+
+/// <summary>The offset range [BaseOffset, EndOffset), size and max timestamp of a stored batch.</summary>
+public readonly record struct BatchSpan(
+    Offset BaseOffset, Offset EndOffset, int SizeBytes, long MaxTimestampMs);

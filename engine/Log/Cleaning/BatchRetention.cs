@@ -1,3 +1,5 @@
+using Testbed.Foundation;
+
 namespace Testbed.Log;
 
 /// <summary>
@@ -19,3 +21,31 @@ public static class BatchRetention
         KeepsHeader: batch.IsLastOfProducer || batch.IsLastOfGroup,
         StartsHorizon: batch is { IsControl: true, IsSettled: true, DeleteHorizonMs: null });
 }
+
+/// <summary>The properties of a batch that <see cref="BatchRetention"/> uses for its decision.</summary>
+/// <param name="Last">The last offset of the batch.</param>
+/// <param name="IsControl">Whether it is a control batch.</param>
+/// <param name="IsSettled">
+/// Whether it is data of an aborted transaction, or the marker of a transaction with no records left.
+/// </param>
+/// <param name="IsLastOfProducer">Whether it carries an active producer's last sequence or its epoch.</param>
+/// <param name="IsLastOfGroup">Whether it is the last batch of the new segment.</param>
+/// <param name="DeleteHorizonMs">The delete horizon, or null if the batch has none.</param>
+public readonly record struct CleanedBatch(
+    Offset Last,
+    bool IsControl,
+    bool IsSettled,
+    bool IsLastOfProducer,
+    bool IsLastOfGroup,
+    long? DeleteHorizonMs);
+
+/// <summary>The decision of <see cref="BatchRetention"/> for one batch.</summary>
+/// <param name="KeepsRecords">
+/// If false, all records are removed without being read. If true, control records are kept and data records
+/// are checked one by one.
+/// </param>
+/// <param name="KeepsHeader">Whether to keep an empty batch if no record remains.</param>
+/// <param name="StartsHorizon">
+/// Whether the batch is a transaction marker that gets its delete horizon now.
+/// </param>
+public readonly record struct BatchKeeping(bool KeepsRecords, bool KeepsHeader, bool StartsHorizon);

@@ -29,3 +29,27 @@ public sealed record CleanTask
 
     public required RemovalRule Removal { get; init; }
 }
+
+/// <summary>
+/// An input segment of a compaction. It is never the active segment, so it does not change.
+/// </summary>
+/// <param name="Base">The base offset.</param>
+/// <param name="End">The end offset, exclusive.</param>
+/// <param name="File">The `.log` file, which stays open until the compaction ends.</param>
+/// <param name="SizeBytes">The total size of its complete batches.</param>
+/// <param name="MaxTimestampMs">The largest timestamp in Unix milliseconds, or -1 if there is none.</param>
+/// <param name="Aborted">The entries of its `.txnindex`, by ascending marker offset.</param>
+public sealed record CleanSource(
+    Offset Base,
+    Offset End,
+    IFile File,
+    int SizeBytes,
+    long MaxTimestampMs,
+    IReadOnlyList<AbortedTransaction> Aborted)
+{
+    /// <summary>Size of the entries of its `.index`.</summary>
+    public int IndexBytes { get; init; }
+
+    /// <summary>Size of the entries of its `.timeindex`.</summary>
+    public int TimeIndexBytes { get; init; }
+}

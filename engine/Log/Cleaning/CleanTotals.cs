@@ -31,3 +31,6 @@ internal sealed class CleanTotals
         MarkersRemoved += other.MarkersRemoved;
     }
 }
+
+/// <summary>A commit or abort marker that compaction has removed.</summary>
+internal readonly record struct RemovedMarker(ProducerId ProducerId, Offset Offset);

@@ -61,3 +61,8 @@ public static class SegmentGroups
     private static bool HasRelativeOffsets(CleanSource first, CleanSource next) =>
         next.SizeBytes == 0 || next.End - first.Base - 1 <= int.MaxValue;
 }
+
+/// <summary>
+/// Consecutive segments, [First, First + Count) of a list, that are compacted into one.
+/// </summary>
+public readonly record struct SegmentGroup(int First, int Count);

@@ -63,3 +63,9 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
         return outcome.IsOk ? new CopyOutcome(IoStatus.Ok, (await target.Disk.Sync(output)).Status) : outcome;
     }
 }
+
+/// <summary>The result of a file copy: the status of the source disk and of the target disk.</summary>
+internal readonly record struct CopyOutcome(IoStatus Read, IoStatus Written)
+{
+    public bool IsOk => Read == IoStatus.Ok && Written == IoStatus.Ok;
+}

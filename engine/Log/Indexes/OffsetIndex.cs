@@ -129,3 +129,9 @@ public sealed class OffsetIndex(Offset segmentBase)
         return string.Empty;
     }
 }
+
+/// <summary>
+/// One entry of an offset index: the batch whose last record has <paramref name="Offset"/> begins at byte
+/// <paramref name="Position"/> of its segment.
+/// </summary>
+public readonly record struct OffsetPosition(Offset Offset, int Position);

@@ -139,3 +139,43 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
         return new WalkStep(kind, size, reason);
     }
 }
+
+/// <summary>One step of a <see cref="BatchWalk"/>.</summary>
+/// <param name="Kind">The kind of data found.</param>
+/// <param name="SizeBytes">The size of that data. For NeedMore, the required window size.</param>
+/// <param name="Reason">The error message for corrupt data, otherwise empty.</param>
+public readonly record struct WalkStep(WalkKind Kind, int SizeBytes, string Reason = "");
+
+/// <summary>The kind of data that a <see cref="BatchWalk"/> found at its position.</summary>
+public enum WalkKind
+{
+    /// <summary>A complete batch of format 2 with a valid CRC.</summary>
+    Batch,
+
+    /// <summary>A batch with a plausible header but a wrong CRC.</summary>
+    DamagedBatch,
+
+    /// <summary>Bytes that are not a batch. A valid batch may follow.</summary>
+    NoBatch,
+
+    /// <summary>The window is too short to decide.</summary>
+    NeedMore,
+
+    /// <summary>The file's end.</summary>
+    End,
+}
+
+/// <summary>A contiguous range of a file that contains no valid batch.</summary>
+/// <param name="Start">The start position.</param>
+/// <param name="End">The end position, exclusive.</param>
+/// <param name="Reason">The error message for the start of the range.</param>
+internal readonly record struct DamageRegion(long Start, long End, string Reason)
+{
+    /// <summary>Starts or extends a region with a step that ended at <paramref name="end"/>.</summary>
+    public static DamageRegion Grown(DamageRegion? before, long end, in WalkStep step) =>
+        before is { } region
+            ? region with { End = end }
+            : new DamageRegion(end - step.SizeBytes, end, step.Reason);
+
+    public override string ToString() => $"bytes {Start} to {End - 1} are no sound batch: {Reason}";
+}

@@ -49,3 +49,19 @@ public sealed class FindingList
         }
     }
 }
+
+/// <summary>A note or a problem found while inspecting a log directory.</summary>
+/// <param name="Level">The severity.</param>
+/// <param name="File">The file name, as the caller passed it to the inspection.</param>
+/// <param name="Text">The message for the user.</param>
+public readonly record struct Finding(FindingLevel Level, string File, string Text);
+
+/// <summary>The severity of a <see cref="Finding"/>.</summary>
+public enum FindingLevel
+{
+    /// <summary>Expected after a crash or while the broker runs. Opening the log repairs it.</summary>
+    Note,
+
+    /// <summary>A file is corrupt, or two files contradict each other.</summary>
+    Problem,
+}

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -120,4 +121,27 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
             state.CoordinatorEpoch,
             state.CurrentTransactionStart);
     }
+}
+
+/// <summary>Gives the inspection on-demand access to the producer snapshots of a partition.</summary>
+public interface ISnapshotSource
+{
+    /// <summary>The offsets of the snapshots, ascending.</summary>
+    IReadOnlyList<Offset> Offsets { get; }
+
+    /// <summary>Returns a snapshot's file name for use in findings.</summary>
+    string NameOf(Offset offset);
+
+    /// <summary>Returns a snapshot's content, or null if the file was deleted since it was listed.</summary>
+    ReadOnlyMemory<byte>? Read(Offset offset);
+}
+
+/// <summary>The producer fields compared between a snapshot and the replayed log. -1 means none.</summary>
+internal readonly record struct ProducerSummary(
+    short Epoch, int LastSequence, long LastOffset, int CoordinatorEpoch, Offset? TransactionStart)
+{
+    public override string ToString() =>
+        $"epoch {Epoch}, last sequence {LastSequence} at offset {LastOffset}, "
+        + $"coordinator epoch {CoordinatorEpoch}, "
+        + (TransactionStart is { } start ? $"a transaction from {start}" : "no transaction");
 }

@@ -334,3 +334,36 @@ public sealed class ProducerStates
     private static SequenceVerdict Continues(int firstSequence, int expected) =>
         new(firstSequence == expected ? SequenceVerdictKind.Append : SequenceVerdictKind.OutOfOrder);
 }
+
+/// <summary>The result of <see cref="ProducerStates.CanAppend"/>.</summary>
+/// <param name="Kind">The decision.</param>
+/// <param name="Known">The original batch. Set only for a duplicate.</param>
+public readonly record struct SequenceVerdict(SequenceVerdictKind Kind, RecentBatch Known = default);
+
+/// <summary>The outcome of checking a batch's producer epoch and sequence numbers.</summary>
+public enum SequenceVerdictKind
+{
+    /// <summary>The batch has the next sequence, or there is no producer state to check against.</summary>
+    Append,
+
+    /// <summary>The batch is already in the log. Respond with success and its original offset.</summary>
+    Duplicate,
+
+    /// <summary>The batch does not have the next sequence (OUT_OF_ORDER_SEQUENCE_NUMBER).</summary>
+    OutOfOrder,
+
+    /// <summary>The partition has seen a newer epoch of this producer (INVALID_PRODUCER_EPOCH).</summary>
+    StaleEpoch,
+}
+
+/// <summary>The result of checking a transaction marker's producer epoch and coordinator epoch.</summary>
+public enum MarkerVerdict
+{
+    Append,
+
+    /// <summary>The partition has seen a newer producer epoch (INVALID_PRODUCER_EPOCH).</summary>
+    StaleProducerEpoch,
+
+    /// <summary>The partition has seen a newer coordinator epoch (TRANSACTION_COORDINATOR_FENCED).</summary>
+    CoordinatorFenced,
+}

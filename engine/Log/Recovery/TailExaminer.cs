@@ -146,3 +146,16 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
     private bool IsUnchangedByZeros(long count) =>
         count <= BaseOffsetBytes && expected.Value >> (int)(8 * (BaseOffsetBytes - count)) == 0;
 }
+
+/// <summary>How <see cref="TailExaminer"/> classifies the bytes after a log's last valid batch.</summary>
+internal enum TailVerdict
+{
+    /// <summary>A crash during a write can explain the bytes.</summary>
+    Torn,
+
+    /// <summary>No crash can explain the bytes, so stored data was corrupted.</summary>
+    Damaged,
+
+    /// <summary>A read failed.</summary>
+    Unreadable,
+}

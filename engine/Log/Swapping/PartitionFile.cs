@@ -58,3 +58,41 @@ public readonly record struct PartitionFile(Offset Base, PartitionFileKind Kind,
         _ => throw new InvariantException($"{stage} is no stage of a file"),
     };
 }
+
+/// <summary>The kind of content in a <see cref="PartitionFile"/>.</summary>
+public enum PartitionFileKind
+{
+    /// <summary>`.log`: record batches.</summary>
+    Log = 0,
+
+    /// <summary>`.index`: maps offsets to file positions.</summary>
+    OffsetIndex,
+
+    /// <summary>`.timeindex`: maps timestamps to offsets.</summary>
+    TimeIndex,
+
+    /// <summary>`.txnindex`: aborted transactions. Not every segment has this file.</summary>
+    TransactionIndex,
+
+    /// <summary>`.snapshot`: the producer state at the offset.</summary>
+    Snapshot,
+}
+
+/// <summary>
+/// The lifecycle stage of a <see cref="PartitionFile"/>. The suffixes are Kafka's, so that Kafka and Testbed
+/// can recover each other's directories.
+/// </summary>
+public enum PartitionFileStage
+{
+    /// <summary>No suffix: the file is part of the log.</summary>
+    Live = 0,
+
+    /// <summary>`.cleaned`: compaction is writing it; nothing depends on it.</summary>
+    Cleaned,
+
+    /// <summary>`.swap`: complete and synced, and about to replace old segments.</summary>
+    Swap,
+
+    /// <summary>`.deleted`: replaced or expired, and waiting for its delayed deletion.</summary>
+    Deleted,
+}

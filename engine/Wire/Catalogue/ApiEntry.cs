@@ -1,3 +1,5 @@
+using System;
+
 namespace Testbed.Wire;
 
 /// <summary>
@@ -35,4 +37,17 @@ public readonly record struct ApiEntry(
     /// </summary>
     public short ResponseHeaderVersion(short version) =>
         version >= FirstFlexibleVersion && Key != ApiKey.ApiVersions ? (short)1 : (short)0;
+}
+
+/// <summary>The kinds of listener on which Kafka serves an API.</summary>
+[Flags]
+public enum ApiListeners
+{
+    None = 0,
+
+    /// <summary>Listeners for clients and other brokers.</summary>
+    Broker = 1,
+
+    /// <summary>Listeners of the metadata quorum.</summary>
+    Controller = 2,
 }

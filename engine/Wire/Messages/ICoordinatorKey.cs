@@ -6,3 +6,10 @@ public interface ICoordinatorKey : IMessage
     /// <summary>The type id that precedes the serialized key.</summary>
     short RecordType { get; }
 }
+
+/// <summary>The static members of a generated coordinator key class.</summary>
+public interface ICoordinatorKey<TSelf> : ICoordinatorKey, IMessage<TSelf>
+    where TSelf : ICoordinatorKey<TSelf>
+{
+    static new abstract short RecordType { get; }
+}

@@ -6,3 +6,10 @@ public interface ICoordinatorValue : IMessage
     /// <summary>The type id, which is serialized in the record's key.</summary>
     short RecordType { get; }
 }
+
+/// <summary>The static members of a generated coordinator value class.</summary>
+public interface ICoordinatorValue<TSelf> : ICoordinatorValue, IMessage<TSelf>
+    where TSelf : ICoordinatorValue<TSelf>
+{
+    static new abstract short RecordType { get; }
+}

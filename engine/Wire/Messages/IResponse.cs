@@ -11,3 +11,10 @@ public interface IResponse : IMessage
     /// </summary>
     int ThrottleTimeMs => 0;
 }
+
+/// <summary>The static members of a generated response class.</summary>
+public interface IResponse<TSelf> : IResponse, IMessage<TSelf>
+    where TSelf : IResponse<TSelf>
+{
+    static abstract ApiKey Api { get; }
+}

@@ -332,3 +332,46 @@ public static class BatchValidator
         };
     }
 }
+
+/// <summary>The reason why a well-formed record is rejected.</summary>
+internal enum RecordFlaw
+{
+    None = 0,
+
+    /// <summary>The record has no key, but the topic is compacted.</summary>
+    NullKey,
+
+    /// <summary>The create time is too far from the broker's clock.</summary>
+    TimestampOutOfRange,
+
+    /// <summary>
+    /// The producer set LogAppendTime, and the record's create time cannot be used instead.
+    /// </summary>
+    TimestampTypeSet,
+}
+
+/// <summary>
+/// Tracks the largest timestamp in a batch and the first record that has it. Starts at -1 (no timestamp) and
+/// ignores lower values, as Kafka does.
+/// </summary>
+internal struct LatestTimestamp
+{
+    public LatestTimestamp()
+    {
+        TimestampMs = RecordBatch.NoTimestamp;
+        OffsetDelta = -1;
+    }
+
+    public long TimestampMs { get; private set; }
+
+    public int OffsetDelta { get; private set; }
+
+    public void See(long timestampMs, int offsetDelta)
+    {
+        if (timestampMs > TimestampMs)
+        {
+            TimestampMs = timestampMs;
+            OffsetDelta = offsetDelta;
+        }
+    }
+}

@@ -36,3 +36,17 @@ public readonly struct BatchVerdict
     /// </summary>
     public bool IsContentRefused => _refusal is { IsOfContent: true };
 }
+
+/// <summary>The error for a rejected batch. Accepted batches do not allocate one.</summary>
+internal sealed record BatchRefusal(ErrorCode Error, string Message, bool IsOfContent)
+{
+    /// <summary>The errors of individual records.</summary>
+    public IReadOnlyList<RecordError> RecordErrors { get; init; } = Array.Empty<RecordError>();
+
+    public static BatchRefusal OfOutline(ErrorCode error, string message) => new(error, message, false);
+
+    public static BatchRefusal OfContent(ErrorCode error, string message) => new(error, message, true);
+}
+
+/// <summary>A rejected record: its index in the batch and a message for the producer (KIP-467).</summary>
+public readonly record struct RecordError(int BatchIndex, string Message);

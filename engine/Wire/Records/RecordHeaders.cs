@@ -1,4 +1,5 @@
 using System;
+using Testbed.Foundation;
 
 namespace Testbed.Wire.Records;
 
@@ -23,4 +24,35 @@ public readonly ref struct RecordHeaders
     internal ReadOnlySpan<byte> Encoded { get; }
 
     public RecordHeadersWalk GetEnumerator() => new(this);
+}
+
+/// <summary>
+/// A parsed record header. The key is raw bytes, by convention text. The value may be null.
+/// </summary>
+public readonly ref struct RecordHeaderView(ReadOnlySpan<byte> key, OptionalBytes value)
+{
+    public ReadOnlySpan<byte> Key { get; } = key;
+
+    public OptionalBytes Value { get; } = value;
+}
+
+/// <summary>The enumerator of <see cref="RecordHeaders"/>.</summary>
+public ref struct RecordHeadersWalk(RecordHeaders headers)
+{
+    private FieldReader _fields = new(headers.Encoded);
+    private int _leftCount = headers.Count;
+
+    public RecordHeaderView Current { get; private set; }
+
+    public bool MoveNext()
+    {
+        if (_leftCount == 0)
+        {
+            return false;
+        }
+        _leftCount--;
+        Current = new RecordHeaderView(_fields.HeaderKey(), _fields.KeyOrValue());
+        Invariant.Assert(_fields.Fault == RecordFault.None);
+        return true;
+    }
 }

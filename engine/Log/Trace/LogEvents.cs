@@ -1,0 +1,258 @@
+using Testbed.Foundation;
+
+namespace Testbed.Log;
+
+/// <summary>A leader or follower appended a batch. The batch is queued but not written yet.</summary>
+public readonly record struct BatchAppended(
+    TopicPartition Partition, Offset BaseOffset, Offset EndOffset, LeaderEpoch Epoch, uint Crc)
+    : ITraceEvent
+{
+    public string Name => "batch-appended";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("base", BaseOffset.Value);
+        fields.Add("end", EndOffset.Value);
+        fields.Add("epoch", Epoch.Value);
+        fields.Add("crc", Crc);
+    }
+}
+
+/// <summary>
+/// All batches below <paramref name="EndOffset"/> are written, and synced if the settings require it.
+/// </summary>
+public readonly record struct LogWritten(TopicPartition Partition, Offset EndOffset, bool IsSynced)
+    : ITraceEvent
+{
+    public string Name => "log-written";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("end", EndOffset.Value);
+        fields.Add("synced", IsSynced ? 1 : 0);
+    }
+}
+
+/// <summary>A separate sync made all batches below <paramref name="EndOffset"/> durable (flush.ms).</summary>
+public readonly record struct LogSynced(TopicPartition Partition, Offset EndOffset) : ITraceEvent
+{
+    public string Name => "log-synced";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("end", EndOffset.Value);
+    }
+}
+
+/// <summary>
+/// A log was opened with the offsets [StartOffset, EndOffset). Recovery truncated a torn tail of
+/// DroppedBytes.
+/// </summary>
+public readonly record struct LogOpened(
+    TopicPartition Partition, Offset StartOffset, Offset EndOffset, long DroppedBytes)
+    : ITraceEvent
+{
+    public string Name => "log-opened";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("start", StartOffset.Value);
+        fields.Add("end", EndOffset.Value);
+        fields.Add("dropped", DroppedBytes);
+    }
+}
+
+/// <summary>The log start offset advanced. Records below it are deleted but may still be on disk.</summary>
+public readonly record struct LogStartMoved(TopicPartition Partition, Offset StartOffset) : ITraceEvent
+{
+    public string Name => "log-start-moved";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("start", StartOffset.Value);
+    }
+}
+
+/// <summary>Retention durably deleted all segments below StartOffset.</summary>
+public readonly record struct SegmentsDeleted(TopicPartition Partition, int Count, Offset StartOffset)
+    : ITraceEvent
+{
+    public string Name => "segments-deleted";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("count", Count);
+        fields.Add("start", StartOffset.Value);
+    }
+}
+
+/// <summary>
+/// A truncation to <paramref name="EndOffset"/> is starting. A crash before <see cref="LogTruncated"/> may
+/// leave it partly done.
+/// </summary>
+public readonly record struct LogTruncating(TopicPartition Partition, Offset EndOffset) : ITraceEvent
+{
+    public string Name => "log-truncating";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("end", EndOffset.Value);
+    }
+}
+
+/// <summary>A truncation is durable. The log now has the offsets [StartOffset, EndOffset).</summary>
+public readonly record struct LogTruncated(TopicPartition Partition, Offset StartOffset, Offset EndOffset)
+    : ITraceEvent
+{
+    public string Name => "log-truncated";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("start", StartOffset.Value);
+        fields.Add("end", EndOffset.Value);
+    }
+}
+
+/// <summary>
+/// A compacted segment was written and is about to be swapped in. If the node crashes during the swap,
+/// recovery may complete it.
+/// </summary>
+public readonly record struct CleanedSegmentWritten(TopicPartition Partition, Offset BaseOffset) : ITraceEvent
+{
+    public string Name => "cleaned-segment-written";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("base", BaseOffset.Value);
+    }
+}
+
+/// <summary>
+/// A log was compacted up to <paramref name="CleanedEnd"/>: segments with <paramref name="BytesBefore"/>
+/// bytes of batches were replaced by ones with <paramref name="BytesAfter"/>.
+/// </summary>
+public readonly record struct LogCleaned(
+    TopicPartition Partition,
+    Offset FirstDirty,
+    Offset CleanedEnd,
+    long BytesBefore,
+    long BytesAfter,
+    long RecordsRemoved)
+    : ITraceEvent
+{
+    public string Name => "log-cleaned";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("from", FirstDirty.Value);
+        fields.Add("end", CleanedEnd.Value);
+        fields.Add("before", BytesBefore);
+        fields.Add("after", BytesAfter);
+        fields.Add("removed", RecordsRemoved);
+    }
+}
+
+/// <summary>A compaction failed. Segments that were not swapped yet are unchanged.</summary>
+public readonly record struct CleaningStopped(TopicPartition Partition, string Reason) : ITraceEvent
+{
+    public string Name => "cleaning-stopped";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("reason", Reason);
+    }
+}
+
+/// <summary>Compaction removed a tombstone whose delete horizon had passed.</summary>
+public readonly record struct TombstoneRemoved(TopicPartition Partition, Offset Offset) : ITraceEvent
+{
+    public string Name => "tombstone-removed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("offset", Offset.Value);
+    }
+}
+
+/// <summary>Compaction removed a commit or abort marker whose delete horizon had passed.</summary>
+public readonly record struct MarkerRemoved(TopicPartition Partition, ProducerId ProducerId, Offset Offset)
+    : ITraceEvent
+{
+    public string Name => "marker-removed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("producer", ProducerId.Value);
+        fields.Add("offset", Offset.Value);
+    }
+}
+
+/// <summary>A read found corrupt data. That read fails, but the rest of the log is still served.</summary>
+public readonly record struct LogDamageFound(TopicPartition Partition, string Reason) : ITraceEvent
+{
+    public string Name => "log-damage-found";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("reason", Reason);
+    }
+}
+
+/// <summary>
+/// A log is corrupt or cannot be written. Requests for its partition now fail with KAFKA_STORAGE_ERROR.
+/// </summary>
+public readonly record struct LogWentOffline(TopicPartition Partition, string Reason) : ITraceEvent
+{
+    public string Name => "log-went-offline";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("reason", Reason);
+    }
+}
+
+/// <summary>A log directory has failed: all its partitions are offline.</summary>
+/// <param name="Directory">The path as configured.</param>
+/// <param name="Reason">The error message.</param>
+/// <param name="Remedy">Instructions for the operator, or null if restarting the node is enough.</param>
+public readonly record struct LogDirectoryFailed(string Directory, string Reason, string? Remedy = null)
+    : ITraceEvent
+{
+    public string Name => "log-directory-failed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("directory", Directory);
+        fields.Add("reason", Reason);
+    }
+}

@@ -1,8 +1,0 @@
-namespace Testbed.Wire;
-
-/// <summary>The static members of a generated request class.</summary>
-public interface IRequest<TSelf> : IRequest, IMessage<TSelf>
-    where TSelf : IRequest<TSelf>
-{
-    static abstract ApiKey Api { get; }
-}
