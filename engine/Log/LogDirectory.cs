@@ -150,7 +150,7 @@ public sealed class LogDirectory
 
     internal LinkedListNode<PartitionLog> Add(PartitionLog log) => _logs.AddLast(log);
 
-    internal void Remove(LinkedListNode<PartitionLog> place) => _logs.Remove(place);
+    internal void Remove(LinkedListNode<PartitionLog> node) => _logs.Remove(node);
 }
 
 /// <summary>

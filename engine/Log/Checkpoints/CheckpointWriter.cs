@@ -23,12 +23,12 @@ public sealed class CheckpointWriter(IShard shard, IDisk disk, string path, Func
         if (!_isWriting)
         {
             _isWriting = true;
-            _ = WriteUntilNobodyWaits();
+            _ = WritePending();
         }
         return written;
     }
 
-    private async EngineTask WriteUntilNobodyWaits()
+    private async EngineTask WritePending()
     {
         while (_waiting.Count > 0)
         {

@@ -46,7 +46,7 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
             return FilteredBatch.Unreadable(RecordProblem.FailureOf(status));
         }
         WorkBytes += records.Length;
-        if (Judge(batch, records) is { } problem)
+        if (SelectRecords(batch, records) is { } problem)
         {
             return FilteredBatch.Unreadable(CleanFailure.Of(CleanStatus.Damaged, problem));
         }
@@ -70,7 +70,7 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
     /// <summary>
     /// Flags the records to keep. Returns an error for the first malformed record, or null.
     /// </summary>
-    private string? Judge(RecordBatch batch, ReadOnlySpan<byte> records)
+    private string? SelectRecords(RecordBatch batch, ReadOnlySpan<byte> records)
     {
         var reader = new RecordReader(records, batch.RecordsCount);
         var isControl = batch.Attributes.IsControl;

@@ -139,10 +139,10 @@ public sealed class LogCleaner
         var failure = await output.Open() ?? await Filter(group, filter, output) ?? await output.Finish();
 
         // Once Claim succeeds the swap must follow, so there is no await between the two.
-        var isNews = group.Count > 1 || filter.HasChanged || HasLostAborted(group, output.Segment);
+        var isChanged = group.Count > 1 || filter.HasChanged || HasLostAborted(group, output.Segment);
         var bases = group.ConvertAll(static source => source.Base);
-        failure ??= isNews ? Claim(bases) : null;
-        if (failure is null && isNews)
+        failure ??= isChanged ? Claim(bases) : null;
+        if (failure is null && isChanged)
         {
             failure = await Swap(bases, output.Segment, filter.Totals);
         }
@@ -196,7 +196,7 @@ public sealed class LogCleaner
         }
         totals.BytesAfter += cleaned.SizeBytes;
         _totals.Add(totals);
-        Tell(totals);
+        TraceRemovals(totals);
         return null;
     }
 
@@ -218,7 +218,7 @@ public sealed class LogCleaner
         return aborted;
     }
 
-    private void Tell(CleanTotals totals)
+    private void TraceRemovals(CleanTotals totals)
     {
         if (totals.Tombstones.Count > 0)
         {

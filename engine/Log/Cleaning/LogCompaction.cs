@@ -79,7 +79,7 @@ public sealed class LogCompaction : ISegmentSwapper
             await _log.Place.CopiedGaps.Keep(_log.Partition, range.Bound);
         }
         var outcome = _log.IsUsable && !IsHeld
-            ? await RunHeld(range, settings, new RemovalRule(nowMs, removableBelow))
+            ? await RunPinned(range, settings, new RemovalRule(nowMs, removableBelow))
             : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "the log is closed or copied" };
         (_isRunning, _isStopped) = (false, false);
         foreach (var ended in _whenEnded)
@@ -110,7 +110,7 @@ public sealed class LogCompaction : ISegmentSwapper
     }
 
     /// <summary>Runs the compaction with all segments pinned, so that their files stay open.</summary>
-    private async EngineTask<CleanOutcome> RunHeld(
+    private async EngineTask<CleanOutcome> RunPinned(
         CleanableRange range, CleanSettings settings, RemovalRule removal)
     {
         var holds = new List<SegmentHold>();

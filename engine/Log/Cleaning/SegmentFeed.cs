@@ -80,7 +80,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         var wanted = WantedBytes();
         if (wanted <= _count - _taken)
         {
-            await Turn();
+            await Yield();
             return null;
         }
         if (wanted > _piece.Capacity)
@@ -96,7 +96,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         return _count == length
             ? null
             : CleanFailure.OfDisk(
-                read.IsOk ? IoStatus.Failed : read.Status, $"{Place()} cannot be read: {read.Status}");
+                read.IsOk ? IoStatus.Failed : read.Status, $"{Location()} cannot be read: {read.Status}");
     }
 
     /// <summary>
@@ -125,14 +125,14 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
             }
             if (FlawOf(rest, frame) is { } flaw)
             {
-                return CleanFailure.Of(CleanStatus.Damaged, $"{Place()} {flaw}");
+                return CleanFailure.Of(CleanStatus.Damaged, $"{Location()} {flaw}");
             }
             var batch = new RecordBatch(rest[..(int)frame.SizeBytes]);
             _lowest = new Offset(batch.LastOffset) + 1;
             var isLast = _position + batch.SizeInBytes == _source.SizeBytes;
             if (taker.Take(batch, isLast) is { } failure)
             {
-                return failure with { Reason = $"{Place()} {failure.Reason}" };
+                return failure with { Reason = $"{Location()} {failure.Reason}" };
             }
             _taken += batch.SizeInBytes;
             _position += batch.SizeInBytes;
@@ -169,9 +169,9 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         return isInOrder ? null : $"has offsets {batch.BaseOffset} to {batch.LastOffset} out of order";
     }
 
-    private string Place() => $"file {_source.File.Path} in {disk.Name} at {_position}";
+    private string Location() => $"file {_source.File.Path} in {disk.Name} at {_position}";
 
-    private EngineOp<bool> Turn()
+    private EngineOp<bool> Yield()
     {
         var turn = new EngineOp<bool>(shard);
         turn.Complete(true);

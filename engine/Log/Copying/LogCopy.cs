@@ -18,8 +18,8 @@ public sealed class LogCopy
     private readonly string _directory;
     private readonly FileCopy _copying;
     private readonly SortedDictionary<string, long> _sizes = new(StringComparer.Ordinal);    // bytes copied
-    private bool _hasTurn;     // this copy holds the log's segment lock
-    private Offset? _cutAt;    // copied files from this base offset on are stale
+    private bool _hasLock;     // this copy holds the log's segment lock
+    private Offset? _truncatedAt;    // copied files from this base offset on are stale
 
     /// <param name="shard">The shard that owns the log.</param>
     /// <param name="log">The log to copy.</param>
@@ -44,7 +44,7 @@ public sealed class LogCopy
     public long SizeBytes => _store.Segments.Sum(CopiedOf);
 
     /// <summary>The segment bytes still to copy.</summary>
-    public long MissingBytes => _cutAt is null ? _store.SizeBytes - SizeBytes : _store.SizeBytes;
+    public long MissingBytes => _truncatedAt is null ? _store.SizeBytes - SizeBytes : _store.SizeBytes;
 
     /// <summary>All records below this offset have been copied.</summary>
     public Offset EndOffset =>
@@ -71,7 +71,7 @@ public sealed class LogCopy
             Problem ??= "the log does not work any more";
             return false;
         }
-        _hasTurn = await _log.Turns.Take();
+        _hasLock = await _log.Turns.Take();
         _copying.IsHurried = true;
         return await CopySegments()
             && await CopyOthers(below: new Offset(long.MaxValue))
@@ -95,7 +95,7 @@ public sealed class LogCopy
         }
         _log.Copy = null;
         _log.Compaction.IsHeld = false;
-        if (_hasTurn)
+        if (_hasLock)
         {
             _log.Turns.End();
         }
@@ -105,30 +105,30 @@ public sealed class LogCopy
     /// Called after the segments from <paramref name="baseOffset"/> on were truncated or deleted.
     /// </summary>
     internal void OnTruncated(Offset baseOffset) =>
-        _cutAt = Offset.Min(_cutAt ?? baseOffset, baseOffset);
+        _truncatedAt = Offset.Min(_truncatedAt ?? baseOffset, baseOffset);
 
     private long CopiedOf(Segment segment) =>
         _sizes.GetValueOrDefault(LogFileNames.Segment(segment.BaseOffset));
 
     /// <summary>Resets the progress of truncated files, so that they are copied from the start.</summary>
-    private void DropWhatWasCut()
+    private void ResetTruncatedFiles()
     {
-        if (_cutAt is { } cutAt)
+        if (_truncatedAt is { } truncatedAt)
         {
             foreach (var name in _sizes.Keys.ToList())
             {
-                if (!PartitionFile.TryParse(name, out var file) || file.Base >= cutAt)
+                if (!PartitionFile.TryParse(name, out var file) || file.Base >= truncatedAt)
                 {
                     _sizes.Remove(name);
                 }
             }
-            _cutAt = null;
+            _truncatedAt = null;
         }
     }
 
     private async EngineTask<bool> CopySegments()
     {
-        DropWhatWasCut();
+        ResetTruncatedFiles();
         foreach (var segment in _store.Segments.ToList())
         {
             var name = LogFileNames.Segment(segment.BaseOffset);
@@ -199,12 +199,12 @@ public sealed class LogCopy
         }
         // It is no error if the source was deleted or truncated. A truncated file is copied again later.
         return outcome.Read == IoStatus.NotFound
-            || (outcome.Read == IoStatus.Failed && IsCutShort(name, end))
+            || (outcome.Read == IoStatus.Failed && WasTruncated(name, end))
             || Check(outcome);
     }
 
     /// <summary>Whether the segment was truncated while it was being copied.</summary>
-    private bool IsCutShort(string segment, long end) => !_hasTurn
+    private bool WasTruncated(string segment, long end) => !_hasLock
         && PartitionFile.TryParse(segment, out var file)
         && file.Kind == PartitionFileKind.Log
         && !_store.Segments.Any(known => known.BaseOffset == file.Base && known.SizeBytes >= end);

@@ -9,14 +9,14 @@ namespace Testbed.Log;
 internal sealed class FileDeletions : IDeadlineSink<string>
 {
     private readonly IDisk _disk;
-    private readonly DeadlineQueue<string> _doomed;
+    private readonly DeadlineQueue<string> _scheduled;
     private readonly IShard _shard;
 
     public FileDeletions(IShard shard, IDisk disk)
     {
         _shard = shard;
         _disk = disk;
-        _doomed = new DeadlineQueue<string>(shard, this);
+        _scheduled = new DeadlineQueue<string>(shard, this);
     }
 
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
         var renamed = await _disk.Rename(path, path + LogFileNames.DeletedSuffix);
         if (renamed.IsOk)
         {
-            _doomed.Add(_shard.Now.PlusMs(delayMs), path + LogFileNames.DeletedSuffix);
+            _scheduled.Add(_shard.Now.PlusMs(delayMs), path + LogFileNames.DeletedSuffix);
         }
         return renamed.Status;
     }
@@ -38,7 +38,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
         foreach (var kind in PartitionFile.SegmentKinds)
         {
             var file = new PartitionFile(baseOffset, kind, PartitionFileStage.Deleted);
-            _doomed.Add(_shard.Now.PlusMs(delayMs), $"{directory}/{file.Name}");
+            _scheduled.Add(_shard.Now.PlusMs(delayMs), $"{directory}/{file.Name}");
         }
     }
 

@@ -18,8 +18,8 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         await log.Compaction.End();
         await log.Turns.Take();
         await log.Finish();
-        Tell(target);
-        var status = log.IsUsable ? await Cut(target) : IoStatus.Failed;
+        TraceStart(target);
+        var status = log.IsUsable ? await Truncate(target) : IoStatus.Failed;
         return await End(status);
     }
 
@@ -28,12 +28,12 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         await log.Compaction.End();
         await log.Turns.Take();
         await log.Finish();
-        Tell(Offset.Zero);    // all records are removed, whatever the new start offset is
+        TraceStart(Offset.Zero);    // all records are removed, whatever the new start offset is
         var status = log.IsUsable ? await Empty(start, producers) : IoStatus.Failed;
         return await End(status);
     }
 
-    private void Tell(Offset target)
+    private void TraceStart(Offset target)
     {
         if (shard.Trace.IsListening)
         {
@@ -45,7 +45,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     {
         if (status == IoStatus.Ok)
         {
-            status = await LowerKeptStart();
+            status = await LowerSavedStart();
         }
         if (status != IoStatus.Ok && log.IsUsable)
         {
@@ -60,7 +60,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     /// those offsets would count as deleted. After a crash before this step, the offset is corrected when the
     /// log is opened.
     /// </summary>
-    private async EngineTask<IoStatus> LowerKeptStart()
+    private async EngineTask<IoStatus> LowerSavedStart()
     {
         var kept = log.Place.LogStarts;
         return kept.Of(log.Partition) <= log.StartOffset || await kept.Keep(log.Partition, log.StartOffset)
@@ -68,7 +68,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
             : IoStatus.Failed;
     }
 
-    private async EngineTask<IoStatus> Cut(Offset target)
+    private async EngineTask<IoStatus> Truncate(Offset target)
     {
         if (target >= log.EndOffset)
         {
@@ -97,10 +97,10 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         }
         if (status == IoStatus.Ok)
         {
-            status = await CutSegment(segment, target);
+            status = await TruncateSegment(segment, target);
         }
         hold.Release();
-        return status == IoStatus.Ok ? await Settle(segment) : status;
+        return status == IoStatus.Ok ? await RebuildState(segment) : status;
     }
 
     /// <summary>
@@ -156,7 +156,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         return IoStatus.Ok;
     }
 
-    private async EngineTask<IoStatus> CutSegment(Segment segment, Offset target)
+    private async EngineTask<IoStatus> TruncateSegment(Segment segment, Offset target)
     {
         // Rebuild the tail of the indexes, starting at the last index entry below the target.
         var (found, entry) = await log.Loader.Near(segment, target - 1);
@@ -203,7 +203,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         return done.Status;
     }
 
-    private async EngineTask<IoStatus> Settle(Segment segment)
+    private async EngineTask<IoStatus> RebuildState(Segment segment)
     {
         var end = segment.EndOffset;
         log.Epochs.TruncateFromEnd(end);

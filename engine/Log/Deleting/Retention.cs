@@ -22,7 +22,7 @@ public static class Retention
         var remainingBytes = SizeOf(segments);
         var start = rule.LogStart;
         var count = 0;
-        while (count < segments.Count && MayGo(segments, count, remainingBytes, rule))
+        while (count < segments.Count && IsDeletable(segments, count, remainingBytes, rule))
         {
             remainingBytes -= segments[count].SizeBytes;
             start = Offset.Max(start, UpperBound(segments, count));
@@ -31,7 +31,7 @@ public static class Retention
         return new RetentionVerdict(count, count > 0 && count == segments.Count, start);
     }
 
-    private static bool MayGo(
+    private static bool IsDeletable(
         IReadOnlyList<SegmentFacts> segments, int index, long remainingBytes, in RetentionRule rule)
     {
         var segment = segments[index];

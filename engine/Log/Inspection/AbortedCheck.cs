@@ -34,7 +34,7 @@ internal sealed class AbortedCheck(
             var entry = index.At(i);
             while (next < replayed.Count && replayed[next].Last < entry.Last)
             {
-                TellLacking(replayed[next]);
+                ReportMissing(replayed[next]);
                 next++;
             }
             if (next < replayed.Count && replayed[next].Last == entry.Last)
@@ -49,7 +49,7 @@ internal sealed class AbortedCheck(
         }
         for (; next < replayed.Count && !mayLackTail; next++)
         {
-            TellLacking(replayed[next]);
+            ReportMissing(replayed[next]);
         }
     }
 
@@ -60,19 +60,19 @@ internal sealed class AbortedCheck(
             : entry.ProducerId == replayed.ProducerId && entry.First <= replayed.First;
         if (!isSame)
         {
-            findings.Problem(file, $"entry {number} is {Said(entry)}; the log has {Said(replayed)}");
+            findings.Problem(file, $"entry {number} is {Describe(entry)}; the log has {Describe(replayed)}");
         }
     }
 
-    private void TellLacking(in AbortedTransaction replayed)
+    private void ReportMissing(in AbortedTransaction replayed)
     {
         if (isExact)
         {
-            findings.Problem(file, $"lacks {Said(replayed)}");
+            findings.Problem(file, $"lacks {Describe(replayed)}");
         }
     }
 
-    private static string Said(in AbortedTransaction transaction) =>
+    private static string Describe(in AbortedTransaction transaction) =>
         $"producer {transaction.ProducerId} from {transaction.First} to {transaction.Last}, "
         + $"stable below {transaction.LastStable}";
 }

@@ -91,8 +91,8 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
 
     private static string Difference(ProducerSnapshotEntry entry, ProducerState state, bool isExact)
     {
-        var here = Said(entry);
-        var there = Said(state);
+        var here = SummaryOf(entry);
+        var there = SummaryOf(state);
         // A producer that expired and then wrote again has lost its coordinator epoch.
         var isSame = here == there || here == there with { CoordinatorEpoch = -1 };
         var isNewer = here.LastOffset >= there.LastOffset || here.Epoch > there.Epoch;
@@ -100,7 +100,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
         return isFine ? "" : $"has {here} here and {there} by the log before";
     }
 
-    private static ProducerSummary Said(ProducerSnapshotEntry entry)
+    private static ProducerSummary SummaryOf(ProducerSnapshotEntry entry)
     {
         var last = entry.Batches.Count > 0 ? entry.Batches[^1] : (RecentBatch?)null;
         return new ProducerSummary(
@@ -111,7 +111,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
             entry.CurrentTransactionStart);
     }
 
-    private static ProducerSummary Said(ProducerState state)
+    private static ProducerSummary SummaryOf(ProducerState state)
     {
         var last = state.BatchCount > 0 ? state.Last : (RecentBatch?)null;
         return new ProducerSummary(

@@ -182,7 +182,7 @@ public sealed class ProducerStates
         {
             return;
         }
-        var state = Hear(batch.ProducerId, now);
+        var state = Touch(batch.ProducerId, now);
         state.OnAppended(
             batch.ProducerEpoch,
             new RecentBatch(batch.FirstSequence, batch.LastSequence, offset, endOffset, timestampMs));
@@ -190,7 +190,7 @@ public sealed class ProducerStates
         {
             Begin(state, offset);
         }
-        Settle(state);
+        Requeue(state);
     }
 
     /// <summary>
@@ -217,14 +217,14 @@ public sealed class ProducerStates
         Instant now)
     {
         Invariant.Assert(type is ControlRecordType.Commit or ControlRecordType.Abort);
-        var state = Hear(id, now);
+        var state = Touch(id, now);
         CompletedTransaction? completed = null;
         if (state.CurrentTransactionStart is { } first)
         {
             completed = _transactions.End(id, first, markerOffset, type == ControlRecordType.Abort);
         }
         state.OnMarker(producerEpoch, coordinatorEpoch, timestampMs);
-        Settle(state);
+        Requeue(state);
         return completed;
     }
 
@@ -268,7 +268,7 @@ public sealed class ProducerStates
     private void Restore(ProducerSnapshotEntry entry, Instant now)
     {
         Invariant.Assert(!_byId.ContainsKey(entry.Id.Value));
-        var state = Hear(entry.Id, now);
+        var state = Touch(entry.Id, now);
         foreach (var batch in entry.Batches)
         {
             state.OnAppended(entry.Epoch, batch);
@@ -278,7 +278,7 @@ public sealed class ProducerStates
         {
             Begin(state, first);
         }
-        Settle(state);
+        Requeue(state);
     }
 
     private void Begin(ProducerState state, Offset first)
@@ -289,9 +289,9 @@ public sealed class ProducerStates
 
     /// <summary>
     /// Gets or creates a producer and updates its last append time. Unlinks it from the expiration list until
-    /// <see cref="Settle"/> is called.
+    /// <see cref="Requeue"/> is called.
     /// </summary>
-    private ProducerState Hear(ProducerId id, Instant now)
+    private ProducerState Touch(ProducerId id, Instant now)
     {
         Invariant.Assert(!id.IsNone);
         Invariant.Assert(_byIdleness.Last is null || _byIdleness.Last.Value.LastHeard <= now);
@@ -312,7 +312,7 @@ public sealed class ProducerStates
     /// Moves the producer to the end of the expiration list unless it has an open transaction. Evicts the
     /// longest idle producer if there are too many.
     /// </summary>
-    private void Settle(ProducerState state)
+    private void Requeue(ProducerState state)
     {
         if (state.CurrentTransactionStart is null)
         {

@@ -14,7 +14,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     /// With a smaller byte limit, a slice ends at the last batch that fits. With a larger limit it may end at
     /// the last index entry that fits, which avoids reading the headers.
     /// </summary>
-    private const int ExactCutBytes = 16 * 1024;
+    private const int ExactEndBytes = 16 * 1024;
 
     private readonly SliceCheck _check = new(shard, log);
 
@@ -26,13 +26,13 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     /// </summary>
     public async EngineTask<LogSlice> Read(Offset from, Offset bound, int maxBytes, bool atLeastOne)
     {
-        var wish = new Wish(from, bound, maxBytes, atLeastOne);
+        var request = new ReadRequest(from, bound, maxBytes, atLeastOne);
         var segment = from < bound ? store.SegmentOf(from) : null;
         while (segment is not null && segment.BaseOffset < bound)
         {
             var hold = new SegmentHold(store.Cache, segment);
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
-            var found = status == IoStatus.Ok ? await ReadIn(segment, wish) : Finding.Failed(status);
+            var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
             if (found.Kind == FindingKind.Bytes)
             {
                 if (await _check.Run(segment, found.Start, found.End, from) is { } damage)
@@ -40,7 +40,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                     hold.Release();
                     return Damaged(segment, damage);
                 }
-                await Remember(segment, found.End);
+                await CacheReadEnd(segment, found.End);
                 return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), hold)
                 {
                     IsCut = found.IsCut,
@@ -81,39 +81,39 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         return new LogSlice(IoStatus.Failed, default, default, null) { Damage = damage };
     }
 
-    private async EngineTask<Finding> ReadIn(Segment segment, Wish wish)
+    private async EngineTask<Finding> ReadIn(Segment segment, ReadRequest request)
     {
         // Batches written while this method awaits are left for the next fetch.
         var written = segment.SizeBytes;
-        var exact = segment.PositionOf(wish.From);
+        var exact = segment.PositionOf(request.From);
         var near = exact >= 0
             ? new OffsetPosition(segment.BaseOffset, exact)
-            : segment.Indexes!.Offsets.FloorByOffset(wish.From);
-        var mayCut = exact >= 0 && exact < written && wish.Bound >= segment.EndOffset;
-        var found = mayCut && TryCut(segment, exact, written, wish.MaxBytes, out var end)
-            ? await CutAt(segment, exact, end, written)
-            : await Walk(segment, near, isEntry: exact < 0 && near.Position > 0, written, wish);
+            : segment.Indexes!.Offsets.FloorByOffset(request.From);
+        var maySkipScan = exact >= 0 && exact < written && request.Bound >= segment.EndOffset;
+        var found = maySkipScan && TryFindEnd(segment, exact, written, request.MaxBytes, out var end)
+            ? await EndAtEntry(segment, exact, end, written)
+            : await Walk(segment, near, isEntry: exact < 0 && near.Position > 0, written, request);
         if (found.Kind != FindingKind.IndexWrong)
         {
             return found;
         }
         var status = await loader.Rebuild(segment);
         return status == IoStatus.Ok
-            ? await Walk(segment, new OffsetPosition(segment.BaseOffset, 0), isEntry: false, written, wish)
+            ? await Walk(segment, new OffsetPosition(segment.BaseOffset, 0), isEntry: false, written, request)
             : Finding.Failed(status);
     }
 
     /// <summary>Ends the slice at an indexed position. Returns IndexWrong if no batch starts there.</summary>
-    private async EngineTask<Finding> CutAt(Segment segment, int start, int end, int written)
+    private async EngineTask<Finding> EndAtEntry(Segment segment, int start, int end, int written)
     {
-        var (status, isBatch) = await Prove(segment, end, written);
+        var (status, isBatch) = await VerifyEntry(segment, end, written);
         return status != IoStatus.Ok ? Finding.Failed(status)
             : isBatch ? Finding.Of(start, end) with { IsCut = end < written }
             : Finding.IndexWrong;
     }
 
     private async EngineTask<Finding> Walk(
-        Segment segment, OffsetPosition near, bool isEntry, int written, Wish wish)
+        Segment segment, OffsetPosition near, bool isEntry, int written, ReadRequest request)
     {
         var walker = new BatchWalker(shard, store.Disk, segment.File!, near.Position);
         var start = -1;
@@ -141,22 +141,22 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                 break;
             }
             previousEnd = batch.EndOffset;
-            if (batch.EndOffset > wish.From)
+            if (batch.EndOffset > request.From)
             {
                 found = Finding.Nothing;
                 start = start < 0 ? walker.Position : start;
                 var size = walker.Position + batch.SizeBytes - start;
-                var fits = size <= wish.MaxBytes || (wish.AtLeastOne && start == walker.Position);
-                if (batch.BaseOffset >= wish.Bound || !fits)
+                var fits = size <= request.MaxBytes || (request.AtLeastOne && start == walker.Position);
+                if (batch.BaseOffset >= request.Bound || !fits)
                 {
-                    isCut = batch.BaseOffset < wish.Bound;
+                    isCut = batch.BaseOffset < request.Bound;
                     break;
                 }
                 end = walker.Position + batch.SizeBytes;
-                if (end - start >= ExactCutBytes
-                    && TryCut(segment, start, written, wish.MaxBytes, out var far)
+                if (end - start >= ExactEndBytes
+                    && TryFindEnd(segment, start, written, request.MaxBytes, out var far)
                     && far > end
-                    && wish.Bound >= segment.EndOffset)
+                    && request.Bound >= segment.EndOffset)
                 {
                     (end, isAtEntry) = (far, true);
                     break;
@@ -170,7 +170,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             return found with { IsCut = isCut };
         }
         return isAtEntry
-            ? await CutAt(segment, start, end, written)
+            ? await EndAtEntry(segment, start, end, written)
             : Finding.Of(start, end) with { IsCut = isCut };
     }
 
@@ -178,7 +178,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     /// Chooses the end of the slice without I/O: the end of the segment if that fits, otherwise an index
     /// entry. Returns false if the batch headers must be scanned instead.
     /// </summary>
-    private static bool TryCut(Segment segment, int start, int written, int maxBytes, out int end)
+    private static bool TryFindEnd(Segment segment, int start, int written, int maxBytes, out int end)
     {
         end = written;
         if (written - start <= maxBytes)
@@ -186,14 +186,15 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             return true;
         }
         end = segment.Indexes!.Offsets.FloorByPosition(start + maxBytes).Position;
-        return maxBytes >= ExactCutBytes && end > start;
+        return maxBytes >= ExactEndBytes && end > start;
     }
 
     /// <summary>
     /// Verifies that a batch starts at the indexed position <paramref name="end"/>. Skips the check if the
     /// segment is known to be corrupt, because rebuilding its index would not help.
     /// </summary>
-    private async EngineTask<(IoStatus Status, bool IsBatch)> Prove(Segment segment, int end, int written)
+    private async EngineTask<(IoStatus Status, bool IsBatch)> VerifyEntry(
+        Segment segment, int end, int written)
     {
         if (end == written || segment.Knows(end) || segment.Damage is not null)
         {
@@ -211,7 +212,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     }
 
     /// <summary>Caches the position after the slice, so that the next fetch needs no index lookup.</summary>
-    private async EngineTask Remember(Segment segment, int end)
+    private async EngineTask CacheReadEnd(Segment segment, int end)
     {
         if (end == segment.SizeBytes || segment.Knows(end))
         {
@@ -241,7 +242,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             ? Offset.Min(next.Offset + 1, segment.EndOffset)
             : segment.EndOffset;
 
-    private readonly record struct Wish(Offset From, Offset Bound, int MaxBytes, bool AtLeastOne);
+    private readonly record struct ReadRequest(Offset From, Offset Bound, int MaxBytes, bool AtLeastOne);
 
     private enum FindingKind
     {

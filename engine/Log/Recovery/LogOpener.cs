@@ -14,15 +14,15 @@ public static class LogOpener
     /// </summary>
     public static async EngineTask<PartitionLog> Open(
         IShard shard,
-        LogDirectory place,
+        LogDirectory logDir,
         string directory,
         TopicPartition partition,
         LogSettings settings,
         LogOpening opening)
     {
         var contents = new LogContents(
-            shard, place.Disk, directory, at => settings.IsCompacted || at <= opening.GapsEnd);
-        var problem = place.OfflineReason ?? await contents.Read();
+            shard, logDir.Disk, directory, at => settings.IsCompacted || at <= opening.GapsEnd);
+        var problem = logDir.OfflineReason ?? await contents.Read();
         var recovery = New(isClean: opening.IsClean);
         if (problem is null)
         {
@@ -45,42 +45,42 @@ public static class LogOpener
             opening = opening with { IsClean = false, RecoveryPoint = Offset.Zero };
             recovery = New(isClean: false);
             recovery.State.LacksRecords = true;
-            problem = await place.RecoveryPoints.Keep(partition, Offset.Zero)
+            problem = await logDir.RecoveryPoints.Keep(partition, Offset.Zero)
                 ? await recovery.Run(Offset.Zero)
-                : $"{place.Disk.Name} cannot be written";
+                : $"{logDir.Disk.Name} cannot be written";
         }
         problem ??= await new RecoveryEnd(recovery.Store, recovery.State, settings).Run(opening);
         if (problem is not null && recovery.State.HasSyncFailed)
         {
-            place.Fail(problem);
+            logDir.Fail(problem);
         }
         // The log directory may have failed during the recovery.
-        recovery.State.OfflineReason = problem ?? place.OfflineReason;
+        recovery.State.OfflineReason = problem ?? logDir.OfflineReason;
         var log = new PartitionLog(shard, partition, recovery.Store, settings, recovery.State);
-        Tell(shard.Trace, log, recovery.State.DroppedBytes);
+        TraceOpened(shard.Trace, log, recovery.State.DroppedBytes);
         return log;
 
         LogRecovery New(bool isClean) =>
-            new(shard, new LogStore(shard, place, directory), contents, settings, opening, isClean);
+            new(shard, new LogStore(shard, logDir, directory), contents, settings, opening, isClean);
     }
 
     /// <summary>Creates an offline log without reading any file, for an untrusted directory.</summary>
     public static PartitionLog Offline(
         IShard shard,
-        LogDirectory place,
+        LogDirectory logDir,
         string directory,
         TopicPartition partition,
         LogSettings settings,
         string reason)
     {
         var state = new LogState(Offset.Zero) { OfflineReason = reason };
-        var store = new LogStore(shard, place, directory);
+        var store = new LogStore(shard, logDir, directory);
         var log = new PartitionLog(shard, partition, store, settings, state);
-        Tell(shard.Trace, log, dropped: 0);
+        TraceOpened(shard.Trace, log, dropped: 0);
         return log;
     }
 
-    private static void Tell(ITrace trace, PartitionLog log, long dropped)
+    private static void TraceOpened(ITrace trace, PartitionLog log, long dropped)
     {
         if (!trace.IsListening)
         {

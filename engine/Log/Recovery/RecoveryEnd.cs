@@ -47,8 +47,8 @@ internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings se
         {
             return $"directory {store.Directory} in {store.Disk.Name} cannot be synced";
         }
-        var mayBeCut = !opening.IsClean && opening.RecoveryPoint <= store.Active.BaseOffset;
-        if (!settings.SyncBeforeAcknowledge && !settings.IsFlushLimited && !mayBeCut)
+        var mayBeTruncated = !opening.IsClean && opening.RecoveryPoint <= store.Active.BaseOffset;
+        if (!settings.SyncBeforeAcknowledge && !settings.IsFlushLimited && !mayBeTruncated)
         {
             return null;
         }

@@ -27,7 +27,7 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
 
     public async EngineTask<TailVerdict> Run()
     {
-        var sound = await FindSoundBehind();
+        var sound = await FindNextValid();
         var isTorn = sound < 0 || await HasLostSector(sound);
         _window.Release();
         if (_window.HasFailed)
@@ -42,7 +42,7 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
     }
 
     /// <summary>Returns the position of a valid batch after the invalid one, or -1.</summary>
-    private async EngineTask<long> FindSoundBehind()
+    private async EngineTask<long> FindNextValid()
     {
         if (!await _window.Load(start, StoredBatch.HeaderBytes))
         {

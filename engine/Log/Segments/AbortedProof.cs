@@ -9,21 +9,21 @@ namespace Testbed.Log;
 /// </param>
 internal sealed class AbortedProof(bool isExact)
 {
-    public bool Holds(AbortedTransactionIndex told, AbortedTransactionIndex found) =>
-        told.Bytes.Span.SequenceEqual(found.Bytes.Span) || (!isExact && Covers(told, found));
+    public bool Holds(AbortedTransactionIndex stored, AbortedTransactionIndex rebuilt) =>
+        stored.Bytes.Span.SequenceEqual(rebuilt.Bytes.Span) || (!isExact && Covers(stored, rebuilt));
 
     /// <summary>Whether each rebuilt entry has a stored match. Both are sorted by marker offset.</summary>
-    private static bool Covers(AbortedTransactionIndex told, AbortedTransactionIndex found)
+    private static bool Covers(AbortedTransactionIndex stored, AbortedTransactionIndex rebuilt)
     {
         var next = 0;
-        for (var i = 0; i < found.Count; i++)
+        for (var i = 0; i < rebuilt.Count; i++)
         {
-            var wanted = found.At(i);
-            while (next < told.Count && told.At(next).Last < wanted.Last)
+            var wanted = rebuilt.At(i);
+            while (next < stored.Count && stored.At(next).Last < wanted.Last)
             {
                 next++;
             }
-            if (next == told.Count || !IsAsWide(told.At(next), wanted))
+            if (next == stored.Count || !IsAsWide(stored.At(next), wanted))
             {
                 return false;
             }
@@ -31,9 +31,9 @@ internal sealed class AbortedProof(bool isExact)
         return true;
     }
 
-    private static bool IsAsWide(in AbortedTransaction told, in AbortedTransaction found) =>
-        told.ProducerId == found.ProducerId
-        && told.Last == found.Last
-        && told.First <= found.First
-        && told.LastStable <= found.LastStable;
+    private static bool IsAsWide(in AbortedTransaction stored, in AbortedTransaction rebuilt) =>
+        stored.ProducerId == rebuilt.ProducerId
+        && stored.Last == rebuilt.Last
+        && stored.First <= rebuilt.First
+        && stored.LastStable <= rebuilt.LastStable;
 }

@@ -25,7 +25,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
 
     private async EngineTask<IoStatus> Make(Segment segment, IFile file, AbortedProof? proof)
     {
-        var uncut = segment.Checked;
+        var checkedAtStart = segment.Checked;
         var indexes = new SegmentIndexes(segment.BaseOffset, indexIntervalBytes);
         var aborted = new AbortedTransactionIndex();
         var replay = new ProducerReplay(shard, store);
@@ -63,7 +63,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
             walker.Advance(batch);
         }
         walker.Release();
-        if (status != IoStatus.Ok || segment.Checked != uncut)
+        if (status != IoStatus.Ok || segment.Checked != checkedAtStart)
         {
             return status == IoStatus.Ok ? IoStatus.Failed : status;
         }

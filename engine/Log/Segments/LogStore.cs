@@ -7,17 +7,17 @@ namespace Testbed.Log;
 /// The segments of one log, oldest first. The last is the active segment, which is pinned so that its file
 /// stays open for writing.
 /// </summary>
-internal sealed class LogStore(IShard shard, LogDirectory place, string directory)
+internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string directory)
 {
     private readonly List<Segment> _segments = [];
 
-    public LogDirectory Place { get; } = place;
+    public LogDirectory Place { get; } = logDirectory;
 
     public IDisk Disk => Place.Disk;
 
     public SegmentCache Cache => Place.Cache;
 
-    public SnapshotFiles Snapshots { get; } = new(shard, place.Disk, directory);
+    public SnapshotFiles Snapshots { get; } = new(shard, logDirectory.Disk, directory);
 
     /// <summary>The partition's directory inside the log directory.</summary>
     public string Directory => Snapshots.Directory;

@@ -80,9 +80,9 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
 
     private async EngineTask<IoStatus> Prove(Segment segment)
     {
-        var told = segment.Aborted;
+        var stored = segment.Aborted;
         var status = await NewRebuild().Prove(segment, isExact: !log.MayHaveGap(segment.EndOffset));
-        if (segment.Aborted != told)
+        if (segment.Aborted != stored)
         {
             shard.Trace.Mark("aborted-index-corrected");
             await SaveIfEnded(segment, status);

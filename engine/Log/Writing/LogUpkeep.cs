@@ -6,7 +6,7 @@ namespace Testbed.Log;
 /// <summary>Flushes and closes a log while holding its segment lock.</summary>
 internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer)
 {
-    private readonly LinkedListNode<PartitionLog> _place = log.Place.Add(log);
+    private readonly LinkedListNode<PartitionLog> _directoryNode = log.Place.Add(log);
 
     public ExclusiveTurns Turns { get; } = new(shard);
 
@@ -47,7 +47,7 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
     {
         await Retire();
         log.Store.CloseAll();
-        log.Place.Remove(_place);
+        log.Place.Remove(_directoryNode);
     }
 
     /// <summary>

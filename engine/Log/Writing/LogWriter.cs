@@ -59,7 +59,7 @@ internal sealed class LogWriter(
         _whenIdle.Add(idle);
         if (!_isRunning)
         {
-            TellIdle();
+            NotifyIdle();
         }
         return idle;
     }
@@ -108,7 +108,7 @@ internal sealed class LogWriter(
         while (_pending.Count > 0)
         {
             var first = _pending.Peek();
-            var status = first.Checkpoint is null ? IoStatus.Ok : await Reach(first.Checkpoint);
+            var status = first.Checkpoint is null ? IoStatus.Ok : await SaveCheckpoint(first.Checkpoint);
             if (first is { Reached: not null, Checkpoint: null })
             {
                 status = await SyncWritten();
@@ -132,10 +132,10 @@ internal sealed class LogWriter(
             FinishGroup();
         }
         _isRunning = false;
-        TellIdle();
+        NotifyIdle();
     }
 
-    private void TellIdle()
+    private void NotifyIdle()
     {
         foreach (var idle in _whenIdle)
         {
@@ -149,7 +149,7 @@ internal sealed class LogWriter(
     /// Recovery relies on this order: a segment with a successor is synced, and a producer snapshot covers
     /// only synced batches. A missing index is rebuilt.
     /// </summary>
-    private async EngineTask<IoStatus> Reach(RecoveryCheckpoint checkpoint)
+    private async EngineTask<IoStatus> SaveCheckpoint(RecoveryCheckpoint checkpoint)
     {
         var status = await SyncAndRoll(checkpoint, _settings);
         if (status == IoStatus.Ok)
@@ -161,7 +161,7 @@ internal sealed class LogWriter(
 
     private async EngineTask<IoStatus> SyncAndRoll(RecoveryCheckpoint checkpoint, LogSettings current)
     {
-        var status = store.HasActive ? await Secure(checkpoint) : IoStatus.Ok;
+        var status = store.HasActive ? await SyncActiveSegment(checkpoint) : IoStatus.Ok;
         if (status == IoStatus.Ok && checkpoint.BeginsSegment)
         {
             status = await BeginSegment(checkpoint.At, current);
@@ -183,7 +183,7 @@ internal sealed class LogWriter(
                 store.Segments[count - 3].BaseOffset, store.Segments[count - 2].BaseOffset);
     }
 
-    private async EngineTask<IoStatus> Secure(RecoveryCheckpoint checkpoint)
+    private async EngineTask<IoStatus> SyncActiveSegment(RecoveryCheckpoint checkpoint)
     {
         var active = store.Active;
         active.Date(shard.WallMs);

@@ -19,7 +19,7 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
     private int _entries;              // offset index entries; the time index has at most as many
     private long _firstTimestampMs;    // -1 if there is none
     private Instant _since;
-    private long _earlierMs;           // jitter subtracted from segment.ms
+    private long _jitterMs;           // jitter subtracted from segment.ms
 
     /// <summary>Starts tracking an empty segment and chooses its random jitter.</summary>
     public void Begin(Offset baseOffset, LogSettings settings)
@@ -33,7 +33,7 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
         _firstTimestampMs = -1;
         _since = shard.Now;
         var spreadMs = long.Min(settings.SegmentJitterMs, settings.SegmentMs);
-        _earlierMs = spreadMs <= 0 ? 0 : _jitter.Between(0, spreadMs);
+        _jitterMs = spreadMs <= 0 ? 0 : _jitter.Between(0, spreadMs);
     }
 
     /// <summary>Starts tracking an existing segment after recovery or truncation.</summary>
@@ -79,7 +79,7 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
         !_hasSegment
         || (_sizeBytes > 0
             && (_sizeBytes + next.SizeBytes > settings.SegmentBytes
-                || AgeMs(next, now) > settings.SegmentMs - _earlierMs
+                || AgeMs(next, now) > settings.SegmentMs - _jitterMs
                 || IsIndexFull(settings.SegmentIndexBytes)
                 || next.EndOffset - _baseOffset > int.MaxValue));
 
