@@ -3,9 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// What came of a run. Two runs of the same plan have equal reports, in any process and on any machine.
-/// <paramref name="Hash"/> stands for all that happened; <paramref name="Violation"/> is null when every
-/// promise held.
+/// The result of a run. Two runs of the same plan have equal reports, in any process and on any machine.
+/// <paramref name="Hash"/> covers all events; <paramref name="Violation"/> is null if the run passed.
 /// </summary>
 public sealed record SimulationReport(
     ulong Seed, long Events, ulong Hash, Instant SimulatedTime, Violation? Violation)

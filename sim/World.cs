@@ -7,14 +7,12 @@ using Testbed.Sim.Oracles;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A whole simulated world: its virtual time, the one queue of everything that is going to happen, its nodes
-/// and the network between them. What happens in it is a function of its options and of what its owner does
-/// to it between steps; nothing else, least of all the machine it runs on.
+/// One simulation: virtual time, a single event queue, the nodes and the network between them. A run depends
+/// only on the options and on the calls made between steps, never on the host machine.
 /// </summary>
 /// <remarks>
-/// One thread steps a world, and all calls into it come from within a step or from its owner between steps.
-/// Chance comes from streams named by purpose and entity, so what one part draws never moves another's
-/// numbers.
+/// A world is single-threaded; all calls come from within a step or between steps. Each purpose and entity
+/// has its own random stream, so one component's random draws never change another's.
 /// </remarks>
 public sealed class World
 {
@@ -42,29 +40,31 @@ public sealed class World
     public ulong Seed => Options.Seed;
 
     /// <summary>
-    /// Virtual time since the world began; each node's own clock began later and may run a little wrong.
+    /// The virtual time since the simulation started. A node's own clock starts with its process and may
+    /// drift.
     /// </summary>
     public Instant Now { get; private set; }
 
     public long EventCount { get; private set; }
 
-    /// <summary>Units of work of dead incarnations that never ran.</summary>
+    /// <summary>The number of units of work that never ran because their node crashed.</summary>
     public long DroppedEventCount { get; private set; }
 
     /// <summary>
-    /// Effects asked of dead incarnations (posts, timers, sends, disk operations, facts), all refused.
+    /// The number of ignored calls from crashed incarnations (posts, timers, sends, disk operations, trace
+    /// events).
     /// </summary>
     public long RefusedEffectCount { get; private set; }
 
-    /// <summary>Events that wait, with those that wait for ever.</summary>
+    /// <summary>The number of queued events, including those that are never due.</summary>
     public int PendingEventCount => _queue.Count;
 
-    /// <summary>The first promise that was broken; the run is over then.</summary>
+    /// <summary>The first broken promise, which ends the run; null if there is none.</summary>
     public Violation? Violation { get; private set; }
 
     /// <summary>
-    /// The exception behind the violation, if it was one. For a debugger only: its stack differs from run to
-    /// run, so it is neither hashed nor reported.
+    /// The exception that caused the violation, if any. Only for debugging: its stack trace differs between
+    /// runs, so it is neither hashed nor reported.
     /// </summary>
     public Exception? Error { get; private set; }
 
@@ -72,10 +72,10 @@ public sealed class World
 
     public SimNetwork Network { get; }
 
-    /// <summary>Which disks are damaged, so that oracles ask nothing impossible of them.</summary>
+    /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 
-    /// <summary>By node id.</summary>
+    /// <summary>All nodes, ordered by id.</summary>
     public IReadOnlyCollection<SimNode> Nodes => _nodes.Values;
 
     /// <summary>
@@ -95,24 +95,22 @@ public sealed class World
     public SimNode Node(NodeId id) => _nodes[id.Value];
 
     /// <summary>
-    /// Ends the node's incarnation as if by kill -9 or by a power cut. Nothing of it runs afterwards, not
-    /// even the rest of the current turn's effects. A power cut may also hit a machine whose process is down.
+    /// Crashes a node as if by kill -9 or a power cut. The incarnation has no further effects, even from the
+    /// rest of the current unit of work. A power cut may also hit a machine whose process is down.
     /// </summary>
     public void Crash(NodeId id, CrashKind kind, CrashDamage damage = CrashDamage.Drawn) =>
         Node(id).Crash(kind, damage);
 
-    /// <summary>Starts a node that is down, with the disks it left behind.</summary>
+    /// <summary>Starts a node that is down, with its existing disks.</summary>
     public void Restart(NodeId id) => Node(id).Start();
 
-    /// <summary>
-    /// Has the world itself do something at <paramref name="due"/>: a fault, a step of a workload.
-    /// </summary>
+    /// <summary>Schedules work that belongs to no node, such as a fault or a step of a workload.</summary>
     public void At(Instant due, IWork work, long token) =>
         Push(due, new SimEvent(null, work, token, SimEventKind.World));
 
     public void At(Instant due, Action action) => At(due, new ActionWork(action), 0);
 
-    /// <summary>Lets the next event happen. False when there is none, or when the run is over.</summary>
+    /// <summary>Runs the next event. Returns false if there is none or a promise was broken before.</summary>
     public bool Step()
     {
         if (Violation is not null || _queue.NextDue == Instant.Never)
@@ -134,7 +132,7 @@ public sealed class World
     }
 
     /// <summary>
-    /// Lets everything happen that is due by <paramref name="limit"/>. True when no promise was broken.
+    /// Runs all events due by <paramref name="limit"/>. Returns true if no promise was broken.
     /// </summary>
     public bool RunUntil(Instant limit)
     {
@@ -152,8 +150,8 @@ public sealed class World
     public bool RunForMs(long ms) => RunUntil(Now.PlusMs(ms));
 
     /// <summary>
-    /// Lets events happen while <paramref name="condition"/> holds, by <paramref name="limit"/> at most. True
-    /// when it no longer holds; false when time or events ran out first or a promise was broken.
+    /// Runs events while <paramref name="condition"/> holds, at most until <paramref name="limit"/>. Returns
+    /// false if time or events ran out first, or if a promise was broken.
     /// </summary>
     public bool RunWhile(Func<bool> condition, Instant limit)
     {
@@ -167,22 +165,27 @@ public sealed class World
         return Violation is null;
     }
 
-    /// <summary>A promise is broken: the run ends after the current event. The first one counts.</summary>
+    /// <summary>
+    /// Reports a broken promise and ends the run after the current event. Only the first is kept.
+    /// </summary>
     public void Fail(BrokenPromise promise, NodeId node) => Violation ??= new Violation(promise, node, Now);
 
     /// <summary>
-    /// The random stream for one purpose and one entity. Ask once and keep it: each call starts it afresh.
+    /// Creates the random stream for one purpose and entity. Keep the result, because each call restarts the
+    /// sequence.
     /// </summary>
     public Prng Stream(string purpose, long entity = 0, long detail = 0, long ordinal = 0) =>
         new(KeyOf(purpose, entity, detail, ordinal));
 
-    /// <summary>The stream for one purpose and one entity that begins anew each millisecond.</summary>
+    /// <summary>
+    /// Creates a random stream for one purpose and entity that is reseeded every millisecond.
+    /// </summary>
     public TimedStream TimedStream(string purpose, long entity = 0, long detail = 0) =>
         new(this, KeyOf(purpose, entity, detail, 0));
 
     /// <summary>
-    /// Buffers that live incarnations have rented, not given back and not handed to the network to be sent. 0
-    /// is what a program should show that has ended all it does.
+    /// Counts the buffers that running nodes have rented and neither released nor queued for sending. The
+    /// count should be 0 after a program has finished all its work.
     /// </summary>
     public int LeakedLeases()
     {
@@ -204,7 +207,7 @@ public sealed class World
 
     internal void Postpone(SimShard shard, Instant until) => _queue.PostponeOf(shard, until);
 
-    /// <summary>So many ticks of 100 ns from now.</summary>
+    /// <summary>Returns the time that is the given number of 100 ns ticks from now.</summary>
     internal Instant After(long ticks) => new(Now.Ticks + ticks);
 
     internal bool Remove(HeapHandle handle) => _queue.Remove(handle);
@@ -216,7 +219,9 @@ public sealed class World
         return count;
     }
 
-    /// <summary>The current event reads or changes something outside its own node.</summary>
+    /// <summary>
+    /// Tells the search of event orders that the running event uses a connection or another node.
+    /// </summary>
     internal void Touch(ulong thing) => _touches?.OnTouched(thing);
 
     internal void CountRefusedEffect() => RefusedEffectCount++;
@@ -230,7 +235,7 @@ public sealed class World
 
     private void AdvanceTo(Instant due)
     {
-        if (due != Now)    // a strategy may give each place a time of its own
+        if (due != Now)    // time can go back if each node and connection tracks its own time
         {
             Now = due;
             _eventsAtThisInstant = 0;

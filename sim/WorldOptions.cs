@@ -2,44 +2,46 @@ using System;
 
 namespace Testbed.Sim;
 
-/// <summary>
-/// All that a world is made of besides its nodes. Together with the seed this decides a run completely.
-/// </summary>
+/// <summary>The options of a simulation. Together with the nodes, they determine a run completely.</summary>
 public sealed record WorldOptions
 {
     public ulong Seed { get; init; }
 
-    /// <summary>The date at virtual time zero: 2024-01-01 00:00 UTC, in milliseconds since 1970.</summary>
+    /// <summary>
+    /// The wall-clock time at the start, in milliseconds since 1970; by default 2024-01-01 00:00 UTC.
+    /// </summary>
     public long StartWallMs { get; init; } = 1_704_067_200_000;
 
-    /// <summary>A node's date is off by at most this, either way.</summary>
+    /// <summary>The largest initial error of a node's wall clock, in either direction.</summary>
     public long WallOffsetMsMax { get; init; } = 500;
 
-    /// <summary>A node's clock runs wrong by at most this many parts per million, either way.</summary>
+    /// <summary>The largest drift of a node's clock, in parts per million, in either direction.</summary>
     public long DriftPpmMax { get; init; }
 
     /// <summary>
-    /// A shard gets to what it has posted after at most this many ticks of 100 ns; 0: at the same virtual
-    /// time. Its posts keep their order either way.
+    /// The longest delay before a shard runs work that it posted to itself, in ticks of 100 ns. Posts always
+    /// keep their order.
     /// </summary>
     public long PostDelayTicksMax { get; init; }
 
     /// <summary>
-    /// How late an event may happen, in ticks of 100 ns: 0 in the order of time, more where a strategy
-    /// chooses. Oracles that allow for a node's time to hear of something allow for this too.
+    /// The longest delay of a reordered event, in ticks of 100 ns; 0 without reordering. Oracles add it to
+    /// the time that they give a node to react.
     /// </summary>
     public long LateTicksMax { get; init; }
 
-    /// <summary>More events than this at one virtual time: something posts itself for ever.</summary>
+    /// <summary>
+    /// More events than this at one virtual time count as an endless loop and fail the run.
+    /// </summary>
     public int EventsPerInstantMax { get; init; } = 1_000_000;
 
-    /// <summary>Bytes of returned buffers that each shard keeps.</summary>
+    /// <summary>The bytes of released buffers that each shard keeps for reuse.</summary>
     public long RetainedBufferBytes { get; init; } = 1024 * 1024;
 
     public NetworkOptions Network { get; init; } = new();
 
     public DiskOptions Disk { get; init; } = new();
 
-    /// <summary>Makes the queue that chooses what happens next; each world gets its own.</summary>
+    /// <summary>Creates the event queue. Each world needs its own instance.</summary>
     public Func<IEventQueue> NewQueue { get; init; } = () => new TimeOrderedQueue();
 }

@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A unit of work that is a closure; for the world's owner, who does few things.</summary>
+/// <summary>
+/// Wraps a closure as a unit of work. For the few events that the code driving a simulation schedules.
+/// </summary>
 internal sealed class ActionWork(Action action) : IWork
 {
     public void Run(long token) => action();

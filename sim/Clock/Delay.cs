@@ -5,19 +5,20 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// How long something takes, in ticks of 100 ns: <paramref name="MinTicks"/> and evenly up to <paramref
-/// name="SpreadTicks"/> more; one time in <paramref name="SlowOneIn"/> (0: never) evenly up to <paramref
-/// name="SlowTicks"/> on top. Two humps show more than one: most trouble lives in the rare slow answer.
+/// A distribution of delays, in ticks of 100 ns. A delay is <paramref name="MinTicks"/> plus a uniform random
+/// part up to <paramref name="SpreadTicks"/>. One delay in <paramref name="SlowOneIn"/> (0: none) gets
+/// another uniform part up to <paramref name="SlowTicks"/>, because rare slow operations expose most bugs.
 /// </summary>
 [method: JsonConstructor]
 public readonly record struct Delay(
     long MinTicks, long SpreadTicks = 0, int SlowOneIn = 0, long SlowTicks = 0)
 {
-    /// <summary>No time at all.</summary>
+    /// <summary>A delay of zero.</summary>
     public static Delay None => default;
 
     /// <summary>
-    /// Always takes the same number of draws, so a changed range moves no later draw of the stream.
+    /// Returns a random delay. Always draws the same count of random numbers, so that changing a range does
+    /// not shift later numbers of the stream.
     /// </summary>
     public long Sample(Prng chance)
     {

@@ -3,31 +3,33 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// What happens next is this queue's choice: <see cref="TimeOrderedQueue"/> keeps to due times and sequence,
-/// a strategy that explores may let any event go first that could. It must keep in their order the posts of
-/// one shard and the events that share a work object.
+/// The queue that decides which simulated event runs next. <see cref="TimeOrderedQueue"/> orders by due time
+/// and insertion. An exploring queue may reorder events, but must keep the order of one shard's posts and of
+/// events that share a work object.
 /// </summary>
 public interface IEventQueue
 {
     int Count { get; }
 
     /// <summary>
-    /// When <see cref="TryPop"/> will say its event happens; <see cref="Instant.Never"/> when nothing will.
+    /// The time that the next <see cref="TryPop"/> will report; <see cref="Instant.Never"/> if no event will
+    /// run.
     /// </summary>
     Instant NextDue { get; }
 
     HeapHandle Push(Instant due, in SimEvent happening);
 
-    /// <summary>False when the event has come out or was removed before.</summary>
+    /// <summary>Returns false if the event was already popped or removed.</summary>
     bool Remove(HeapHandle handle);
 
     bool TryPop(out Instant due, out SimEvent next);
 
     /// <summary>
-    /// Moves what an incarnation has due before <paramref name="until"/> to then, in its order; handles stay.
+    /// Postpones all earlier events of a paused shard to <paramref name="until"/>. The events keep their
+    /// order and their handles.
     /// </summary>
     void PostponeOf(SimShard shard, Instant until);
 
-    /// <summary>Drops all events of one incarnation and tells how many there were.</summary>
+    /// <summary>Removes all events of a crashed shard and returns their count.</summary>
     int RemoveOf(SimShard dead);
 }

@@ -1,11 +1,11 @@
 namespace Testbed.Sim;
 
 /// <summary>
-/// Is told which things an event reads or changes outside its own shard. Two events that touch nothing in
-/// common may change places without a difference.
+/// Called by the simulator when the running event reads or changes a node or connection outside its own
+/// shard. Swapping two events that touch nothing in common does not change the run.
 /// </summary>
 internal interface ITouchWatcher
 {
-    /// <param name="thing">A node has its id, a connection a hash.</param>
+    /// <param name="thing">The id of the node, or the hash that identifies the connection.</param>
     void OnTouched(ulong thing);
 }

@@ -3,13 +3,15 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The monotonic clock of one incarnation: 0 when it starts, running <c>driftPpm</c> parts per million faster
-/// (slower when negative) than the world's time. Translates both ways; a timer never rings before its local
-/// time.
+/// The monotonic clock of one incarnation. It starts at 0 and runs <c>driftPpm</c> parts per million faster
+/// (negative: slower) than simulation time. Conversions round so that a timer never fires before its local
+/// due time.
 /// </summary>
 public sealed class NodeClock
 {
-    /// <summary>Clocks that run wrong by a thousandth are broken, not drifting.</summary>
+    /// <summary>
+    /// The largest drift. A clock that is off by more than 0.1% counts as broken, not drifting.
+    /// </summary>
     public const long DriftPpmMax = 1_000;
 
     private const long Million = 1_000_000;
@@ -25,7 +27,9 @@ public sealed class NodeClock
         _driftPpm = driftPpm;
     }
 
-    /// <summary>What the clock shows at <paramref name="world"/>, which is not before its start.</summary>
+    /// <summary>
+    /// Converts simulation time, which must not be before the clock's start, to local time.
+    /// </summary>
     public Instant LocalAt(Instant world)
     {
         Invariant.Assert(world >= _startedAt);
@@ -33,7 +37,7 @@ public sealed class NodeClock
     }
 
     /// <summary>
-    /// The first instant of the world at which the clock shows <paramref name="local"/> or later.
+    /// Returns the first simulation time at which the clock shows <paramref name="local"/> or later.
     /// </summary>
     public Instant WorldAt(Instant local)
     {

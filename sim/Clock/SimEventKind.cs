@@ -1,11 +1,9 @@
 namespace Testbed.Sim;
 
-/// <summary>
-/// What an entry of the world's queue is. Part of the trace hash: the numbers stay as they are.
-/// </summary>
+/// <summary>The source of an event. Do not change the numbers, because they enter the trace hash.</summary>
 public enum SimEventKind
 {
-    /// <summary>Something the world itself does: a step of a fault plan, the end of a stall.</summary>
+    /// <summary>An action of the simulator itself, such as the start or end of a fault.</summary>
     World = 0,
 
     /// <summary>A node starts.</summary>

@@ -2,7 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>The kinds of events as trace lines show them; the dot tells them from facts.</summary>
+/// <summary>
+/// The names of event kinds in trace lines. The leading dot distinguishes them from trace events that nodes
+/// emit.
+/// </summary>
 internal static class SimEventNames
 {
     public static string Of(SimEventKind kind)

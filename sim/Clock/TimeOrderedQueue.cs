@@ -2,9 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>
-/// Events by due time; those due at the same time in the order in which they were asked for.
-/// </summary>
+/// <summary>The default event queue. Orders events by due time, then by insertion.</summary>
 public sealed class TimeOrderedQueue : IEventQueue
 {
     private readonly EventHeap<SimEvent> _heap = new();

@@ -3,9 +3,10 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Chance for one purpose and one entity that begins anew with each millisecond of virtual time: what is
-/// drawn depends on when, and not on how much was drawn before. So a run from which a fault is taken away
-/// keeps its weather, and a failure stays one while its plan shrinks.
+/// A random stream for one purpose and one entity that is reseeded every millisecond of virtual time. Its
+/// numbers depend on the time, not on how many were drawn in earlier milliseconds. Removing a fault from a
+/// plan therefore leaves other random delays unchanged, so a failure usually still reproduces while the plan
+/// is shrunk.
 /// </summary>
 public sealed class TimedStream
 {
@@ -21,7 +22,9 @@ public sealed class TimedStream
         _numbers = new Prng(key);
     }
 
-    /// <summary>The numbers of this millisecond; not to be kept.</summary>
+    /// <summary>
+    /// The generator for the current millisecond. Do not store it; only this getter reseeds it.
+    /// </summary>
     public Prng Now
     {
         get

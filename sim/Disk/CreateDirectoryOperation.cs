@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Makes a directory and its parents; their names are not durable yet.</summary>
+/// <summary>Creates a directory and its parents. The new directory entries are not durable yet.</summary>
 internal sealed class CreateDirectoryOperation(SimShard shard, SimDisk disk, DiskRequest request)
     : PlainOperation(shard, disk, request)
 {
@@ -23,7 +23,7 @@ internal sealed class CreateDirectoryOperation(SimShard shard, SimDisk disk, Dis
                     directory = inner;
                     break;
                 default:
-                    return IoStatus.Failed;    // a file
+                    return IoStatus.Failed;    // a file has this name
             }
         }
         return IoStatus.Ok;

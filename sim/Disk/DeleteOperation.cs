@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>
-/// Takes the name of a file or of an empty directory away; open handles of the file go on working.
-/// </summary>
+/// <summary>Unlinks a file or an empty directory. Open handles of the file stay usable.</summary>
 internal sealed class DeleteOperation(SimShard shard, SimDisk disk, DiskRequest request)
     : PlainOperation(shard, disk, request)
 {

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A directory's names twice over: as programs see them, and as they would be found after a power cut. Where
-/// case is ignored, a name keeps the letters with which it was made.
+/// A simulated directory with two sets of entries: live entries that programs see, and durable entries that
+/// survive a power cut. On a case-insensitive disk a name keeps the case it was created with.
 /// </summary>
 internal sealed class DirectoryNode(long id, bool ignoresCase) : DiskNode(id)
 {
@@ -19,10 +19,10 @@ internal sealed class DirectoryNode(long id, bool ignoresCase) : DiskNode(id)
 
     public SortedDictionary<string, DiskNode> Durable => field ??= new(_names);
 
-    /// <summary>The same for all spellings of a name that mean one thing here.</summary>
+    /// <summary>Normalizes a name, so that all spellings of one entry have the same key.</summary>
     public string KeyOf(string name) => ignoresCase ? name.ToUpperInvariant() : name;
 
-    /// <summary>Only what is durable is left.</summary>
+    /// <summary>Resets the live entries to the durable entries.</summary>
     public void ForgetUnsynced()
     {
         Live.Clear();

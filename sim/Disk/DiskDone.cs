@@ -2,7 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A disk has completed an operation; the checksum stands for the bytes written or read.</summary>
+/// <summary>
+/// Trace event: a disk completed an operation. The checksum covers the bytes written or read.
+/// </summary>
 internal readonly record struct DiskDone(DiskRequest Request, IoStatus Status, uint Crc) : ITraceEvent
 {
     public string Name => ".disk-done";

@@ -3,9 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// What goes wrong with one operation: it ends with <paramref name="Status"/> unless that is Ok, and takes
-/// <paramref name="ExtraTicks"/> (100 ns) longer. A write with <paramref name="LandsAtMillionth"/> goes to
-/// that place of its file instead of its own. The default is no fault.
+/// The fault injected into one disk operation; the default value is no fault. The operation fails with
+/// <paramref name="Status"/> unless that is Ok, and takes <paramref name="ExtraTicks"/> (100 ns each) longer.
+/// <paramref name="LandsAtMillionth"/> misdirects a write to that position, in millionths of the file.
 /// </summary>
 public readonly record struct DiskFault(
     IoStatus Status = IoStatus.Ok, long ExtraTicks = 0, int? LandsAtMillionth = null)

@@ -3,7 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Operations that must complete in the order they were asked for. Only the first is being done.
+/// The queue of operations on one file or directory. They complete in submission order, and only the first
+/// can be in progress.
 /// </summary>
 internal sealed class DiskLane
 {

@@ -1,13 +1,11 @@
 namespace Testbed.Sim;
 
-/// <summary>
-/// A file or directory by identity, whatever names it has or had: what Unix calls an inode.
-/// </summary>
+/// <summary>An inode: the identity of a simulated file or directory, independent of its name.</summary>
 internal abstract class DiskNode(long id)
 {
-    /// <summary>Counted per disk from 1; never used twice.</summary>
+    /// <summary>The inode number. Each disk counts up and never reuses a number.</summary>
     public long Id => id;
 
-    /// <summary>The operations on it, which the disk does one after another.</summary>
+    /// <summary>The pending operations on this inode, which the disk runs one at a time.</summary>
     public DiskLane Lane { get; } = new();
 }

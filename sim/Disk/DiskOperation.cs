@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One operation on its way through a disk: waits until it is first in all its lanes, is begun, and takes
-/// effect as a whole when its time is up. A crash in between may leave all, nothing or a part of it.
+/// A simulated disk operation. It starts when it is first in all its <see cref="Lanes"/>, and takes effect
+/// atomically after a delay. A crash during the delay may apply all, part or none of the operation.
 /// </summary>
 internal abstract class DiskOperation(SimShard shard, SimDisk disk, DiskRequest request) : IWork
 {
@@ -13,32 +13,36 @@ internal abstract class DiskOperation(SimShard shard, SimDisk disk, DiskRequest 
 
     public SimShard Shard => shard;
 
-    /// <summary>Whose order it keeps: of the file, and of the directories whose names it needs.</summary>
+    /// <summary>
+    /// The queues that order this operation: those of its file and of the directories it uses.
+    /// </summary>
     public List<DiskLane> Lanes { get; } = [];
 
-    /// <summary>Lanes in which others come first; 0 once it is being done.</summary>
+    /// <summary>
+    /// The number of lanes in which another operation comes first; 0 once this one has started.
+    /// </summary>
     public int Blockers { get; set; }
 
-    /// <summary>How it will end, decided when it is begun.</summary>
+    /// <summary>The injected fault, decided when the operation starts.</summary>
     public DiskFault Fault { get; set; }
 
-    /// <summary>Checksum of the bytes moved; 0 for operations that move none.</summary>
+    /// <summary>The checksum of the bytes read or written; 0 for other operations.</summary>
     public uint Crc { get; protected set; }
 
     protected SimDisk Disk => disk;
 
     public void Run(long token) => disk.Finish(this);
 
-    /// <summary>Takes effect and says what came of it.</summary>
+    /// <summary>Applies the operation to the disk and returns its status.</summary>
     public abstract IoStatus Apply();
 
-    /// <summary>Tells whoever waits for it.</summary>
+    /// <summary>Passes the result to the waiting caller.</summary>
     public abstract void Complete(IoStatus status);
 
-    /// <summary>The device fails or is full.</summary>
+    /// <summary>Called instead of <see cref="Apply"/> when the device fails or is full.</summary>
     public virtual void Spoil(Prng chance) => Invariant.Assert(Fault.Status != IoStatus.Ok);
 
-    /// <summary>The node crashes while it is being done.</summary>
+    /// <summary>Called when the node crashes while the operation is in progress.</summary>
     public virtual void Interrupt(Prng chance)
     {
         if (chance.Chance(1, 2))

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim;
 
-/// <summary>How disks behave where no fault says otherwise. Times are in ticks of 100 ns.</summary>
+/// <summary>The behaviour of simulated disks without faults. Times are in ticks of 100 ns.</summary>
 public sealed record DiskOptions
 {
     public Delay ReadDelay { get; init; } =
@@ -11,17 +11,21 @@ public sealed record DiskOptions
     public Delay WriteDelay { get; init; } =
         new(MinTicks: 100, SpreadTicks: 900, SlowOneIn: 200, SlowTicks: 100_000);
 
-    /// <summary>Of files and of directories.</summary>
+    /// <summary>The delay of syncing a file or a directory.</summary>
     public Delay SyncDelay { get; init; } =
         new(MinTicks: 5_000, SpreadTicks: 25_000, SlowOneIn: 50, SlowTicks: 1_000_000);
 
-    /// <summary>Opening, renaming, deleting, listing, truncating.</summary>
+    /// <summary>
+    /// The delay of opening, renaming, deleting, listing, truncating and creating a directory.
+    /// </summary>
     public Delay NameDelay { get; init; } =
         new(MinTicks: 200, SpreadTicks: 2_000, SlowOneIn: 100, SlowTicks: 50_000);
 
-    /// <summary>On top, for each KiB read or written.</summary>
+    /// <summary>The additional delay per KiB read or written.</summary>
     public long TicksPerKiB { get; init; } = 5;
 
-    /// <summary>What a disk writes all or nothing; drawn per disk.</summary>
+    /// <summary>
+    /// The possible sector sizes (the unit of atomic writes). Each disk picks one at random.
+    /// </summary>
     public IReadOnlyList<int> SectorBytes { get; init; } = [512, 4096];
 }

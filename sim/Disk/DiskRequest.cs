@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One operation as fault plans see it. Offset and count are those of reads and writes, and 0 elsewhere; the
-/// length to cut to is the offset of a truncation.
+/// Describes a disk operation to faults and watchers. Offset and Count are the byte range of a read or write.
+/// For a truncation, Offset is the new length. Otherwise both are 0.
 /// </summary>
 public readonly record struct DiskRequest(
     NodeId Node, string Disk, DiskRequestKind Kind, string Path, long Offset, int Count)
 {
-    /// <summary>Whether the path ends so.</summary>
+    /// <summary>Whether the path ends with <paramref name="suffix"/>.</summary>
     public bool Names(string suffix) => Path.EndsWith(suffix, StringComparison.Ordinal);
 }

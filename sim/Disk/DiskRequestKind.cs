@@ -1,6 +1,8 @@
 namespace Testbed.Sim;
 
-/// <summary>What a disk is asked to do. Part of the trace hash: the numbers stay as they are.</summary>
+/// <summary>
+/// The kind of a disk operation. Do not change the numbers, because they enter the trace hash.
+/// </summary>
 public enum DiskRequestKind
 {
     Open = 0,
@@ -14,6 +16,6 @@ public enum DiskRequestKind
     SyncDirectory = 8,
     List = 9,
 
-    /// <summary>Bytes read while they are sent to a connection; takes no time of its own.</summary>
+    /// <summary>A read that goes straight to a connection, like sendfile. It adds no delay.</summary>
     ReadForSending = 10,
 }

@@ -4,9 +4,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>The files and directories of one disk by path, as programs see them. "" is the top.</summary>
-/// <param name="diskIndex">Of the disk among its node's: no two of their files have one id.</param>
-/// <param name="ignoresCase">Names that differ only in case are one name.</param>
+/// <summary>The directory tree of one simulated disk, as programs see it. The path "" is the root.</summary>
+/// <param name="diskIndex">
+/// The disk's index on its node. Keeps file ids unique across the node's disks.
+/// </param>
+/// <param name="ignoresCase">Whether file names are case-insensitive.</param>
 internal sealed class DiskTree(int diskIndex, bool ignoresCase)
 {
     private long _idsTaken = FirstId(diskIndex);
@@ -46,14 +48,14 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
         return paths;
     }
 
-    /// <summary>The machine loses power; what is found afterwards is durable.</summary>
+    /// <summary>Simulates a power cut. Everything that survives is durable afterwards.</summary>
     public void PowerCut(Prng names, Func<FileNode, Prng> contents, int sectorBytes, CrashDamage damage)
     {
         Names.PowerCut(names, losesAll: damage == CrashDamage.LostNames);
         Settle(Root, contents, sectorBytes, damage == CrashDamage.TornSectors);
     }
 
-    /// <summary>All names and contents are durable now, as programs see them.</summary>
+    /// <summary>Makes all directory entries and file contents durable.</summary>
     public void WriteBack()
     {
         Names.SyncAll();
@@ -66,7 +68,8 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
     }
 
     /// <summary>
-    /// Another directory takes the place of one at the top, or none does. All other names are durable.
+    /// Replaces a top-level directory, or deletes it if <paramref name="files"/> is null. All other directory
+    /// entries must already be durable.
     /// </summary>
     public void Replace(string name, SortedDictionary<string, byte[]>? files, Instant now)
     {
@@ -85,7 +88,7 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
         Root.Durable.Add(name, directory);
     }
 
-    /// <summary>Makes a file that is there for good, in place of one of that name.</summary>
+    /// <summary>Creates a durable file, replacing any file of the same name.</summary>
     public void Put(DirectoryNode directory, string name, byte[] bytes)
     {
         var file = new FileNode(NextId()) { ExpectedLength = bytes.Length };

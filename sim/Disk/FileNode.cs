@@ -5,52 +5,52 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A file's contents twice over: as programs see them, and as they would be found after a power cut. Both
-/// share their pages; only pages that lost synced bytes since the last sync are kept a second time, so that
-/// syncing copies nothing.
+/// A simulated file with two versions of its contents: the live version that programs see, and the durable
+/// version that survives a power cut. Both share their pages, so a sync copies nothing. The old version of a
+/// page is saved only when its synced bytes are overwritten or truncated.
 /// </summary>
 /// <remarks>
-/// The durable contents are the first <see cref="DurableLength"/> bytes of the kept page where there is one
-/// and of the live page elsewhere. Live pages are zero beyond the live length.
+/// The durable contents are the first <see cref="DurableLength"/> bytes, taken from the saved page if there
+/// is one and from the live page otherwise. Live pages hold zeros beyond the live length.
 /// </remarks>
 internal sealed class FileNode(long id) : DiskNode(id)
 {
     public const int PageBytes = 4096;
 
     private readonly List<byte[]> _pages = [];                      // the live contents
-    private readonly SortedDictionary<int, byte[]> _synced = [];    // durable pages, where others are live
+    private readonly SortedDictionary<int, byte[]> _synced = [];    // saved durable versions of pages
     private long _cutTo = long.MaxValue;    // lowest unsynced truncation below the durable length
 
     public long Length { get; private set; }
 
     public long DurableLength { get; private set; }
 
-    /// <summary>When the live contents were changed last, by the node's date.</summary>
+    /// <summary>The time of the last write, by the node's wall clock.</summary>
     public long ModifiedMs { get; set; }
 
     /// <summary>
-    /// What the length will be at least once all that was asked for is done; only to tell senseless offsets.
+    /// The minimum length after all submitted operations complete. Used only to detect invalid offsets.
     /// </summary>
     public long ExpectedLength { get; set; }
 
     /// <summary>
-    /// A sync has failed: the bytes it was to save may be lost although later ones succeed, until the machine
-    /// starts again.
+    /// True from a failed sync until the machine restarts. The bytes of that sync may be lost even though
+    /// later syncs succeed.
     /// </summary>
     public bool IsSyncBroken { get; set; }
 
-    /// <summary>A power cut now would leave the file as it is.</summary>
+    /// <summary>True if a power cut now would leave the file unchanged.</summary>
     public bool IsSynced => DurableLength == Length && _synced.Count == 0 && _cutTo == long.MaxValue;
 
-    /// <summary>Bytes of memory behind the contents.</summary>
+    /// <summary>The memory that the file's pages occupy.</summary>
     public long PagedBytes => (long)(_pages.Count + _synced.Count) * PageBytes;
 
     /// <summary>
-    /// Bytes from <paramref name="offset"/> on; fewer than asked for at the end. Returns their count.
+    /// Reads live contents and returns the byte count, which is short at the end of the file.
     /// </summary>
     public int Read(long offset, Span<byte> into) => Copy(offset, into, Length, isDurable: false);
 
-    /// <summary>The same of what a power cut would leave at least.</summary>
+    /// <summary>Like <see cref="Read"/>, but reads the durable contents.</summary>
     public int ReadDurable(long offset, Span<byte> into) =>
         Copy(offset, into, DurableLength, isDurable: true);
 
@@ -70,7 +70,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
         }
     }
 
-    /// <summary>One bit turns over, in memory and on the disk.</summary>
+    /// <summary>Flips one bit in both the live and the durable contents.</summary>
     public void Flip(long offset, int bit)
     {
         Invariant.Assert(offset < Length && bit is >= 0 and < 8);
@@ -82,7 +82,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
         }
     }
 
-    /// <summary>Makes the file longer, with zeros.</summary>
+    /// <summary>Extends the file with zeros.</summary>
     public void Extend(long length)
     {
         while (Length < length)
@@ -95,7 +95,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     public void Truncate(long length)
     {
         Invariant.Assert(length >= 0 && length <= Length);
-        IsSyncBroken &= length > 0;    // what is written to an empty file is new to the kernel
+        IsSyncBroken &= length > 0;    // an emptied file has no pages left from the failed sync
         _cutTo = length < DurableLength ? Math.Min(_cutTo, length) : _cutTo;
         var firstDropped = (int)((length + PageBytes - 1) / PageBytes);
         var durablePages = (int)((DurableLength + PageBytes - 1) / PageBytes);
@@ -119,9 +119,9 @@ internal sealed class FileNode(long id) : DiskNode(id)
     }
 
     /// <summary>
-    /// The machine loses power. What was synced stays; of the rest, each sector and each change of length may
-    /// have reached the disk or not; with <paramref name="isTorn"/> the last one holds anything. What is left
-    /// is durable.
+    /// Simulates a power cut. Synced data survives; each unsynced sector and length change survives at
+    /// random. With <paramref name="isTorn"/>, the last unsynced sector always gets garbage. The result is
+    /// durable.
     /// </summary>
     public void PowerCut(Prng chance, int sectorBytes, bool isTorn = false)
     {
@@ -143,7 +143,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
             }
         }
         ExpectedLength = Length;
-        IsSyncBroken = false;    // what the kernel took for clean is gone with it
+        IsSyncBroken = false;    // the pages wrongly marked clean are lost with the page cache
         Sync();
     }
 
@@ -163,7 +163,8 @@ internal sealed class FileNode(long id) : DiskNode(id)
     }
 
     /// <summary>
-    /// The live page to write to at <paramref name="offset"/>; synced bytes from there on are kept first.
+    /// Returns the live page for a write at <paramref name="offset"/>. Saves a copy first if the write
+    /// overwrites synced bytes.
     /// </summary>
     private byte[] PageForWriting(int index, long offset)
     {
@@ -178,7 +179,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
         return _pages[index];
     }
 
-    /// <summary>The truncation never reached the disk, nor did anything after it that lay beyond.</summary>
+    /// <summary>Undoes an unsynced truncation, and all later writes beyond the truncation point.</summary>
     private void UndoTruncation()
     {
         var firstLost = (int)(_cutTo / PageBytes);
@@ -196,7 +197,8 @@ internal sealed class FileNode(long id) : DiskNode(id)
     }
 
     /// <summary>
-    /// Puts back what did not reach the disk: the synced bytes below the solid length, zeros above.
+    /// Reverts the sectors that did not reach the disk: to their synced bytes below
+    /// <paramref name="solidBytes"/>, and to zeros above.
     /// </summary>
     private void TearPages(long solidBytes, PowerCutSectors sectors, int sectorBytes)
     {
@@ -237,9 +239,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
         }
     }
 
-    /// <summary>
-    /// A sector that was being written when the power went holds anything, but for its synced bytes.
-    /// </summary>
+    /// <summary>Writes garbage into the unsynced part of the sector that the power cut interrupted.</summary>
     private void SoilLastSector(long firstSoiledMin, Prng chance)
     {
         var first = chance.Between(firstSoiledMin, Length - 1);

@@ -1,8 +1,8 @@
 namespace Testbed.Sim;
 
-/// <summary>Decides what goes wrong on a disk.</summary>
+/// <summary>Injects faults into the operations of a simulated disk.</summary>
 public interface IDiskFaults
 {
-    /// <summary>Asked once for each operation, when the disk begins it.</summary>
+    /// <summary>Called by the disk once per operation, when the operation starts.</summary>
     DiskFault Decide(in DiskRequest request);
 }

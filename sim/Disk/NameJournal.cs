@@ -4,15 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Changes of names that programs see already and that a power cut may undo: each change as a whole,
-/// independently of the others, except that a change never survives without the earlier ones of the same
-/// names.
+/// Tracks unsynced changes of directory entries, which programs already see but a power cut may undo. Each
+/// change survives or is lost atomically and independently, except that it never survives without earlier
+/// changes of the same names.
 /// </summary>
 internal sealed class NameJournal
 {
-    private readonly List<NameSlot[]> _unsynced = [];    // in the order in which they were made
+    private readonly List<NameSlot[]> _unsynced = [];    // oldest change first
 
-    /// <summary>Makes one change: all of its names at once, as rename(2) does.</summary>
+    /// <summary>Changes all given entries atomically, as rename(2) does.</summary>
     public void Change(params NameSlot[] slots)
     {
         foreach (var slot in slots)
@@ -22,7 +22,9 @@ internal sealed class NameJournal
         _unsynced.Add(slots);
     }
 
-    /// <summary>Makes the names in a directory durable, and with them the changes they build upon.</summary>
+    /// <summary>
+    /// Makes the entries of a directory durable, along with earlier changes that they depend on.
+    /// </summary>
     public void Sync(DirectoryNode directory)
     {
         var wanted = new HashSet<(long, string)>();
@@ -43,7 +45,7 @@ internal sealed class NameJournal
         }
     }
 
-    /// <summary>Makes every name durable.</summary>
+    /// <summary>Makes all directory entries durable.</summary>
     public void SyncAll()
     {
         _unsynced.ForEach(MakeDurable);

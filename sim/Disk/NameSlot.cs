@@ -1,8 +1,6 @@
 namespace Testbed.Sim;
 
-/// <summary>
-/// A name in a directory and what it is to mean: nothing, when <paramref name="Node"/> is null.
-/// </summary>
+/// <summary>The new value of a directory entry. A null <paramref name="Node"/> removes the entry.</summary>
 internal readonly record struct NameSlot(DirectoryNode Directory, string Name, DiskNode? Node)
 {
     public (long DirectoryId, string Name) Key => (Directory.Id, Directory.KeyOf(Name));

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Opens a file and makes it where the mode says so; the new name is not durable yet.</summary>
+/// <summary>Opens a file, creating it if the mode allows. A new directory entry is not durable yet.</summary>
 internal sealed class OpenOperation(SimShard shard, SimDisk disk, DiskRequest request, OpenMode mode)
     : DiskOperation(shard, disk, request)
 {
@@ -34,11 +34,11 @@ internal sealed class OpenOperation(SimShard shard, SimDisk disk, DiskRequest re
                 }
                 if (file.Lane.Waiting.Count == 1)
                 {
-                    file.ExpectedLength = file.Length;    // nothing else is under way
+                    file.ExpectedLength = file.Length;    // no other operation on the file is pending
                 }
                 return IoStatus.Ok;
             default:
-                return IoStatus.Failed;    // a directory
+                return IoStatus.Failed;    // a directory has this name
         }
     }
 

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>An operation that ends with a status and a count of bytes.</summary>
+/// <summary>A disk operation whose result is a status and a byte count.</summary>
 internal abstract class PlainOperation(SimShard shard, SimDisk disk, DiskRequest request)
     : DiskOperation(shard, disk, request)
 {

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Reads into memory of whoever asked; short at the end of the file.</summary>
+/// <summary>Reads into the caller's buffer. The read is short at the end of the file.</summary>
 internal sealed class ReadOperation : PlainOperation
 {
     private readonly SimFile _file;
@@ -26,6 +26,6 @@ internal sealed class ReadOperation : PlainOperation
 
     public override void Interrupt(Prng chance)
     {
-        // Nobody is left to see what was read.
+        // The caller has crashed, so the read has no visible effect.
     }
 }

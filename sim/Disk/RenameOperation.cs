@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Gives a file or directory another name, and syncs the directory it now is in.</summary>
+/// <summary>Renames a file or directory and syncs the target directory.</summary>
 internal sealed class RenameOperation(SimShard shard, SimDisk disk, DiskRequest request, string to)
     : PlainOperation(shard, disk, request)
 {

@@ -5,13 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One log directory as one incarnation has it. Checks that requests make sense and hands them to the disk;
-/// what a dead incarnation asks for never completes. For the order of operations a path means what it names
-/// when they are asked for.
+/// One incarnation's access to a simulated log directory. Validates requests and submits them to the
+/// <see cref="SimDisk"/>. Requests made after a crash never complete. Operations are ordered by the files
+/// that their paths name at submission.
 /// </summary>
 internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 {
-    private readonly int _failedSyncsBefore = disk.FailedSyncs;    // this process has not heard of them
+    private readonly int _failedSyncsBefore = disk.FailedSyncs;    // failures before this process started
 
     public string Name => disk.Name;
 
@@ -23,7 +23,7 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 
     public IWork? SyncFailed { get; set; }
 
-    /// <summary>Never posted: here are descriptors enough.</summary>
+    /// <summary>Never posted, because the simulator does not run out of file descriptors.</summary>
     public IWork? IdleCloser { get; set; }
 
     public EngineOp<OpenedFile> Open(string path, OpenMode mode, long reserveBytes = 0)
@@ -144,7 +144,9 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
         }
     }
 
-    /// <summary>The lanes of the directory that holds the name, and of what has the name now.</summary>
+    /// <summary>
+    /// Orders the operation after others on the path's parent directory and on its current file.
+    /// </summary>
     private void AddLanesOf(DiskOperation operation, string path)
     {
         Invariant.Assert(path.Length > 0);

@@ -6,9 +6,9 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A disk with one log directory on it, through all incarnations of its node: page cache, durable contents
-/// and the operations under way. Operations on one file, or on names of one directory, are done one after
-/// another; all others at the same time.
+/// A simulated disk with one log directory: page cache, durable contents and pending operations. It outlives
+/// restarts of its node. Operations on the same file or directory run one at a time; all others run
+/// concurrently.
 /// </summary>
 public sealed class SimDisk
 {
@@ -19,7 +19,7 @@ public sealed class SimDisk
     private readonly int _index;
     private readonly TimedStream _chance;
     private readonly int _sectorBytes;
-    private readonly List<DiskOperation> _unfinished = [];    // begun or waiting in a lane
+    private readonly List<DiskOperation> _unfinished = [];    // in progress or queued
 
     internal SimDisk(World world, SimNode node, int index, string name, bool ignoresCase)
     {
@@ -37,46 +37,49 @@ public sealed class SimDisk
 
     public string Name { get; }
 
-    /// <summary>Names that differ only in case are one name.</summary>
+    /// <summary>Whether file names are case-insensitive.</summary>
     public bool IgnoresCase { get; private set; }
 
     public NodeId Node => _node.Id;
 
-    /// <summary>True time: the node's own clock begins anew with each start.</summary>
+    /// <summary>
+    /// The simulation time. Unlike the node's monotonic clock, it is not reset by a restart.
+    /// </summary>
     public Instant Now => _world.Now;
 
-    /// <summary>What goes wrong here; nothing when null.</summary>
+    /// <summary>The fault injector; null for no faults.</summary>
     public IDiskFaults? Faults { get; set; }
 
     /// <summary>
-    /// The disk says it has synced and has not: contents and names stay as fragile as they were. No engine
-    /// keeps its promises on such a disk; it is there to show that broken ones are found.
+    /// If true, syncs report success but make nothing durable. No broker can keep its guarantees on such a
+    /// disk; the setting shows that the oracles detect violations.
     /// </summary>
     public bool IsSyncLying { get; set; }
 
     /// <summary>
-    /// How many syncs have failed since the volume was mounted. Later ones succeed and prove nothing.
+    /// The number of failed syncs since the volume was mounted. Later syncs succeed, but do not guarantee
+    /// durability.
     /// </summary>
     public int FailedSyncs { get; private set; }
 
     public bool HasFailedSync => FailedSyncs > 0;
 
-    /// <summary>When a sync failed last.</summary>
+    /// <summary>The time of the last failed sync.</summary>
     public Instant FailedSyncAt { get; private set; }
 
-    /// <summary>How often the volume has been mounted. Each time its page cache begins empty.</summary>
+    /// <summary>How often the volume has been mounted. Each mount starts with an empty page cache.</summary>
     public int Mounts { get; private set; } = 1;
 
-    /// <summary>How often a copy has taken the place of the directory, on the same volume.</summary>
+    /// <summary>How often the log directory was replaced by a copy on the same volume.</summary>
     public int Copies { get; private set; }
 
-    /// <summary>Numbers that a process has left for the next one.</summary>
+    /// <summary>The numbers that a process leaves in the page cache for its successor, by name.</summary>
     internal SortedDictionary<string, long> Kept { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Names it in random streams.</summary>
+    /// <summary>Identifies this disk in the keys of random streams.</summary>
     private long Entity => ((long)_node.Id.Value << 8) + _index;
 
-    /// <summary>Operations under way or waiting.</summary>
+    /// <summary>The number of operations in progress or queued.</summary>
     public int UnfinishedCount => _unfinished.Count;
 
     internal DiskTree Tree { get; private set; }
@@ -100,10 +103,10 @@ public sealed class SimDisk
         return bytes;
     }
 
-    /// <summary>How much of a file a power cut would spare at least; 0 when there is no such file.</summary>
+    /// <summary>Returns the synced length of a file; 0 if the file does not exist.</summary>
     public long DurableLength(string path) => (Tree.Find(path) as FileNode)?.DurableLength ?? 0;
 
-    /// <summary>Bytes of memory behind the contents of all files.</summary>
+    /// <summary>Returns the memory that the pages of all files occupy.</summary>
     public long PagedBytes()
     {
         var total = 0L;
@@ -114,12 +117,13 @@ public sealed class SimDisk
         return total;
     }
 
-    /// <summary>As a program is told; what is written does not end there.</summary>
+    /// <summary>Returns the size and free space reported to programs. Writes are not limited by it.</summary>
     internal DiskSpace Space() => new(SizeBytes, SizeBytes - PagedBytes());
 
     /// <summary>
-    /// Turns one bit over, durably: the one at <paramref name="placeMillionth"/> millionths of all bytes of
-    /// the files whose names end in <paramref name="suffix"/>. Tells the path; null when there are no bytes.
+    /// Flips one bit durably. The bit is at <paramref name="placeMillionth"/> millionths of the total size of
+    /// the files whose names end with <paramref name="suffix"/>. Returns the path of the damaged file; null
+    /// if these files have no bytes.
     /// </summary>
     public string? FlipBit(string suffix, int placeMillionth)
     {
@@ -139,8 +143,7 @@ public sealed class SimDisk
     }
 
     /// <summary>
-    /// The machine is shut down in order: whatever programs saw on the disk is durable. Only while its node
-    /// is down.
+    /// Simulates a clean shutdown of the machine, which flushes the page cache. The node must be down.
     /// </summary>
     public void WriteBack()
     {
@@ -155,7 +158,7 @@ public sealed class SimDisk
         }
     }
 
-    /// <summary>The volume is unmounted in order and mounted again, while the machine runs on.</summary>
+    /// <summary>Unmounts the volume cleanly and mounts it again, without a reboot.</summary>
     public void Remount()
     {
         WriteBack();
@@ -163,8 +166,7 @@ public sealed class SimDisk
     }
 
     /// <summary>
-    /// The volume is detached and comes back without its page cache, while the machine runs on. Only while
-    /// its node is down.
+    /// Detaches and reattaches the volume without a reboot, losing its page cache. The node must be down.
     /// </summary>
     public void Detach()
     {
@@ -173,8 +175,8 @@ public sealed class SimDisk
     }
 
     /// <summary>
-    /// A snapshot takes the place of the directory. It has what the disk had, and the volume stays mounted.
-    /// Only while its node is down.
+    /// Replaces the log directory with a snapshot of the device, which lacks the page cache. The volume stays
+    /// mounted. The node must be down.
     /// </summary>
     public void PutSnapshotBack()
     {
@@ -182,7 +184,9 @@ public sealed class SimDisk
         LosePageCache(DetachStream(), CrashDamage.Drawn);
     }
 
-    /// <summary>The files of a directory by name, as programs see them now; null without it.</summary>
+    /// <summary>
+    /// Copies the current files of a directory, by name. Returns null if it does not exist.
+    /// </summary>
     public SortedDictionary<string, byte[]>? CopyOf(string directory)
     {
         if (Tree.FindDirectory(directory) is not { } found)
@@ -198,7 +202,8 @@ public sealed class SimDisk
     }
 
     /// <summary>
-    /// An operator deletes a directory, or replaces it by <paramref name="copy"/>. The node must be down.
+    /// Deletes a directory or replaces it with <paramref name="copy"/>, as an operator would. The node must
+    /// be down.
     /// </summary>
     public void Replace(string directory, SortedDictionary<string, byte[]>? copy = null)
     {
@@ -207,7 +212,7 @@ public sealed class SimDisk
         Tree.Replace(directory, copy, _world.Now);
     }
 
-    /// <summary>An operator puts a file into the log directory. The node must be down.</summary>
+    /// <summary>Puts a file into the log directory, as an operator would. The node must be down.</summary>
     public void Put(string name, byte[] bytes)
     {
         Invariant.Assert(_node.Shard is null);
@@ -215,7 +220,7 @@ public sealed class SimDisk
         Tree.Put(Tree.Root, name, bytes);
     }
 
-    /// <summary>Another disk takes its place, with nothing on it. Only while its node is down.</summary>
+    /// <summary>Replaces the disk with an empty one. The node must be down.</summary>
     public void Wipe(bool ignoresCase = false)
     {
         Invariant.Assert(_node.Shard is null);
@@ -245,7 +250,9 @@ public sealed class SimDisk
         }
     }
 
-    /// <summary>The operation's time is up.</summary>
+    /// <summary>
+    /// Completes an operation after its delay, and starts the operations that waited for it.
+    /// </summary>
     internal void Finish(DiskOperation operation)
     {
         var status = operation.Fault.Status;
@@ -325,7 +332,7 @@ public sealed class SimDisk
         var fault = Decide(request.Kind, request.Path, request.Offset, request.Count);
         if (!operation.Shard.IsAlive)
         {
-            return;    // the fault was a crash
+            return;    // the fault injector crashed the node
         }
         var ticks = DelayOf(request.Kind).Sample(_chance.Now) + fault.ExtraTicks
             + (long)request.Count * _world.Options.Disk.TicksPerKiB / 1024;

@@ -4,11 +4,11 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// An open file, as the engine holds it. It works for the incarnation that opened it, on the disk it is from.
+/// A handle of an open simulated file. Valid only for the incarnation and disk that opened it.
 /// </summary>
 internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, string path) : IFile
 {
-    /// <summary>As it was when the file was opened; renaming the file does not change it.</summary>
+    /// <summary>The path that the file was opened with. A rename does not change it.</summary>
     public string Path => path;
 
     public long Length => node.Length;
@@ -19,12 +19,12 @@ internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, strin
 
     public SimShard Owner => owner;
 
-    /// <summary>False once the engine has given the handle back.</summary>
+    /// <summary>False after the handle is closed.</summary>
     public bool IsOpen { get; set; } = true;
 
     /// <summary>
-    /// Reads bytes that are being sent, for which the handle need not be open. False when they cannot be
-    /// read.
+    /// Reads bytes for a connection that is sending this file, even if the handle has been closed. Returns
+    /// false if the read fails.
     /// </summary>
     public bool TryReadForSending(long offset, Span<byte> into)
     {

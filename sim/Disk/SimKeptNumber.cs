@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A number in a disk's page cache: it survives a crash of the process only.</summary>
+/// <summary>
+/// A number stored in a disk's page cache. It survives a process crash, but not a power cut.
+/// </summary>
 internal sealed class SimKeptNumber(SimShard shard, SimDisk disk, string name) : IKeptNumber
 {
     public long Before { get; } = disk.Kept.GetValueOrDefault(name, -1);

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Makes the names in a directory durable, unless the disk lies.</summary>
+/// <summary>Makes a directory's entries durable, unless <see cref="SimDisk.IsSyncLying"/> is set.</summary>
 internal sealed class SyncDirectoryOperation(SimShard shard, SimDisk disk, DiskRequest request)
     : PlainOperation(shard, disk, request)
 {

@@ -4,18 +4,18 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Makes a file durable, unless the disk lies. After a failed sync the kernel has marked as clean what it
-/// could not write: later syncs succeed and prove nothing (Rebello et al., "Can Applications Recover from
-/// fsync Failures?", 2020).
+/// Makes a file durable (fsync), unless <see cref="SimDisk.IsSyncLying"/> is set. After a failed sync the
+/// kernel marks the unwritten pages clean, so later syncs succeed without making them durable (Rebello et
+/// al., "Can Applications Recover from fsync Failures?", 2020).
 /// </summary>
 internal sealed class SyncOperation : PlainOperation
 {
     private readonly FileNode _file;
     private readonly Func<IWork?> _listener;
 
-    /// <param name="file">What is to be synced.</param>
-    /// <param name="request">As the disk's watchers see it.</param>
-    /// <param name="listener">The program's, for failed syncs.</param>
+    /// <param name="file">The file to sync.</param>
+    /// <param name="request">Describes the operation to the disk's watchers.</param>
+    /// <param name="listener">Returns the work to post to the shard if the sync fails.</param>
     public SyncOperation(SimFile file, DiskRequest request, Func<IWork?> listener)
         : base(file.Owner, file.Disk, request)
     {

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Cuts a file to a length, which is the request's offset.</summary>
+/// <summary>Truncates a file. The request's offset is the new length.</summary>
 internal sealed class TruncateOperation : PlainOperation
 {
     private readonly FileNode _file;
@@ -18,7 +18,7 @@ internal sealed class TruncateOperation : PlainOperation
     {
         if (Request.Offset > _file.Length)
         {
-            return IoStatus.Failed;    // an earlier write, asked for without waiting, has failed
+            return IoStatus.Failed;    // an earlier write that the caller did not await has failed
         }
         _file.Truncate(Request.Offset);
         return IoStatus.Ok;

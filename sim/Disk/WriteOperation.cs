@@ -6,8 +6,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Writes pieces to a file. Also the judge of a promise: whoever asked has left the bytes alone until now. A
-/// pooled buffer given back too early would put another request's bytes into the log.
+/// Writes a list of buffers to a file. Fails the run if the buffers change before the write completes,
+/// because a pooled buffer released too early would put another request's bytes into the log.
 /// </summary>
 internal sealed class WriteOperation : PlainOperation
 {
@@ -39,7 +39,7 @@ internal sealed class WriteOperation : PlainOperation
         }
         if (Request.Offset > _file.Node.Length)
         {
-            return IoStatus.Failed;    // an earlier write, asked for without waiting, has failed
+            return IoStatus.Failed;    // an earlier write that the caller did not await has failed
         }
         _file.Node.ModifiedMs = Shard.WallMs;
         var offset = Request.Offset;

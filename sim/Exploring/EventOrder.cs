@@ -1,12 +1,12 @@
 namespace Testbed.Sim.Exploring;
 
-/// <summary>Which events keep the order of their times under every strategy.</summary>
+/// <summary>Defines the pairs of events that no exploration strategy may reorder.</summary>
 internal static class EventOrder
 {
     /// <summary>
-    /// True for posts of one shard, timers of one shard, events that share a work object, and events of the
-    /// world. All others may change places: answers of different disks and files, what comes over
-    /// different connections, a crash and any of these.
+    /// Returns true for two posts of one shard, two timers of one shard, events that share a work object, and
+    /// two actions of the simulator. All other pairs may be swapped: completions on different disks or files,
+    /// arrivals on different connections, or a crash and any of these.
     /// </summary>
     public static bool IsKept(in SimEvent one, in SimEvent other) =>
         ReferenceEquals(one.Work, other.Work)

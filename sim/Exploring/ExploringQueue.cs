@@ -4,34 +4,34 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Exploring;
 
 /// <summary>
-/// A queue in which a strategy chooses the next event. It chooses among the events that are due soon after
-/// the first one and could happen first on real machines. Events happen late within bounds and never early,
-/// so timeouts keep their meaning and no event waits for ever.
+/// An event queue in which a strategy chooses the next event. The candidates are due soon after the earliest
+/// event and could happen first on real machines. Events run late by a bounded time and never early, so
+/// timeouts keep their meaning and no event starves.
 /// </summary>
 /// <param name="choice">The strategy.</param>
-/// <param name="bounds">How far it may go.</param>
+/// <param name="bounds">Limits when and how far events are reordered.</param>
 public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IEventQueue, ITouchWatcher
 {
-    private const int ReadyMax = 64;    // of a burst the first so many are enough to choose from
+    private const int ReadyMax = 64;    // only this many of the earliest events are candidates
     private const int Undecided = -1;
 
     private readonly IOrderSearch? _search = choice as IOrderSearch;
     private readonly OwnTimes? _times = bounds.HasOwnTimes ? new OwnTimes() : null;
     private readonly WaitingEvents _waiting = new();
-    private readonly List<ReadyEvent> _earlier = [];     // in the window and before the one that is looked at
+    private readonly List<ReadyEvent> _earlier = [];     // events that FindReady has already visited
     private readonly List<ReadyEvent> _ready = [];
-    private readonly List<int> _readyAt = [];            // of each in _ready: its index among those that wait
+    private readonly List<int> _readyAt = [];            // for each event in _ready, its index in _waiting
     private readonly List<OrderPick> _picks = [];
-    private long _choices;                               // made so far, where there was one
-    private int _pick;                                   // of the one that is decided: 0 is the order of time
-    private int _chosen = Undecided;                     // index among those that wait
-    private Instant _latest;                             // nothing happens before it any more
-    private bool _isWithin;                              // the last event was chosen
+    private long _choices;                               // choices so far that had several candidates
+    private int _pick;    // index of the next event in _ready; 0 is the earliest
+    private int _chosen = Undecided;                     // index of the next event in _waiting
+    private Instant _latest;                             // time of the last popped event
+    private bool _isWithin;    // the last event was popped while reordering was allowed
     private bool _isOver;
 
     public int Count => _waiting.Count;
 
-    /// <summary>Where this run has left the order of time.</summary>
+    /// <summary>The choices in which this run deviated from time order.</summary>
     public IReadOnlyList<OrderPick> Picks => _picks;
 
     public Instant NextDue

@@ -4,11 +4,10 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Exploring;
 
 /// <summary>
-/// Bounded deviations: the order of time, except at a few random moments. Good at bugs that need a single
-/// late event.
+/// Runs events in time order, except at a few random times. Finds bugs that need a single late event.
 /// </summary>
-/// <param name="chance">Where moments and choices come from.</param>
-/// <param name="moments">When the next choice is not the first by time.</param>
+/// <param name="chance">The random source of the choices.</param>
+/// <param name="moments">The times at which an event other than the earliest is chosen.</param>
 public sealed class FewChoice(Prng chance, RandomMoments moments) : IEventChoice
 {
     public int Choose(IReadOnlyList<ReadyEvent> ready, long at) =>

@@ -3,7 +3,7 @@ using System.Linq;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>The order of time, except for some recorded choices.</summary>
+/// <summary>Replays recorded choices, and otherwise runs events in time order.</summary>
 public sealed class GivenChoice(IEnumerable<OrderPick> picks) : IEventChoice
 {
     private readonly Dictionary<long, int> _picks = picks.ToDictionary(

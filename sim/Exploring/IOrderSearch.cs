@@ -1,22 +1,26 @@
 namespace Testbed.Sim.Exploring;
 
 /// <summary>
-/// A strategy that learns from each run which other orders are worth a run. It is asked before every event,
-/// also where there is no choice.
+/// A strategy that learns from each run which other event orders to try. <see cref="ExploringQueue"/> calls
+/// it before every event, even if there is only one candidate.
 /// </summary>
 public interface IOrderSearch : IEventChoice
 {
-    /// <summary>Choose returns this when all continuations have been seen. The run ends there.</summary>
+    /// <summary>Returned by Choose to end the run, because all continuations have been explored.</summary>
     const int Nothing = -1;
 
-    /// <summary>The event happens now. Events that it causes have numbers from this one on.</summary>
+    /// <summary>
+    /// Called just before an event runs. The events that it schedules are numbered from
+    /// <paramref name="nextNumber"/>.
+    /// </summary>
     void OnTaken(in ReadyEvent taken, long nextNumber);
 
-    /// <summary>The current event cancels another event that waited.</summary>
+    /// <summary>Called when the running event cancels a waiting event.</summary>
     void OnRemoved(in ReadyEvent removed);
 
     /// <summary>
-    /// The current event reads or changes the thing with this number: a node has its id, a connection a hash.
+    /// Called when the running event reads or changes a node (given by its id) or a connection (given by a
+    /// hash).
     /// </summary>
     void OnTouched(ulong thing);
 }

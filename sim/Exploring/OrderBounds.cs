@@ -2,12 +2,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>How far a strategy may leave the order of time.</summary>
-/// <param name="LateTicksMax">How late something may happen, in ticks of 100 ns.</param>
-/// <param name="From">Before, the order is that of time.</param>
+/// <summary>Limits how far a strategy may deviate from running events in time order.</summary>
+/// <param name="LateTicksMax">The longest delay of an event, in ticks of 100 ns.</param>
+/// <param name="From">The time at which reordering starts.</param>
 /// <param name="End">
-/// From then on it is again. Slow nodes go on then, so a run that does not end after that hangs.
+/// The time at which reordering ends. No node is slowed down afterwards, so a run that still does not finish
+/// really hangs.
 /// </param>
-/// <param name="HasOwnTimes">Each node and each connection has a time of its own.</param>
+/// <param name="HasOwnTimes">Whether each node and each connection advances its time separately.</param>
 public readonly record struct OrderBounds(
     long LateTicksMax, Instant From, Instant End, bool HasOwnTimes = false);

@@ -1,6 +1,6 @@
 namespace Testbed.Sim.Exploring;
 
-/// <summary>A choice that was not the first by time.</summary>
-/// <param name="At">Which choice, counted from 0 where there was more than one event to choose from.</param>
-/// <param name="Take">Which event was taken: 1 for the second by time.</param>
+/// <summary>A recorded choice of an event other than the earliest.</summary>
+/// <param name="At">The number of the choice, from 0. Only choices with several candidates count.</param>
+/// <param name="Take">The index of the chosen event; 1 is the second earliest.</param>
 public readonly record struct OrderPick(long At, int Take);

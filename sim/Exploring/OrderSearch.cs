@@ -9,7 +9,7 @@ namespace Testbed.Sim.Exploring;
 /// (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014). After each run it finds the events that raced. A later
 /// run begins in the same way and takes the other event first.
 /// </summary>
-/// <param name="lateTicksMax">As the queue has it: how late something may happen.</param>
+/// <param name="lateTicksMax">The longest delay of an event. Must match the bounds of the queue.</param>
 /// <remarks>
 /// <code>
 ///   var search = new OrderSearch(late);
@@ -18,19 +18,19 @@ namespace Testbed.Sim.Exploring;
 /// </remarks>
 public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
 {
-    private readonly List<SearchState> _path = [];    // of this run
+    private readonly List<SearchState> _path = [];    // one state per event of the current run
     private RunHistory _history = new();
-    private int _givenCount;       // states whose event was chosen after an earlier run
-    private bool _isOpen;          // the last event of the history is not over
+    private int _givenCount;       // length of the path prefix fixed by earlier runs
+    private bool _isOpen;          // the last event of the history is still running
     private bool _hasBegun;
 
-    /// <summary>Different orders seen.</summary>
+    /// <summary>The number of distinct orders explored.</summary>
     public long OrderCount { get; private set; }
 
-    /// <summary>The run ended early, because all that could follow had been seen.</summary>
+    /// <summary>True if the run ended early because all its continuations had been explored.</summary>
     public bool IsRepeated { get; private set; }
 
-    /// <summary>False when all orders have been seen.</summary>
+    /// <summary>Prepares the next run. Returns false when all orders have been explored.</summary>
     public bool Begin()
     {
         while (_path.Count > 0 && !_path[^1].TryNext())
@@ -48,7 +48,7 @@ public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
         return true;
     }
 
-    /// <summary>The run is over.</summary>
+    /// <summary>Must be called after each run.</summary>
     public void End()
     {
         Close();
@@ -62,7 +62,7 @@ public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
         if (_history.Count < _path.Count)
         {
             var given = ids.IndexOf(_path[_history.Count].Chosen);
-            Invariant.Assert(given >= 0);    // a world does the same when the same happens
+            Invariant.Assert(given >= 0);    // runs are deterministic, so the prefix must repeat
             return given;
         }
         var state = new SearchState(ids);
@@ -92,14 +92,17 @@ public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
         var remover = _history.Last.Taken;
         if (removed.Due.Ticks <= remover.Due.Ticks + lateTicksMax)
         {
-            // The removed event could have happened first. Its own races do not show in this run.
+            // The cancelled event could have run first. This run cannot show its races, so try all
+            // candidates.
             _path[_history.Count - 1].WantAll();
         }
     }
 
     public void OnTouched(ulong thing) => _history.Touch(thing);
 
-    /// <summary>The last event is over: looks at its races, unless an earlier run has had them.</summary>
+    /// <summary>
+    /// Finishes the last event and plans the reversal of its races, unless an earlier run did.
+    /// </summary>
     private void Close()
     {
         if (!_isOpen)
@@ -116,8 +119,8 @@ public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
     }
 
     /// <summary>
-    /// Plans a run in which the later event happens first, unless an event that is already planned at that
-    /// point leads there.
+    /// Plans a run in which the later event runs before the earlier event, unless an already planned choice
+    /// leads to that order.
     /// </summary>
     private void Reverse(int earlier, int later)
     {
@@ -127,8 +130,8 @@ public sealed class OrderSearch(long lateTicksMax) : IOrderSearch
             return;
         }
         var state = _path[earlier];
-        var others = new List<int>();     // steps that do not need the earlier one
-        var starts = new List<ulong>();    // those of them that need none of the others
+        var others = new List<int>();     // steps that do not depend on the earlier event
+        var starts = new List<ulong>();    // those steps that have no predecessor in others
         for (var index = earlier + 1; index <= later; index++)
         {
             var step = _history[index];

@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Exploring;
 
 /// <summary>
-/// Gives each shard and each connection a time of its own, so that a late event delays no others. Then two
-/// independent events can change places without any difference afterwards.
+/// Tracks time separately for each shard and connection, so that a late event does not delay unrelated
+/// events. Swapping two independent events then leads to exactly the same state.
 /// </summary>
 internal sealed class OwnTimes
 {
-    private readonly Dictionary<object, Instant> _latest = [];    // looked up, never walked
+    private readonly Dictionary<object, Instant> _latest = [];    // never enumerated, so deterministic
     private Instant _latestOfAll;
-    private Instant _floor;    // time of the last event of the world
+    private Instant _floor;    // time of the simulator's last own action, such as a fault
 
     public Instant Of(in ReadyEvent happening)
     {
@@ -34,6 +34,8 @@ internal sealed class OwnTimes
         }
     }
 
-    /// <summary>A node's shard; for the network the connection or handshake.</summary>
+    /// <summary>
+    /// Returns the object whose time applies: the shard, or else the connection or handshake.
+    /// </summary>
     private static object PlaceOf(in SimEvent happening) => (object?)happening.Shard ?? happening.Work;
 }

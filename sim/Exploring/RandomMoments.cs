@@ -3,16 +3,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>A few moments of a run.</summary>
-/// <param name="chance">Where they come from.</param>
-/// <param name="count">How many.</param>
-/// <param name="from">Not before.</param>
-/// <param name="end">All are before.</param>
+/// <summary>A few random points in time at which an ordering strategy intervenes.</summary>
+/// <param name="chance">The random source.</param>
+/// <param name="count">The number of points.</param>
+/// <param name="from">The start of the time range, inclusive.</param>
+/// <param name="end">The end of the time range, exclusive.</param>
 public sealed class RandomMoments(Prng chance, int count, Instant from, Instant end)
 {
     private readonly Queue<Instant> _moments = Draw(chance, count, from, end);
 
-    /// <summary>True once for each moment that has come by <paramref name="now"/>.</summary>
+    /// <summary>Consumes the next point and returns true if <paramref name="now"/> has reached it.</summary>
     public bool TryPass(Instant now)
     {
         var hasCome = _moments.TryPeek(out var moment) && now >= moment;

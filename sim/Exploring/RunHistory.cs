@@ -5,13 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Exploring;
 
 /// <summary>
-/// The events of one run, and which of them race. Two events race when they touch the same thing and no third
-/// event puts one before the other.
+/// Records the events of one run and finds their races. Two events race if they touch the same node or
+/// connection and no third event orders them.
 /// </summary>
 internal sealed class RunHistory
 {
     private readonly List<SearchStep> _steps = [];
-    private readonly SortedDictionary<ulong, int> _lastAt = [];    // by thing: the last step that touched it
+    private readonly SortedDictionary<ulong, int> _lastAt = [];    // last step per node or connection
     private int _lastOfWorld = -1;
 
     public int Count => _steps.Count;
@@ -21,7 +21,7 @@ internal sealed class RunHistory
     public SearchStep Last => _steps[^1];
 
     /// <summary>
-    /// The same for an event that happens for the same reasons, whatever else happens before it.
+    /// Returns an id derived from the event's chain of causes, so it is stable across orders.
     /// </summary>
     public ulong IdOf(in ReadyEvent waiting)
     {
@@ -42,10 +42,12 @@ internal sealed class RunHistory
         return step;
     }
 
-    /// <summary>The current event reads or changes this thing.</summary>
+    /// <summary>Records that the running event reads or changes a node or connection.</summary>
     public void Touch(ulong thing) => _steps[^1].Touched.Add(thing);
 
-    /// <summary>The last event is over. Tells which earlier ones it raced with.</summary>
+    /// <summary>
+    /// Finishes the last event and returns the indexes of the earlier events that it raced with.
+    /// </summary>
     public List<int> Close()
     {
         var index = _steps.Count - 1;
@@ -71,7 +73,7 @@ internal sealed class RunHistory
     private static ulong Mix(ulong id, long ordinal) =>
         StableHash.Finish(StableHash.Add(StableHash.Add(StableHash.Seed, unchecked((long)id)), ordinal));
 
-    /// <summary>The step that caused the event with this number; -1 without one.</summary>
+    /// <summary>Returns the index of the step that scheduled the event with this number, or -1.</summary>
     private int CreatorOf(long number)
     {
         var (low, high) = (0, _steps.Count);

@@ -3,24 +3,24 @@ using System.Linq;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>A point of the search: the events that could happen next, and which of them were tried.</summary>
+/// <summary>A node of the search tree of event orders: the candidate events, and which were tried.</summary>
 /// <param name="ready">Ids of the events that could happen next.</param>
 internal sealed class SearchState(IReadOnlyList<ulong> ready)
 {
-    private readonly List<ulong> _wanted = [];    // in the order in which they came up
+    private readonly List<ulong> _wanted = [];    // ids of the events to try, in order of discovery
 
     public IReadOnlyList<ulong> Ready => ready;
 
     /// <summary>
-    /// The sleep set (Godefroid, 1996): all orders that go on with one of these events have been seen. By id,
-    /// with the things that each event touched.
+    /// The sleep set (Godefroid, 1996), by event id. All orders that continue with one of these events have
+    /// been explored. Each value records the nodes and connections that the event touched.
     /// </summary>
     public SortedDictionary<ulong, SearchStep> Seen { get; } = [];
 
-    /// <summary>The id of the event that happens here in this run.</summary>
+    /// <summary>The id of the event that the current run takes in this state.</summary>
     public ulong Chosen { get; private set; }
 
-    /// <summary>The event of <see cref="Chosen"/>, once it is over.</summary>
+    /// <summary>The step of <see cref="Chosen"/>; null until that event has finished.</summary>
     public SearchStep? Step { get; set; }
 
     public void Choose(ulong id)
@@ -30,8 +30,8 @@ internal sealed class SearchState(IReadOnlyList<ulong> ready)
     }
 
     /// <summary>
-    /// One of these events must happen first in some run. If none of them is ready yet, all ready events are
-    /// tried.
+    /// Ensures that some run continues with one of these events. If none of them is ready yet, all ready
+    /// events are tried.
     /// </summary>
     public void WantOneOf(IReadOnlyList<ulong> starts)
     {
@@ -65,7 +65,9 @@ internal sealed class SearchState(IReadOnlyList<ulong> ready)
         }
     }
 
-    /// <summary>Orders stay seen where the last event makes no difference to them.</summary>
+    /// <summary>
+    /// Inherits the parent's sleep set, except for events that depend on the parent's step.
+    /// </summary>
     public void InheritFrom(SearchState before)
     {
         foreach (var (id, step) in before.Seen)
@@ -77,7 +79,7 @@ internal sealed class SearchState(IReadOnlyList<ulong> ready)
         }
     }
 
-    /// <summary>Goes on to the next event that is to be tried here. False when there is none.</summary>
+    /// <summary>Selects the next event to try in this state. Returns false if none is left.</summary>
     public bool TryNext()
     {
         if (Step is not null)

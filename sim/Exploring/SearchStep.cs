@@ -2,11 +2,11 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>An event of a searched run, with the events that had to happen before it.</summary>
+/// <summary>An executed event in the search of event orders, with its happens-before predecessors.</summary>
 /// <param name="taken">The event.</param>
-/// <param name="id">The same in every run in which it happens for the same reasons.</param>
-/// <param name="creator">Index of the step that caused it; -1 when it waited before the search began.</param>
-/// <param name="nextNumber">Events that it causes have numbers from this one on.</param>
+/// <param name="id">An id that is equal in all runs in which the event has the same causes.</param>
+/// <param name="creator">The index of the step that scheduled it; -1 if it predates the search.</param>
+/// <param name="nextNumber">The first number given to events that this event schedules.</param>
 internal sealed class SearchStep(in ReadyEvent taken, ulong id, int creator, long nextNumber)
 {
     private ulong[] _before = [];
@@ -19,21 +19,21 @@ internal sealed class SearchStep(in ReadyEvent taken, ulong id, int creator, lon
 
     public long NextNumber => nextNumber;
 
-    /// <summary>An event of the world, such as a crash, may touch everything.</summary>
+    /// <summary>True for an action of the simulator, such as a crash, which may affect everything.</summary>
     public bool TouchesAll => Taken.Event.Kind == SimEventKind.World;
 
-    /// <summary>Numbers of the things that it read or changed.</summary>
+    /// <summary>The ids of the nodes and connections that the event read or changed.</summary>
     public SortedSet<ulong> Touched { get; } = [];
 
-    /// <summary>Two that touch nothing in common can change places.</summary>
+    /// <summary>Whether the two steps touch nothing in common and can therefore be swapped.</summary>
     public bool IsIndependentOf(SearchStep other) =>
         !TouchesAll && !other.TouchesAll && !Touched.Overlaps(other.Touched);
 
-    /// <summary>Whether the step with this index had to come first.</summary>
+    /// <summary>Whether the step with this index is a predecessor of this step.</summary>
     public bool IsAfter(int index) =>
         index >> 6 < _before.Length && (_before[index >> 6] >> (index & 63) & 1) != 0;
 
-    /// <summary>The other step had to happen first, and so had its own predecessors.</summary>
+    /// <summary>Adds the other step and all its predecessors to the predecessors of this step.</summary>
     public void ComeAfter(SearchStep other, int index)
     {
         if (_before.Length <= index >> 6)

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Exploring;
 
-/// <summary>Events by time, and those of one time in the order in which they came.</summary>
+/// <summary>An indexable list of pending events, sorted by due time and then by insertion.</summary>
 internal sealed class WaitingEvents
 {
     private readonly ActorTable _actors = new();
@@ -13,7 +13,7 @@ internal sealed class WaitingEvents
 
     public int Count => _places.Count;
 
-    /// <summary>How many there have been: the number of the next one.</summary>
+    /// <summary>The sequence number that the next event gets.</summary>
     public long NextNumber { get; private set; }
 
     public ReadyEvent this[int index] => _places[index].Event;
@@ -32,7 +32,7 @@ internal sealed class WaitingEvents
         return new HeapHandle(slot, version);
     }
 
-    /// <summary>-1 when the event has come out or was removed before.</summary>
+    /// <summary>Returns -1 if the event was already popped or removed.</summary>
     public int IndexOf(HeapHandle handle) =>
         handle.IsNone || handle.Slot >= _slots.Count || _slots[handle.Slot].Version != handle.Version
             ? -1
@@ -46,7 +46,9 @@ internal sealed class WaitingEvents
         _places.RemoveAt(index);
     }
 
-    /// <summary>Moves what a shard has due before <paramref name="until"/> to then, in its order.</summary>
+    /// <summary>
+    /// Postpones a shard's earlier events to <paramref name="until"/>, keeping their order.
+    /// </summary>
     public void Postpone(SimShard shard, Instant until)
     {
         var moved = _places.FindAll(place =>
@@ -60,7 +62,7 @@ internal sealed class WaitingEvents
         }
     }
 
-    /// <summary>Where the event is, or would be.</summary>
+    /// <summary>Finds the event's index or insertion point by binary search.</summary>
     private int IndexOf(Instant due, long number)
     {
         var (low, high) = (0, _places.Count);
@@ -76,6 +78,6 @@ internal sealed class WaitingEvents
 
     private readonly record struct Place(ReadyEvent Event, int Slot);
 
-    /// <summary>The version is odd while the slot is in use; the rest says where.</summary>
+    /// <summary>Maps a handle to its event's sort key. The version is odd while the slot is in use.</summary>
     private readonly record struct Slot(int Version, Instant Due, long Number);
 }

@@ -5,14 +5,15 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// One fault of a plan: what happens, to whom, when. Each kind is a record of its own whose properties are
-/// what a plan says of it, and which knows how to begin.
+/// A fault that a plan injects into a simulated run. Each kind is a derived record whose properties are its
+/// parameters in the plan file.
 /// </summary>
 [JsonConverter(typeof(FaultConverter))]
 public abstract record Fault
 {
     /// <summary>
-    /// Unique in its plan; names the fault's random stream, so that others may come and go.
+    /// An id that is unique in the plan. It keys the fault's random stream, so adding or removing other
+    /// faults does not change this one.
     /// </summary>
     [JsonPropertyOrder(-2)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -25,13 +26,15 @@ public abstract record Fault
     /// <summary>The kind as plans and traces name it; see <see cref="FaultKinds"/>.</summary>
     internal abstract string Kind { get; }
 
-    /// <summary>The nodes and clients it names.</summary>
+    /// <summary>The ids of the affected nodes and clients.</summary>
     internal abstract IReadOnlyList<int> Nodes { get; }
 
-    /// <summary>It begins by waiting for its moment, which may never come.</summary>
+    /// <summary>
+    /// True if the fault first waits for a trigger, such as a message, which may never come.
+    /// </summary>
     internal virtual bool Waits => false;
 
-    /// <summary>Another fault that this one begins; null for most kinds.</summary>
+    /// <summary>A second fault that this fault starts; null for most kinds.</summary>
     internal virtual Fault? Companion => null;
 
     internal abstract void Begin(FaultScene scene);

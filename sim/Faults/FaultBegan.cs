@@ -3,10 +3,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>A fault has begun; the fields are those of the plan.</summary>
-/// <param name="Fault">Its id.</param>
-/// <param name="Kind">Its kind.</param>
-/// <param name="Fields">Its parameters by name.</param>
+/// <summary>Trace event: a fault has started.</summary>
+/// <param name="Fault">The id of the fault.</param>
+/// <param name="Kind">The name of the fault's kind.</param>
+/// <param name="Fields">The fault's parameters, named as in the plan.</param>
 public readonly record struct FaultBegan(
     int Fault, string Kind, IReadOnlyList<KeyValuePair<string, string>> Fields) : ITraceEvent
 {

@@ -8,7 +8,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// What a kind of fault draws its parameters from: the fault's own stream, and who is there.
+/// Picks random parameters for one fault from the plan's nodes, clients and disks, using the fault's own
+/// random stream.
 /// </summary>
 public sealed class FaultDraw(
     Prng random, IReadOnlyList<int> brokers, IReadOnlyList<int> clients, IReadOnlyList<string> disks,
@@ -17,7 +18,9 @@ public sealed class FaultDraw(
     private static ReadOnlySpan<DiskRequestKind> Operations =>
         [DiskRequestKind.Write, DiskRequestKind.Sync, DiskRequestKind.Read, DiskRequestKind.Rename];
 
-    /// <summary>Disk operations of a node before it opens logs, and while it does.</summary>
+    /// <summary>
+    /// The disk operations that a starting node performs before and while it opens its logs.
+    /// </summary>
     private static ReadOnlySpan<DiskRequestKind> OperationsOfStart =>
     [
         DiskRequestKind.Delete, DiskRequestKind.SyncDirectory, DiskRequestKind.Open, DiskRequestKind.List,
@@ -27,7 +30,7 @@ public sealed class FaultDraw(
     private static ImmutableArray<string> Suffixes { get; } =
         [".index", ".timeindex", ".snapshot", "checkpoint"];
 
-    /// <summary>Mostly what changes something.</summary>
+    /// <summary>The client APIs to pick from, weighted towards those that change state.</summary>
     private static ReadOnlySpan<ApiKey> Apis =>
     [
         ApiKey.Produce, ApiKey.Produce, ApiKey.Fetch, ApiKey.InitProducerId, ApiKey.CreateTopics,
@@ -46,23 +49,23 @@ public sealed class FaultDraw(
 
     public string Disk() => disks[random.Below(disks.Count)];
 
-    /// <summary>What a disk is to fail at.</summary>
+    /// <summary>Picks the kind of disk operation that fails.</summary>
     public DiskRequestKind Operation() => Operations[random.Below(Operations.Length)];
 
-    /// <summary>The disk operation that fails while a node starts.</summary>
+    /// <summary>Picks the kind of disk operation that fails while a node starts.</summary>
     public DiskRequestKind OperationOfStart() => OperationsOfStart[random.Below(OperationsOfStart.Length)];
 
-    /// <summary>How the names of one kind of file end: of segments mostly.</summary>
+    /// <summary>Picks a file name suffix; two times in three that of log segments.</summary>
     public string FileSuffix()
     {
         var (isSegment, other) = (random.Chance(2, 3), random.Below(Suffixes.Length));
         return isSegment ? ".log" : Suffixes[other];
     }
 
-    /// <summary>What clients ask a broker.</summary>
+    /// <summary>Picks an API that clients call on brokers.</summary>
     public ApiKey Api() => Apis[random.Below(Apis.Length)];
 
-    /// <summary>What goes well with something else that happens: short, and over soon.</summary>
+    /// <summary>Picks a short fault to combine with another fault.</summary>
     public Fault Companion()
     {
         var draw = Companions[random.Below(Companions.Length)];
@@ -71,11 +74,11 @@ public sealed class FaultDraw(
 
     public int Broker() => brokers[random.Below(brokers.Count)];
 
-    /// <summary>A broker as often as a client.</summary>
+    /// <summary>Picks a broker or a client, with equal probability.</summary>
     public int AnyNode() =>
         clients.Count > 0 && random.Chance(1, 2) ? clients[random.Below(clients.Count)] : Broker();
 
-    /// <summary>Somebody who talks to <paramref name="node"/>, which is a broker or a client.</summary>
+    /// <summary>Picks a broker or client that communicates with <paramref name="node"/>.</summary>
     public int PeerOf(int node)
     {
         var peers = brokers.Contains(node) ? brokers.Concat(clients) : brokers;
@@ -83,7 +86,7 @@ public sealed class FaultDraw(
         return others.Count > 0 ? others[random.Below(others.Count)] : node;
     }
 
-    /// <summary>How long something lasts: mostly short, at times as long as the plan lets it.</summary>
+    /// <summary>Picks a duration: usually short, sometimes up to the maximum.</summary>
     public long LastingMs()
     {
         var ms = random.Chance(1, 3) ? lastingMsMax : Math.Max(lastingMsMax / 8, 2);

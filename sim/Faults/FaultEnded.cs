@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>What a fault did is undone: by its own time, or because everything heals.</summary>
+/// <summary>Trace event: a fault has ended, because its duration or the run's fault phase is over.</summary>
 public readonly record struct FaultEnded(int Fault) : ITraceEvent
 {
     public string Name => "fault-ended";

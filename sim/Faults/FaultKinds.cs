@@ -4,7 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// All kinds of faults. Those that damage disks for good come only into plans that ask for safety alone.
+/// Lists all kinds of faults. Kinds that damage disks permanently are generated only for plans that check
+/// safety alone.
 /// </summary>
 public static class FaultKinds
 {
@@ -49,7 +50,7 @@ public static class FaultKinds
         new(ClockDrift.Named, typeof(ClockDrift), 2, ClockDrift.Draw),
         new(Suspension.Named, typeof(Suspension), 3, Suspension.Draw),
         new(RestoredPartition.Named, typeof(RestoredPartition), 2, RestoredPartition.Draw),
-        new(LostJoiner.Named, typeof(LostJoiner), 0, LostJoiner.Draw),    // comes with late requests
+        new(LostJoiner.Named, typeof(LostJoiner), 0, LostJoiner.Draw),    // only as part of a LateRequest
     ];
 
     public static FaultKind Of(Fault fault) =>

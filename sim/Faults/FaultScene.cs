@@ -9,18 +9,17 @@ using Testbed.Sim.Runs;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// Where faults happen: begins each at its time, ends what lasts, and at the end of the run ends everything
-/// that is still going on. Where faults overlap, a node that is down stays down until the fault that took it
-/// down ends, and a crash of a node that is down does nothing.
+/// Injects the faults of a plan: starts and ends each on time, and ends all that remain when the plan's
+/// duration is over. If faults overlap, a node stays down until the fault that crashed it ends. Crashing a
+/// node that is down does nothing.
 /// </summary>
 public sealed class FaultScene
 {
     private const long TicksPerUs = 10;
 
-    private readonly List<Lasting> _lasting = [];    // in the order in which they began
+    private readonly List<Lasting> _lasting = [];    // active effects of faults, oldest first
     private bool _isHealed;
 
-    /// <param name="cluster">To whom it happens.</param>
     internal FaultScene(Cluster cluster)
     {
         Cluster = cluster;
@@ -38,7 +37,7 @@ public sealed class FaultScene
 
     internal MessageHolds Holds { get; }
 
-    /// <summary>When the run's work is over, and every fault with it.</summary>
+    /// <summary>The time at which the workload and all faults end.</summary>
     internal Instant HealsAt => new Instant(0).PlusMs(Cluster.Plan.DurationMs);
 
     public void Schedule(IEnumerable<Fault> faults)
@@ -49,7 +48,7 @@ public sealed class FaultScene
         }
     }
 
-    /// <summary>Ends all faults, the latest first, and starts what is down.</summary>
+    /// <summary>Ends all faults, newest first, and restarts all nodes that are down.</summary>
     public void Heal()
     {
         _isHealed = true;
@@ -69,19 +68,19 @@ public sealed class FaultScene
         World.Trace.Fact(NodeOf(fault), new FaultBegan(fault.Id, fault.Kind, PlanText.FieldsOf(fault)));
         if (!fault.Waits && fault.Nodes.All(id => Node(id).Shard is not null))
         {
-            Mark(fault);    // whoever is down feels nothing of it
+            Mark(fault);    // not counted if a target is down, because the fault has no effect there
         }
         fault.Begin(this);
     }
 
-    /// <summary>The fault does now what it is there for.</summary>
+    /// <summary>Counts for coverage that the fault has taken effect.</summary>
     internal void Mark(Fault fault) => World.Trace.Mark(NodeOf(fault), FaultKinds.Of(fault).Mark);
 
     internal SimNode Node(int id) => World.Node(new NodeId(id));
 
     /// <summary>
-    /// Has <paramref name="end"/> done after so long, or earlier if everything heals or somebody calls what
-    /// is returned.
+    /// Runs <paramref name="end"/> once: after the delay, in <see cref="Heal"/>, or when the returned action
+    /// is called, whichever comes first.
     /// </summary>
     internal Action EndAfter(Fault fault, long ms, Action end)
     {
@@ -91,9 +90,7 @@ public sealed class FaultScene
         return () => End(lasting);
     }
 
-    /// <summary>
-    /// Takes a node down and starts it again later. One that is down already is left alone.
-    /// </summary>
+    /// <summary>Crashes a node and restarts it later. Does nothing if the node is already down.</summary>
     internal void Crash(Fault fault, int node, CrashKind kind, long downMs, CrashDamage damage = default)
     {
         var machine = Node(node);
@@ -105,7 +102,7 @@ public sealed class FaultScene
         EndAfter(fault, downMs, () => Start(machine));
     }
 
-    /// <summary>The next step of a fault that has several, unless everything has healed by then.</summary>
+    /// <summary>Schedules a further step of a fault. The step is skipped after <see cref="Heal"/>.</summary>
     internal void Later(long ms, Action step) => World.At(World.Now.PlusMs(ms), () =>
     {
         if (!_isHealed)
@@ -117,13 +114,14 @@ public sealed class FaultScene
     internal SimDisk DiskOf(int node, string name) =>
         Node(node).Disks.First(disk => disk.Name == name);
 
-    /// <summary>Nothing that this disk keeps can be relied on any more.</summary>
+    /// <summary>Reports that the data on this disk can no longer be trusted.</summary>
     internal void Damage(SimDisk disk, DamageKind kind = DamageKind.Anything) =>
         Cluster.Damaged?.Invoke(disk, kind);
 
     /// <summary>
-    /// Has a disk give trouble for a while. What it has taken offline comes back with the machine's next
-    /// start, so that follows where <paramref name="needsRestart"/> says so. False when the disk is spared.
+    /// Applies a fault to a disk's operations for a while. With <paramref name="needsRestart"/> the machine
+    /// reboots afterwards, which brings an offline log directory back. Returns false if the fault is skipped
+    /// because the topics could not tolerate it.
     /// </summary>
     internal bool Trouble(
         Fault fault, int node, string disk, long forMs, DiskTrouble trouble, bool needsRestart = false)
@@ -143,7 +141,7 @@ public sealed class FaultScene
             machine.DiskTroubles--;
             if (needsRestart && Node(node).Shard is null)
             {
-                Cluster.RestartMachine(Node(node));    // its process is started by whatever has ended it
+                Cluster.RestartMachine(Node(node));    // the fault that killed the process restarts it
             }
             else if (needsRestart)
             {
@@ -154,8 +152,8 @@ public sealed class FaultScene
     }
 
     /// <summary>
-    /// Has something happen so many microseconds after a node's disks have begun the next operation that
-    /// <paramref name="isWanted"/> accepts.
+    /// Runs <paramref name="then"/> with a delay in microseconds after a disk of the node starts the next
+    /// operation that matches <paramref name="isWanted"/>.
     /// </summary>
     internal void AtNext(
         Fault fault, int node, Predicate<DiskRequest> isWanted, long afterUs, Action then)
@@ -184,7 +182,9 @@ public sealed class FaultScene
         }
     }
 
-    /// <summary>A process that is still stopped when everything heals is started anew.</summary>
+    /// <summary>
+    /// Ends a pause. A process that is still paused, as when all faults end early, is killed and restarted.
+    /// </summary>
     internal void GoOn(Fault fault, int node)
     {
         if (Node(node).IsPaused)

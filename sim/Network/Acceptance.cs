@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The server's promise from the first leg of a handshake: whoever listened then makes its side of the
-/// connection when the third leg arrives, if it still listens.
+/// Remembers the server incarnation that was listening when a handshake's SYN arrived. That server accepts
+/// the connection when the final ACK arrives, if it is still listening.
 /// </summary>
 internal sealed class Acceptance(ShardNetwork server, int port, NetworkAddress client, NodeId clientNode)
 {

@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>Bytes first in, first out. Grows to what it has to hold at once.</summary>
+/// <summary>A ring buffer of bytes that grows as needed.</summary>
 internal sealed class ByteRing
 {
     private byte[] _bytes = [];    // its length is 0 or a power of two
@@ -12,7 +12,7 @@ internal sealed class ByteRing
 
     public int Count { get; private set; }
 
-    /// <summary>Copies the bytes in after those that are there.</summary>
+    /// <summary>Appends a copy of the bytes.</summary>
     public void Put(ReadOnlySpan<byte> from)
     {
         Reserve(from.Length);

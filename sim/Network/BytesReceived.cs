@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A piece of a stream was handed over; the checksum stands for its bytes.</summary>
+/// <summary>Trace event: a node read bytes from a connection. The checksum covers these bytes.</summary>
 internal readonly record struct BytesReceived(NodeId From, int Count, uint Crc) : ITraceEvent
 {
     public string Name => ".bytes-received";

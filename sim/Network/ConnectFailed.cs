@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A connection will never open.</summary>
+/// <summary>Trace event: a connection attempt failed.</summary>
 internal readonly record struct ConnectFailed(NetworkAddress To, CloseReason Reason) : ITraceEvent
 {
     public string Name => ".connect-failed";

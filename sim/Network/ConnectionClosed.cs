@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A side of a connection is told that it is over.</summary>
+/// <summary>Trace event: one side was notified that its connection is closed.</summary>
 internal readonly record struct ConnectionClosed(NodeId Peer, CloseReason Reason) : ITraceEvent
 {
     public string Name => ".connection-closed";

@@ -3,7 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The client's side of a connection stands; <paramref name="Ordinal"/> counts those to this node.
+/// Trace event: the client's side of a connection is established. <paramref name="Ordinal"/> numbers the
+/// client's connection attempts to this node.
 /// </summary>
 internal readonly record struct ConnectionOpened(NodeId To, long Ordinal) : ITraceEvent
 {

@@ -1,13 +1,13 @@
 namespace Testbed.Sim;
 
-/// <summary>Where one side of a connection stands.</summary>
+/// <summary>The state of one side of a connection.</summary>
 internal enum ConnectionState
 {
     Open,
 
-    /// <summary>It is over, but the sink has not been told yet.</summary>
+    /// <summary>The connection has ended, but the sink has not been notified yet.</summary>
     Closing,
 
-    /// <summary>The sink has been told, or there is nobody left to tell.</summary>
+    /// <summary>The sink has been notified, or its node has crashed.</summary>
     Closed,
 }

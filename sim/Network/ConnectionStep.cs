@@ -1,6 +1,6 @@
 namespace Testbed.Sim;
 
-/// <summary>The units of work of a <see cref="SimConnection"/>, as tokens.</summary>
+/// <summary>The tokens of the events that a <see cref="SimConnection"/> schedules.</summary>
 internal static class ConnectionStep
 {
     public const long Accept = 0;

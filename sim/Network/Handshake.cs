@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A connection being opened. Legs that a cut or a dead machine swallows are tried again, a second later at
-/// first and ever more rarely (RFC 6298), until the deadline.
+/// Simulates the TCP handshake of one connection. If a packet is lost to a cut link or a powered-off machine,
+/// the client retries until the deadline, with exponential backoff from one second (RFC 6298).
 /// </summary>
 /// <remarks>
 /// <code>
-///   client --Knock--> server: does anybody listen?   no: --Refusal--> client, failed
-///          &lt;--Answer-- yes
-///   client: open --Open, the first segment of the pipe--> server: open
+///   client --SYN--> server            not listening: --RST--> client, connection refused
+///          &lt;--SYN-ACK-- listening
+///   client: open --ACK (the first segment of the pipe)--> server: open
 /// </code>
 /// </remarks>
 internal sealed class Handshake : IWork
@@ -26,10 +26,10 @@ internal sealed class Handshake : IWork
     private readonly Link _back;
     private readonly TimedStream _chance;
     private readonly long _ordinal;
-    private IConnectionHost? _host;       // null once the client is dead
-    private ShardNetwork? _server;        // who listened when the first leg arrived
+    private IConnectionHost? _host;       // null after the client has crashed
+    private ShardNetwork? _server;        // the server's incarnation when the SYN arrived
     private HeapHandle _deadline;
-    private CloseReason? _failure;        // how it ended, if it failed
+    private CloseReason? _failure;        // null unless the handshake failed
     private int _tries;
     private bool _isConcluded;
 
@@ -48,7 +48,7 @@ internal sealed class Handshake : IWork
 
     private World World => _home.Shard.World;
 
-    /// <summary>Names it, and the connection that it makes.</summary>
+    /// <summary>Identifies this handshake and the resulting connection.</summary>
     private ulong Connection => StableHash.Finish(StableHash.Add((ulong)LinkKey, _ordinal));
 
     private long LinkKey => ((long)_there.From.Id.Value << 32) + _there.To.Id.Value;
@@ -115,7 +115,7 @@ internal sealed class Handshake : IWork
         Later(isListening ? HandshakeStep.Answer : HandshakeStep.Refusal, _back.SampleTicks(_chance.Now));
     }
 
-    /// <summary>True when this leg cannot arrive now: then the first one sets out again later.</summary>
+    /// <summary>Returns true and schedules another SYN if the link cannot deliver a packet now.</summary>
     private bool TryAgain(Link link)
     {
         if (!link.IsCut && link.To.IsMachineUp && link.StalledUntil <= World.Now)

@@ -4,7 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The way from one node to another; the way back is another link. Connections come and go on it.
+/// The network path from one node to another, shared by all their connections. The opposite direction is a
+/// separate link.
 /// </summary>
 internal sealed class Link(SimNode from, SimNode to, Delay delay)
 {
@@ -14,30 +15,30 @@ internal sealed class Link(SimNode from, SimNode to, Delay delay)
 
     public Delay Delay { get; set; } = delay;
 
-    /// <summary>On top of each delay, in ticks of 100 ns.</summary>
+    /// <summary>The latency added to each delay, in ticks of 100 ns.</summary>
     public long ExtraTicks { get; set; }
 
-    /// <summary>What each KiB takes; 0 where the link has room for everything.</summary>
+    /// <summary>The transmission time per KiB; 0 for unlimited bandwidth.</summary>
     public long TicksPerKiB { get; set; }
 
-    /// <summary>Cuts that are in force at the same time.</summary>
+    /// <summary>The number of overlapping faults that currently cut this link.</summary>
     public int Cuts { get; set; }
 
     /// <summary>Undoes one cut, if there is any.</summary>
     public void Heal() => Cuts = Math.Max(Cuts - 1, 0);
 
-    /// <summary>Nothing gets through; senders are not told.</summary>
+    /// <summary>True while the link silently drops all traffic.</summary>
     public bool IsCut => Cuts > 0;
 
     /// <summary>When data last arrived.</summary>
     public Instant ReachedAt { get; set; }
 
-    /// <summary>What would arrive earlier arrives then.</summary>
+    /// <summary>No traffic arrives before this time.</summary>
     public Instant StalledUntil { get; set; }
 
-    /// <summary>Connections ever asked for on this link; names their random streams.</summary>
+    /// <summary>The number of connection attempts so far. Used to give each connection an id.</summary>
     public long ConnectCount { get; set; }
 
-    /// <summary>How long something takes that leaves now.</summary>
+    /// <summary>Returns a random latency for a packet sent now.</summary>
     public long SampleTicks(Prng chance) => Delay.Sample(chance) + ExtraTicks;
 }

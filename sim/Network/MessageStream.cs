@@ -7,15 +7,15 @@ using Testbed.Wire;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Finds the messages in one direction of a connection, by no more than sizes and headers. A stream that is
-/// not of Kafka's protocol is given up at the first header that makes no sense, and nothing is told of it.
+/// Finds the Kafka messages in one direction of a connection and reports them to message watchers. Parses
+/// only sizes and headers. After the first invalid header, the rest of the stream is ignored.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   request:   size int32 | api key int16 | version int16 | correlation id int32 | rest
 ///   response:  size int32 | correlation id int32 | rest
 /// </code>
-/// Answers come in the order of requests, but some requests have none.
+/// Responses come in request order, but some requests get no response.
 /// </remarks>
 internal sealed class MessageStream
 {
@@ -27,13 +27,13 @@ internal sealed class MessageStream
     private readonly World _world;
     private readonly NodeId _from;
     private readonly NodeId _to;
-    private readonly MessageStream? _requests;               // what this stream answers; null: it asks
+    private readonly MessageStream? _requests;    // null if this stream itself carries the requests
     private readonly byte[] _header;
     private readonly Queue<NetworkMessage> _unanswered = [];
     private readonly Queue<MessageOnWay> _onWay = [];
-    private NetworkMessage _leaving;                         // valid while _leftBytes > 0
-    private int _headerCount;                                // bytes of the next header that are here
-    private int _leftBytes;                                  // of the message that is leaving
+    private NetworkMessage _leaving;    // the message being sent; valid while _leftBytes > 0
+    private int _headerCount;                                // bytes of the next header collected so far
+    private int _leftBytes;                                  // unsent bytes of _leaving
     private long _sentBytes;
     private long _readBytes;
     private bool _isForeign;
@@ -47,7 +47,7 @@ internal sealed class MessageStream
         _header = new byte[requests is null ? RequestHeaderBytes : ResponseHeaderBytes];
     }
 
-    /// <summary>These bytes are on their way now.</summary>
+    /// <summary>Called when these bytes leave the sender.</summary>
     public void OnSent(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty && !_isForeign)
@@ -68,7 +68,7 @@ internal sealed class MessageStream
         }
     }
 
-    /// <summary>The receiver is about to be handed the next so many bytes.</summary>
+    /// <summary>Called just before the receiver gets the next <paramref name="count"/> bytes.</summary>
     public void OnRead(int count)
     {
         _readBytes += count;

@@ -3,15 +3,15 @@ using Testbed.Wire;
 
 namespace Testbed.Sim;
 
-/// <summary>One message of Kafka's protocol as it crosses a connection.</summary>
-/// <param name="Number">Counts the messages of a world from 1 on, in the order in which they set out.</param>
-/// <param name="From">Whose side sends it.</param>
-/// <param name="To">Whose side it is for.</param>
-/// <param name="Api">What is asked or answered.</param>
-/// <param name="Version">The request's version; an answer has that of its request.</param>
-/// <param name="CorrelationId">The client's number for the request and its answer.</param>
-/// <param name="SizeBytes">With the four bytes of its size.</param>
-/// <param name="RequestNumber">The request that this answers; 0: this is a request.</param>
+/// <summary>Describes a Kafka request or response on a simulated connection.</summary>
+/// <param name="Number">Numbers all messages of the simulation from 1, in send order.</param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Api">The API of the request or response.</param>
+/// <param name="Version">The API version. A response has the version of its request.</param>
+/// <param name="CorrelationId">The correlation id from the header.</param>
+/// <param name="SizeBytes">The size, including the four-byte size field.</param>
+/// <param name="RequestNumber">For a response, the Number of its request; 0 for a request.</param>
 public readonly record struct NetworkMessage(
     long Number,
     NodeId From,

@@ -5,14 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One direction of a connection, kernels and wire together. Bytes wait in the send queue, cross within a
-/// bounded window and are read at the far end:
+/// One direction of a simulated TCP connection, including both kernels' buffers:
 /// <code>
-///   SendQueue --transmit--> segments on their way --arrive--> arrived, unread --deliver--> sink
-///             |&lt;------------------ at most the window ------------------->|
+///   send queue --transmit--> segments in flight --arrive--> arrived, unread --deliver--> sink
+///              |&lt;----------------- at most the window ------------------>|
 /// </code>
-/// Nothing is lost in between: what a cut or a dead machine swallows is sent again, ever more rarely (RFC
-/// 6298), until it gets through or the connection is given up. Resets are the exception, as in TCP.
+/// Segments lost to a cut link or a powered-off machine are retransmitted with exponential backoff (RFC
+/// 6298), until they arrive or the connection times out. As in TCP, a reset is not retransmitted.
 /// </summary>
 internal sealed class Pipe : IWork
 {
@@ -22,18 +21,18 @@ internal sealed class Pipe : IWork
     private readonly Link _forward;
     private readonly Link _backward;
     private readonly TimedStream _chance;
-    private readonly ByteRing _bytes = new();       // arrived bytes first, then those of the data segments
+    private readonly ByteRing _bytes = new();       // arrived bytes, followed by bytes in flight
     private readonly Queue<Segment> _segments = [];
     private readonly int _windowBytes;
-    private readonly int _senderPowerCuts;          // as they were when the connection was opened
-    private int _unacknowledged;                    // read at the far end, but the way back is cut
-    private int _retransmits;                       // of the first segment
-    private Instant _blockedSince;                  // of the first segment; valid while _retransmits > 0
+    private readonly int _senderPowerCuts;          // the count when the connection was opened
+    private int _unacknowledged;                    // bytes read whose ACK is blocked by a cut reverse link
+    private int _retransmits;                       // failed attempts to deliver the first segment
+    private Instant _blockedSince;    // time of the first failed attempt; valid while _retransmits > 0
     private Instant _lastDue;
-    private bool _isTransmitting;                   // a transmit step is in the world's queue
-    private bool _isArriving;                       // an arrive step is in the world's queue
-    private bool _endsWhenEmpty;                    // the end follows the last byte of the send queue
-    private bool _isResetting;                      // a reset is among the segments
+    private bool _isTransmitting;                   // a Transmit event is scheduled
+    private bool _isArriving;                       // an Arrive event is scheduled
+    private bool _endsWhenEmpty;                    // send a FIN after the last queued byte
+    private bool _isResetting;                      // a reset is in flight
     private Instant _heldUntil;                     // nothing arrives earlier
 
     public Pipe(World world, Link forward, Link backward, TimedStream chance)
@@ -47,36 +46,38 @@ internal sealed class Pipe : IWork
         _windowBytes = (int)chance.Now.Between(options.WindowBytesMin, options.WindowBytesMax);
     }
 
-    /// <summary>Null once that side has closed or died.</summary>
+    /// <summary>The sending side; null after it has closed or crashed.</summary>
     public SimConnection? Sender { get; set; }
 
-    /// <summary>Null before the server has accepted and once that side has closed or died.</summary>
+    /// <summary>The receiving side; null before the server accepts, and after a close or crash.</summary>
     public SimConnection? Receiver { get; set; }
 
-    /// <summary>Who makes the receiving side when the first segment arrives; null on the way back.</summary>
+    /// <summary>
+    /// Creates the server's side when the first segment arrives; null for server-to-client pipes.
+    /// </summary>
     public Acceptance? Acceptance { get; set; }
 
-    /// <summary>Whatever is sent gets lost on the way; neither end is told.</summary>
+    /// <summary>If true, all segments are dropped and neither end is notified.</summary>
     public bool IsForgotten { get; set; }
 
-    /// <summary>The sending machine has lost power since, and knows nothing of the connection.</summary>
+    /// <summary>True if the sending machine has lost power since the connection was opened.</summary>
     public bool HasLostSender => _forward.From.PowerCuts != _senderPowerCuts;
 
     /// <summary>The other direction.</summary>
     public Pipe Reverse { get; set; } = null!;
 
-    /// <summary>The messages in the bytes; null when nobody wants to hear of them.</summary>
+    /// <summary>Finds the Kafka messages in the sent bytes; null if there are no message watchers.</summary>
     public MessageStream? Messages { get; init; }
 
     public SendQueue Unsent { get; } = new();
 
-    /// <summary>Names the connection: both directions have the same.</summary>
+    /// <summary>The connection's id, which both directions share.</summary>
     public required ulong Connection { get; init; }
 
     /// <summary>Bytes the receiver can read now.</summary>
     public int ArrivedBytes { get; private set; }
 
-    /// <summary>The sender has closed and all it had sent has arrived.</summary>
+    /// <summary>True when the sender has closed and all its bytes have arrived.</summary>
     public bool HasEnded { get; private set; }
 
     private int InFlightBytes => _bytes.Count + _unacknowledged;
@@ -96,23 +97,23 @@ internal sealed class Pipe : IWork
         }
     }
 
-    /// <summary>The current event reads or changes the connection.</summary>
+    /// <summary>Tells the search of event orders that the running event uses this connection.</summary>
     public void Touch() => _world.Touch(Connection);
 
-    /// <summary>The client's kernel tells the server's that the connection stands.</summary>
+    /// <summary>Sends the client's final ACK of the handshake.</summary>
     public void SendOpen() => Enqueue(SegmentKind.Open, 0);
 
-    /// <summary>The send queue has changed; what is in it leaves at the end of this turn.</summary>
+    /// <summary>Schedules a transmission after the send queue has changed.</summary>
     public void OnQueued() => ScheduleTransmit(_world.Now);
 
-    /// <summary>Sends what is left, then the end. Nothing may be added any more.</summary>
+    /// <summary>Sends the queued bytes and then a FIN. No bytes may be queued afterwards.</summary>
     public void EndWhenEmpty()
     {
         _endsWhenEmpty = true;
         ScheduleTransmit(_world.Now);
     }
 
-    /// <summary>Breaks the connection at the far end, after what is on its way.</summary>
+    /// <summary>Sends a reset, which arrives after the segments already in flight.</summary>
     public void SendReset()
     {
         if (!_isResetting)
@@ -123,8 +124,8 @@ internal sealed class Pipe : IWork
     }
 
     /// <summary>
-    /// The sender's machine lost power. Of what was on its way a part was on the wire and arrives; nothing is
-    /// sent again.
+    /// Called when the sending machine loses power. A random prefix of the segments was already on the wire
+    /// and still arrives. Nothing is retransmitted.
     /// </summary>
     public void OnSenderPowerCut()
     {
@@ -144,9 +145,7 @@ internal sealed class Pipe : IWork
         }
     }
 
-    /// <summary>
-    /// How much of what has arrived is handed over at once: sometimes all, sometimes a few bytes.
-    /// </summary>
+    /// <summary>Picks the size of the next read: all available bytes, or a random part of them.</summary>
     public int NextPiece(int countMax)
     {
         var draw = _chance.Now.Below(8);
@@ -159,18 +158,16 @@ internal sealed class Pipe : IWork
         return (int)(draw == 0 ? few : some);
     }
 
-    /// <summary>
-    /// True <paramref name="times"/> times out of <paramref name="outOf"/>, from this pipe's stream.
-    /// </summary>
+    /// <summary>Returns true with the given probability, using this pipe's random stream.</summary>
     public bool Chance(int times, int outOf) => _chance.Now.Chance(times, outOf);
 
-    /// <summary>Holds back what is on its way and all that follows, in order.</summary>
+    /// <summary>Delays the segments in flight and all later segments, keeping their order.</summary>
     public void Hold(Instant until) => _heldUntil = Instant.Max(_heldUntil, until);
 
-    /// <summary>The sender gave up: what has arrived can still be read, nothing else comes.</summary>
+    /// <summary>Drops the segments in flight. Bytes that have arrived can still be read.</summary>
     public void DropUnarrived() => DropUnarrived(ArrivedBytes);
 
-    /// <summary>The receiver reads.</summary>
+    /// <summary>Reads arrived bytes for the receiver, which frees space in the window.</summary>
     public void Take(Span<byte> into)
     {
         Invariant.Assert(into.Length <= ArrivedBytes);
@@ -241,7 +238,8 @@ internal sealed class Pipe : IWork
         }
         if (first.Kind == SegmentKind.Data && Receiver is null)
         {
-            // Nobody there knows the connection. The reset may get lost: this goes on until it was heard.
+            // The receiver no longer knows the connection and replies with a reset. The reset may be lost, so
+            // the sender retransmits until one arrives.
             Reverse.SendReset();
             SendAgainLater(first.Kind);
             return;
@@ -304,7 +302,9 @@ internal sealed class Pipe : IWork
         ScheduleArrival(_world.After(Math.Min(pauseTicks, options.RetransmitTicksMax)));
     }
 
-    /// <summary>The disk that failed may have been told to take its node with it.</summary>
+    /// <summary>
+    /// Resets the connection after a failed file read, unless the disk fault crashed the sender.
+    /// </summary>
     private void BreakUnlessDead()
     {
         if (Sender is not null)

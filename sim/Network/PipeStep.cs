@@ -1,6 +1,6 @@
 namespace Testbed.Sim;
 
-/// <summary>The steps of a <see cref="Pipe"/> that happen later, as tokens.</summary>
+/// <summary>The tokens of the events that a <see cref="Pipe"/> schedules.</summary>
 internal static class PipeStep
 {
     public const long Transmit = 0;

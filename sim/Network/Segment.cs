@@ -3,6 +3,6 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Something on its way, due at the other end of the pipe; <paramref name="Count"/> bytes when it is data.
+/// A TCP segment in flight, with its arrival time. A data segment carries <paramref name="Count"/> bytes.
 /// </summary>
 internal readonly record struct Segment(SegmentKind Kind, int Count, Instant Due);

@@ -1,18 +1,16 @@
 namespace Testbed.Sim;
 
-/// <summary>What travels through a pipe, in order.</summary>
+/// <summary>The kind of a simulated TCP segment.</summary>
 internal enum SegmentKind
 {
-    /// <summary>The third leg of the handshake: the server learns that the connection stands.</summary>
+    /// <summary>The final ACK of the handshake, which establishes the connection on the server.</summary>
     Open,
 
     Data,
 
-    /// <summary>The sender has sent all it had and closed.</summary>
+    /// <summary>FIN: the sender has sent all its bytes and closed.</summary>
     End,
 
-    /// <summary>
-    /// The connection is broken. Never sent twice: if it is lost, the other side stays half open.
-    /// </summary>
+    /// <summary>RST. It is never retransmitted, so losing it leaves the other side half-open.</summary>
     Reset,
 }

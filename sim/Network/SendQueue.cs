@@ -5,15 +5,15 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// What one side has been asked to send and has not sent yet. Owns one hold on each lease in it until its
-/// last byte has left.
+/// The unsent bytes of one side of a connection. Owns one reference to each leased buffer until the buffer's
+/// last byte is sent.
 /// </summary>
 internal sealed class SendQueue
 {
     private readonly Queue<Outgoing> _waiting = [];
-    private int _taken;    // bytes of the first item that have left already
+    private int _taken;    // bytes of the first item that were already sent
 
-    /// <summary>Sum of what is left of the items.</summary>
+    /// <summary>The total number of unsent bytes.</summary>
     public long Bytes { get; private set; }
 
     public void Add(in Outgoing item)
@@ -24,7 +24,8 @@ internal sealed class SendQueue
     }
 
     /// <summary>
-    /// Fills <paramref name="into"/>, no more than there is. False when a file cannot be read.
+    /// Dequeues bytes to fill <paramref name="into"/>, which must not exceed <see cref="Bytes"/>. Returns
+    /// false if a file cannot be read.
     /// </summary>
     public bool TryTake(Span<byte> into)
     {
@@ -50,7 +51,7 @@ internal sealed class SendQueue
         return true;
     }
 
-    /// <summary>Gives up on what is left and releases its leases.</summary>
+    /// <summary>Discards the unsent bytes and releases their leases.</summary>
     public void ReleaseAll()
     {
         foreach (var item in _waiting)
@@ -60,7 +61,9 @@ internal sealed class SendQueue
         Forget();
     }
 
-    /// <summary>The side that sent is dead: its leases died with its pool.</summary>
+    /// <summary>
+    /// Empties the queue without releasing leases. After a crash their buffer pool is gone too.
+    /// </summary>
     public void Forget()
     {
         _waiting.Clear();

@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The network as one incarnation has it: its listeners, its connections and those it is still opening. All
-/// of it is gone with the incarnation.
+/// One incarnation's access to the simulated network: its listeners, connections and pending handshakes. A
+/// crash drops them all.
 /// </summary>
 internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard shard) : INetwork
 {
@@ -51,7 +51,9 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
 
     public NetworkAddress NewClientAddress() => new(node.Host, node.TakeEphemeralPort());
 
-    /// <summary>The third leg of a handshake has arrived. False when nobody listens any more.</summary>
+    /// <summary>
+    /// Called when a handshake's final ACK arrives. Returns false if the port has no listener.
+    /// </summary>
     public bool TryAccept(Pipe incoming, int port, NetworkAddress client, NodeId clientNode)
     {
         network.World.Touch((ulong)node.Id.Value);
@@ -101,7 +103,7 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
         }
     }
 
-    /// <summary>Different leases that wait to be sent.</summary>
+    /// <summary>Counts the distinct leased buffers in all send queues.</summary>
     public int QueuedLeases()
     {
         var leases = new HashSet<Lease>();

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One side of a connection, as the engine holds it. Turns what the pipes bring into calls of the sink, each
-/// a unit of work of its own; OnClosed is the last.
+/// One side of a simulated TCP connection. Reports incoming data and state changes to its
+/// <see cref="IConnectionSink"/>, each in a separate unit of work. OnClosed is the last call.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -19,12 +19,12 @@ internal sealed class SimConnection : IConnection, IWork
     private readonly ShardNetwork _home;
     private readonly Pipe _outgoing;
     private readonly Pipe _incoming;
-    private IConnectionSink? _sink;      // null before the host has named it and after it was told the end
-    private IConnectionHost? _accepter;  // who names the sink; only until it has
+    private IConnectionSink? _sink;      // null before OnOpened returns it and after OnClosed
+    private IConnectionHost? _accepter;  // provides the sink; null once it has
     private ConnectionState _state;
     private CloseReason _reason;         // valid from Closing on
     private bool _isPaused;
-    private bool _isDelivering;          // a Deliver unit is in the world's queue
+    private bool _isDelivering;          // a Deliver event is scheduled
 
     public SimConnection(
         ShardNetwork home, Pipe outgoing, Pipe incoming, NetworkAddress remote, NodeId remoteNode)
@@ -118,7 +118,7 @@ internal sealed class SimConnection : IConnection, IWork
         _incoming.Receiver = null;
         if (_incoming.ArrivedBytes > 0)
         {
-            // Closing with unread bytes resets, and bytes on their way may be lost with it (RFC 2525, 2.17).
+            // Closing with unread bytes sends a reset, and bytes in flight may be lost (RFC 2525, 2.17).
             _outgoing.Unsent.ReleaseAll();
             SendResetPerhapsAtOnce();
         }
@@ -159,7 +159,7 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     /// <summary>
-    /// The host is asked for a sink in a unit of work of its own; what arrives meanwhile waits.
+    /// Schedules the call that asks the host for a sink. Data that arrives meanwhile is buffered.
     /// </summary>
     public void AcceptBy(IConnectionHost host)
     {
@@ -167,7 +167,7 @@ internal sealed class SimConnection : IConnection, IWork
         Schedule(ConnectionStep.Accept);
     }
 
-    /// <summary>The host has named the sink.</summary>
+    /// <summary>Attaches the sink and starts delivering to it.</summary>
     public void BecomeHeard(IConnectionSink sink)
     {
         _sink = sink;
@@ -175,7 +175,9 @@ internal sealed class SimConnection : IConnection, IWork
         OnReadable();
     }
 
-    /// <summary>Bytes or the end of the stream may be read, if the owner wants to.</summary>
+    /// <summary>
+    /// Schedules the delivery of arrived bytes or of the end of stream, unless reading is paused.
+    /// </summary>
     public void OnReadable()
     {
         var canRead = _incoming.ArrivedBytes > 0 || _incoming.HasEnded;
@@ -186,7 +188,7 @@ internal sealed class SimConnection : IConnection, IWork
         }
     }
 
-    /// <summary>The send queue has become empty.</summary>
+    /// <summary>Called when the send queue becomes empty.</summary>
     public void OnAllLeft()
     {
         if (_state == ConnectionState.Open)
@@ -196,9 +198,7 @@ internal sealed class SimConnection : IConnection, IWork
         LeaveWhenDone();
     }
 
-    /// <summary>
-    /// The connection is over without this side's doing; nothing more of it is sent or read here.
-    /// </summary>
+    /// <summary>Ends this side because of the peer or the network. Nothing more is sent or read.</summary>
     public void Break(CloseReason reason)
     {
         _incoming.Receiver = null;
@@ -210,7 +210,7 @@ internal sealed class SimConnection : IConnection, IWork
         LeaveWhenDone();
     }
 
-    /// <summary>Breaks both ends at once.</summary>
+    /// <summary>Resets both ends at once.</summary>
     public void BreakBoth()
     {
         var peer = _outgoing.Receiver;
@@ -222,10 +222,10 @@ internal sealed class SimConnection : IConnection, IWork
 
     public bool IsForgotten => _outgoing.IsForgotten;
 
-    /// <summary>Only this end still believes in it.</summary>
+    /// <summary>True if the peer has lost power, so that only this side still knows the connection.</summary>
     public bool IsHalfOpen => _incoming.HasLostSender;
 
-    /// <summary>What is on the way knows the connection no longer, in either direction.</summary>
+    /// <summary>Makes the network silently drop this connection's traffic in both directions.</summary>
     public void BecomeForgotten()
     {
         _outgoing.IsForgotten = true;
@@ -233,7 +233,8 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     /// <summary>
-    /// The incarnation is dead: the kernel, if it lives, tells the peer; nobody tells the sink.
+    /// Called when the node crashes. The kernel notifies the peer, unless the machine lost power. The sink is
+    /// not called.
     /// </summary>
     public void Die(CrashKind kind)
     {
@@ -322,7 +323,8 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     /// <summary>
-    /// A closed connection stays known while its last bytes are leaving: a crash must stop them.
+    /// Unregisters a closed connection only after its last bytes are sent, because a crash must be able to
+    /// stop them.
     /// </summary>
     private void LeaveWhenDone()
     {

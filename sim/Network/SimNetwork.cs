@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// The network of a world: hosts by name and a directed link for each pair of nodes. What a fault does to the
-/// network it does here. Traffic itself is the business of <see cref="Pipe"/>.
+/// The simulated network: host names and a directed link for each pair of nodes. Network faults act through
+/// this class. <see cref="Pipe"/> carries the traffic.
 /// </summary>
 public sealed class SimNetwork
 {
@@ -17,7 +17,7 @@ public sealed class SimNetwork
 
     private byte[] _scratch = [];
     private long _messageCount;
-    private Pipe? _sending;    // while watchers hear of its messages
+    private Pipe? _sending;    // set only while message watchers are called for this pipe
 
     internal SimNetwork(World world) => _world = world;
 
@@ -25,28 +25,30 @@ public sealed class SimNetwork
 
     internal NetworkOptions Options => _world.Options.Network;
 
-    /// <summary>Nothing gets from one node to the other any more. The other way is not touched.</summary>
+    /// <summary>
+    /// Drops all traffic from one node to the other. The opposite direction is not affected.
+    /// </summary>
     public void Cut(NodeId from, NodeId to) => LinkOf(from, to).Cuts++;
 
     /// <summary>
-    /// Undoes one <see cref="Cut"/>. What was sent meanwhile arrives when it is next sent again, in order.
+    /// Undoes one <see cref="Cut"/>. Data sent meanwhile arrives in order with the next retransmission.
     /// </summary>
     public void Heal(NodeId from, NodeId to) => LinkOf(from, to).Heal();
 
     public bool IsCut(NodeId from, NodeId to) => LinkOf(from, to).IsCut;
 
-    /// <summary>When the one last got anything from the other.</summary>
+    /// <summary>Returns when <paramref name="to"/> last received data from <paramref name="from"/>.</summary>
     public Instant ReachedAt(NodeId to, NodeId from) => LinkOf(from, to).ReachedAt;
 
     /// <summary>
-    /// A machine has lost power to which <paramref name="node"/> still believes to be connected. It finds out
-    /// when it sends something, or by waiting for an answer in vain.
+    /// Whether <paramref name="node"/> still has a connection to a machine that has lost power. The node
+    /// notices only when it sends data or a request times out.
     /// </summary>
     public bool HasHalfOpen(NodeId node) =>
         (_world.Node(node).Shard?.Network as ShardNetwork)?.HasHalfOpen() == true;
 
     /// <summary>
-    /// Undoes all cuts and stalls. Connections that were forgotten on the way break: it tells so again.
+    /// Undoes all cuts and stalls, and resets the connections silenced by <see cref="ForgetConnections"/>.
     /// </summary>
     public void HealAll()
     {
@@ -62,8 +64,8 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// Cuts what some nodes send all others, and with <paramref name="isBothWays"/> what these send them.
-    /// Returns the links, for <see cref="Heal(IReadOnlyList{Link})"/>.
+    /// Cuts the links from the given nodes to all others, and with <paramref name="isBothWays"/> also the
+    /// reverse links. Returns the links for <see cref="Heal(IReadOnlyList{Link})"/>.
     /// </summary>
     internal IReadOnlyList<Link> CutOff(IReadOnlyList<int> side, bool isBothWays)
     {
@@ -93,8 +95,8 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// Holds back all that goes from one node to the other until <paramref name="until"/>, in order, or for
-    /// as long as it is held back already.
+    /// Delays all traffic from one node to the other until <paramref name="until"/>, keeping its order. Never
+    /// shortens an existing stall.
     /// </summary>
     public void Stall(NodeId from, NodeId to, Instant until)
     {
@@ -103,8 +105,8 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// Holds back a message that is being sent, with all that follows it on its connection. Only for an <see
-    /// cref="IMessageWatcher"/> that is told of the message. Other connections between the two nodes go on.
+    /// Delays the message being sent and all later traffic on its connection, but not other connections. May
+    /// be called only from <see cref="IMessageWatcher.OnSent"/>.
     /// </summary>
     public void HoldSending(Instant until)
     {
@@ -112,10 +114,10 @@ public sealed class SimNetwork
         _sending.Hold(until);
     }
 
-    /// <summary>Makes a link slower or faster than its neighbours. Order within a connection stays.</summary>
+    /// <summary>Overrides the latency of one link. Each connection keeps its order.</summary>
     public void SetDelay(NodeId from, NodeId to, Delay delay) => LinkOf(from, to).Delay = delay;
 
-    /// <summary>Breaks all connections between two nodes, at both ends, and tells how many.</summary>
+    /// <summary>Resets all connections between two nodes at both ends, and returns their count.</summary>
     public int ResetConnections(NodeId one, NodeId other)
     {
         var shard = _world.Node(one).Shard;
@@ -123,7 +125,7 @@ public sealed class SimNetwork
     }
 
     /// <summary>
-    /// Has all connections between two nodes get nothing across any more, without either end being told.
+    /// Makes the existing connections between two nodes silently drop all traffic, and returns their count.
     /// </summary>
     public int ForgetConnections(NodeId one, NodeId other)
     {
@@ -131,7 +133,7 @@ public sealed class SimNetwork
         return shard is null ? 0 : ((ShardNetwork)shard.Network).ForgetConnections(other);
     }
 
-    /// <summary>Room for bytes on their way from one place to another, valid until the next call.</summary>
+    /// <summary>Returns a temporary buffer that is valid until the next call.</summary>
     internal Span<byte> Scratch(int count)
     {
         if (_scratch.Length < count)
@@ -143,7 +145,7 @@ public sealed class SimNetwork
 
     internal long NextMessageNumber() => ++_messageCount;
 
-    /// <summary>These bytes have left, and none of them has arrived.</summary>
+    /// <summary>Called by a pipe after it sends these bytes and before any of them arrives.</summary>
     internal void OnSending(Pipe pipe, ReadOnlySpan<byte> bytes)
     {
         _sending = pipe;

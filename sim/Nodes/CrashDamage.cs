@@ -1,14 +1,14 @@
 namespace Testbed.Sim;
 
-/// <summary>What a power cut does to unsynced data for certain; the rest is drawn.</summary>
+/// <summary>Forces one kind of damage to unsynced data in a power cut. All other damage is random.</summary>
 public enum CrashDamage
 {
-    /// <summary>Nothing is certain.</summary>
+    /// <summary>All damage is random.</summary>
     Drawn,
 
-    /// <summary>The last sector of every file with unsynced bytes holds anything.</summary>
+    /// <summary>The last sector of every file with unsynced bytes holds garbage.</summary>
     TornSectors,
 
-    /// <summary>No unsynced name survives.</summary>
+    /// <summary>All unsynced changes of directory entries are lost.</summary>
     LostNames,
 }

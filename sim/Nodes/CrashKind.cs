@@ -1,16 +1,14 @@
 namespace Testbed.Sim;
 
-/// <summary>How much a crash takes with it.</summary>
+/// <summary>Whether a crash hits only the process or the whole machine.</summary>
 public enum CrashKind
 {
-    /// <summary>
-    /// The process dies, the machine lives: what was written stays, and its kernel closes the connections.
-    /// </summary>
+    /// <summary>Only the process dies. Its writes survive, and the kernel closes its connections.</summary>
     Process,
 
     /// <summary>
-    /// The machine dies: what was not synced may be lost or torn, and peers hear nothing until they send to
-    /// it after it is back.
+    /// The machine loses power. Unsynced data may be lost or torn. Peers get no reset until they send to the
+    /// restarted machine.
     /// </summary>
     PowerCut,
 }

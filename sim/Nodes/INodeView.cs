@@ -3,23 +3,21 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>
-/// What a running program shows of its state to people and to oracles. Looking changes nothing.
-/// </summary>
+/// <summary>A read-only view of a running node's state, for oracles and recordings.</summary>
 public interface INodeView
 {
-    /// <summary>What it is in its cluster, for people: broker, controller or both.</summary>
+    /// <summary>The node's roles as display text: broker, controller or both.</summary>
     string Role { get; }
 
-    /// <summary>All partitions the node has, in order of name and index.</summary>
+    /// <summary>The node's replicas, ordered by topic name and partition index.</summary>
     IEnumerable<PartitionView> Partitions { get; }
 
-    /// <summary>Null when the node does not have it.</summary>
+    /// <summary>Returns null if the node has no replica of the partition.</summary>
     PartitionView? Find(TopicPartition partition);
 
-    /// <summary>How far the node has heard of what the controllers have decided.</summary>
+    /// <summary>The offset up to which the node has applied the metadata log.</summary>
     Offset MetadataEnd { get; }
 
-    /// <summary>Whether the topic is there, as far as the node has heard.</summary>
+    /// <summary>Whether the topic exists in the node's metadata image.</summary>
     bool Knows(Uuid topic);
 }

@@ -2,21 +2,21 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim;
 
-/// <summary>What one node of a world is like, where it differs from its neighbours.</summary>
+/// <summary>The options of one simulated machine.</summary>
 public sealed record NodeOptions
 {
-    /// <summary>Its host name; n and its id when empty.</summary>
+    /// <summary>The host name. If empty, it is "n" followed by the node id.</summary>
     public string Host { get; init; } = "";
 
-    /// <summary>Its log directories by name, at least one.</summary>
+    /// <summary>The names of the log directories; at least one.</summary>
     public IReadOnlyList<string> DiskNames { get; init; } = ["data"];
 
-    /// <summary>Its file systems take names that differ only in case for one name.</summary>
+    /// <summary>Whether the file systems are case-insensitive.</summary>
     public bool IgnoresCase { get; init; }
 
-    /// <summary>How far its date is off, in milliseconds; drawn when null.</summary>
+    /// <summary>The error of the wall clock, in milliseconds; random if null.</summary>
     public long? WallOffsetMs { get; init; }
 
-    /// <summary>How much its clock runs too fast, in parts per million; drawn when null.</summary>
+    /// <summary>How much too fast the clock runs, in parts per million; random if null.</summary>
     public long? DriftPpm { get; init; }
 }

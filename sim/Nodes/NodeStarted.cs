@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A fresh incarnation of the node begins, the first being number 1.</summary>
+/// <summary>Trace event: a node's process started. Incarnations are numbered from 1.</summary>
 public readonly record struct NodeStarted(int Incarnation) : ITraceEvent
 {
     public string Name => "node-started";

@@ -3,17 +3,17 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One replica of a partition as its node sees it at this moment. Offsets are exclusive ends but for
-/// <paramref name="Start"/>, the first one that can be read.
+/// The current state of one replica, as its node sees it. All offsets except <paramref name="Start"/> are
+/// exclusive.
 /// </summary>
-/// <param name="Partition">Which one.</param>
+/// <param name="Partition">The topic and partition.</param>
 /// <param name="Role">leader, follower or offline.</param>
 /// <param name="Epoch">The leader epoch that the node knows.</param>
-/// <param name="InSync">Ids of the replicas in sync, ascending, with commas in between.</param>
-/// <param name="Start">First offset of the log.</param>
-/// <param name="LastStable">Readers of committed records read up to here.</param>
+/// <param name="InSync">The ISR as comma-separated ids in ascending order.</param>
+/// <param name="Start">The log start offset.</param>
+/// <param name="LastStable">The last stable offset, up to which read_committed consumers read.</param>
 /// <param name="HighWatermark">Consumers read up to here.</param>
-/// <param name="End">The next offset to be given.</param>
+/// <param name="End">The log end offset.</param>
 public readonly record struct PartitionView(
     TopicPartition Partition,
     string Role,

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A machine with a process on it: what outlives the process (disks, host name, date) and at most one live
-/// incarnation.
+/// A simulated machine. Holds the state that outlives a process (disks, host name, wall clock) and at most
+/// one running incarnation of the process.
 /// </summary>
 public sealed class SimNode : IWork
 {
@@ -21,7 +21,7 @@ public sealed class SimNode : IWork
     private int _portsTaken;
     private long _wallOffsetMsMax = long.MinValue;
     private long _wallOffsetMsMin = long.MaxValue;
-    private long _startKey = -1;    // when it was started last; never twice the same
+    private long _startKey = -1;    // time of the last start, made unique; seeds the random streams
 
     internal SimNode(World world, NodeId id, Action<IShard> boot, NodeOptions options)
     {
@@ -46,31 +46,29 @@ public sealed class SimNode : IWork
 
     public string Host { get; }
 
-    /// <summary>What a machine is called that is given no name.</summary>
+    /// <summary>Returns the default host name.</summary>
     internal static string HostOf(NodeId id) => $"n{id}";
 
-    /// <summary>One per log directory. They keep their contents from one incarnation to the next.</summary>
+    /// <summary>One disk per log directory. Disks keep their contents across restarts.</summary>
     public IReadOnlyList<SimDisk> Disks => _disks;
 
     /// <summary>The live incarnation; null while the node is down.</summary>
     public SimShard? Shard { get; private set; }
 
-    /// <summary>
-    /// What the running program shows of its state; null when it shows nothing or is down.
-    /// </summary>
+    /// <summary>A view of the running program's state; null if it offers none or is down.</summary>
     public INodeView? View { get; set; }
 
     /// <summary>How many incarnations there have been.</summary>
     public int Incarnation { get; private set; }
 
     /// <summary>
-    /// False from a power cut to the next start: then nothing answers on the network, not even a refusal.
+    /// False from a power cut until the next start. Meanwhile the machine sends nothing, not even a
+    /// connection refusal.
     /// </summary>
     public bool IsMachineUp { get; private set; } = true;
 
     /// <summary>
-    /// How far the date is off, in milliseconds. Setting it makes the date jump; the monotonic clock does
-    /// not.
+    /// The error of the wall clock, in milliseconds. Setting it does not affect the monotonic clock.
     /// </summary>
     public long WallOffsetMs
     {
@@ -83,30 +81,28 @@ public sealed class SimNode : IWork
         }
     }
 
-    /// <summary>The date on this machine, in milliseconds since 1970.</summary>
+    /// <summary>The machine's wall clock, in milliseconds since 1970.</summary>
     public long WallMs =>
         _world.Options.StartWallMs + WallOffsetMs + _dateClock.LocalAt(_world.Now).Ticks / Instant.TicksPerMs;
 
-    /// <summary>It does nothing before, or did nothing until then; 0 when it was never paused.</summary>
+    /// <summary>The end of the process's current or last pause; 0 if it was never paused.</summary>
     public Instant PausedUntil => Shard?.PausedUntil ?? default;
 
     internal bool IsPaused => PausedUntil > _world.Now;
 
-    /// <summary>Faults that have it refuse new connections; none when 0.</summary>
+    /// <summary>The number of active faults that make the node refuse new connections.</summary>
     public int ConnectRefusals { get; set; }
 
-    /// <summary>The latest date that this machine can have shown so far.</summary>
+    /// <summary>An upper bound of all times that the wall clock has shown so far.</summary>
     public long WallMsMax => WallMs - WallOffsetMs + _wallOffsetMsMax;
 
-    /// <summary>The earliest date that it can have shown by its clock of now.</summary>
+    /// <summary>The time that the wall clock would show now with the lowest offset it has ever had.</summary>
     public long WallMsMin => WallMs - WallOffsetMs + _wallOffsetMsMin;
 
-    /// <summary>
-    /// Times the machine lost power: what its kernel knew of connections is gone with each.
-    /// </summary>
+    /// <summary>The number of power cuts. Each makes the kernel forget all connections.</summary>
     internal int PowerCuts { get; private set; }
 
-    /// <summary>The boot of an incarnation; the token is its number.</summary>
+    /// <summary>Boots an incarnation. The token is the incarnation's number.</summary>
     public void Run(long token)
     {
         Invariant.Assert(Shard is not null && Shard.Incarnation == token);
@@ -141,7 +137,7 @@ public sealed class SimNode : IWork
     }
 
     /// <summary>
-    /// The process does nothing until then; what it would have done meanwhile it does at once, in order.
+    /// Pauses the process. Work that becomes due meanwhile runs in order when the pause ends.
     /// </summary>
     internal void Pause(Instant until)
     {

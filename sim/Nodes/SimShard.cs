@@ -5,13 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One incarnation of a node: the outside world as the engine sees it. A crash makes it a husk: its units of
-/// work are dropped, it refuses and counts every further effect, and it holds on to nothing that the engine
-/// made.
+/// The simulated clock, network and disks that one incarnation of a node runs on. After a crash the shard
+/// drops its pending work, ignores and counts further calls, and keeps no reference to engine objects.
 /// </summary>
 /// <remarks>
-/// Random streams are keyed by (seed, node, time of start, use): a restarted node draws other numbers than
-/// before, as it must where the numbers are ids, and the same ones whatever happened to it earlier.
+/// Random streams are keyed by (seed, node, start time, use). A restarted node therefore gets new numbers,
+/// which random ids require. The numbers do not depend on the node's earlier history.
 /// </remarks>
 public sealed class SimShard : IShard
 {
@@ -23,7 +22,7 @@ public sealed class SimShard : IShard
     private readonly ShardNetwork _network;
     private readonly long _startKey;
     private readonly TimedStream _postDelay;
-    private Instant _lastPostDue;    // posts keep their order: none is due before this
+    private Instant _lastPostDue;    // no later post is due before this, so posts keep their order
 
     internal SimShard(World world, SimNode node, NodeClock clock, int incarnation, long startKey)
     {
@@ -45,7 +44,7 @@ public sealed class SimShard : IShard
 
     public ShardId Id { get; }
 
-    /// <summary>Counted from 1.</summary>
+    /// <summary>The number of this start of the node, counted from 1.</summary>
     public int Incarnation { get; }
 
     public bool IsAlive { get; private set; } = true;
@@ -66,7 +65,7 @@ public sealed class SimShard : IShard
 
     internal World World { get; }
 
-    /// <summary>Nothing of this shard happens before.</summary>
+    /// <summary>No work of this shard runs before this time.</summary>
     internal Instant PausedUntil { get; set; }
 
     public Prng Random(string use)
@@ -109,11 +108,11 @@ public sealed class SimShard : IShard
 
     public bool Cancel(TimerId timer) => MayAct() && World.Remove(new HeapHandle(timer.Slot, timer.Version));
 
-    /// <summary>The world's time for one of this shard's deadlines.</summary>
+    /// <summary>Converts a time of this shard's clock to simulation time.</summary>
     internal Instant WorldTimeOf(Instant local) => _clock.WorldAt(local);
 
     /// <summary>
-    /// Asked before every effect: false, and the refusal counted, once the incarnation is dead.
+    /// Checked before every side effect. After a crash it counts the attempt and returns false.
     /// </summary>
     internal bool MayAct()
     {
@@ -126,7 +125,9 @@ public sealed class SimShard : IShard
 
     internal int LeakedLeases() => _buffers.OutstandingCount - _network.QueuedLeases();
 
-    /// <summary>Lets go of everything, runs nothing. Returns the number of dropped units of work.</summary>
+    /// <summary>
+    /// Crashes the shard without running engine code. Returns the count of dropped units of work.
+    /// </summary>
     internal int Die(CrashKind kind)
     {
         Invariant.Assert(IsAlive);

@@ -2,7 +2,9 @@ using System.Text.Json.Serialization;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>A client machine and what it does until the plan's duration is over.</summary>
+/// <summary>
+/// Describes a simulated client machine and the workload that it runs for the plan's duration.
+/// </summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(ProducerPlan), "producer")]
 [JsonDerivedType(typeof(KeyedProducerPlan), "keyed-producer")]
@@ -17,7 +19,7 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
 public abstract record ClientPlan
 {
-    /// <summary>101 and up.</summary>
+    /// <summary>The client's node id, from 101 to 1000.</summary>
     [JsonPropertyOrder(-1)]
     public required int Id { get; init; }
 

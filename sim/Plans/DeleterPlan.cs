@@ -1,6 +1,6 @@
 namespace Testbed.Sim.Plans;
 
-/// <summary>Deletes the oldest records of a topic's partitions now and then (DeleteRecords).</summary>
+/// <summary>A client that repeatedly deletes the oldest records of a topic (DeleteRecords).</summary>
 public sealed record DeleterPlan : ClientPlan
 {
     /// <summary>Longest pause between two deletions.</summary>

@@ -8,7 +8,8 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// What the parameters of a fault must keep to, by their names, which mean the same everywhere.
+/// Validates the parameters of a fault. The rules go by parameter name, because a name means the same in
+/// every kind of fault.
 /// </summary>
 internal static class FaultCheck
 {
@@ -17,7 +18,10 @@ internal static class FaultCheck
 
     private static ImmutableArray<string> Signed { get; } = ["offsetMs", "byMs", "msPerSecond"];
 
-    /// <summary>Only nodes have disks, settings and a clean stop.</summary>
+    /// <summary>
+    /// A fault with one of these parameters cannot target a client, because only cluster nodes have disks,
+    /// settings and a clean shutdown.
+    /// </summary>
     private static ImmutableArray<string> OfNodes { get; } =
         ["disk", "suffix", "settings", "stopMs", "brokers"];
 
@@ -69,7 +73,7 @@ internal static class FaultCheck
         return null;
     }
 
-    /// <summary>The number that a field is, or those of a list.</summary>
+    /// <summary>Parses a field's value as a number or a list of numbers.</summary>
     private static IEnumerable<long> Numbers(string value)
     {
         foreach (var text in value.Trim('[', ']').Split(',', StringSplitOptions.TrimEntries))
@@ -82,7 +86,7 @@ internal static class FaultCheck
         }
     }
 
-    /// <summary>A fault that nobody would feel is a mistake.</summary>
+    /// <summary>Returns an error text if the fault could have no effect, otherwise null.</summary>
     private static string? IdlenessOf(Plan plan, Fault fault)
     {
         var side = fault switch

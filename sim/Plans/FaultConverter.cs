@@ -6,7 +6,7 @@ using Testbed.Sim.Faults;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>A fault as an object that begins with its kind.</summary>
+/// <summary>Converts a fault to and from a JSON object whose "kind" property selects the type.</summary>
 internal sealed class FaultConverter : JsonConverter<Fault>
 {
     public const string Kind = "kind";

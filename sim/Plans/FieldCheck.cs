@@ -9,18 +9,18 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Finds what the serializer refuses in a plan and says it in the plan's own words: where it is, and what is
-/// allowed there. The serializer decides; this only explains, so it may miss something.
+/// Explains why the JSON serializer rejected a plan: which field is wrong and which values are allowed. It
+/// runs only after a rejection and may fail to find the cause.
 /// </summary>
-/// <param name="options">Those that the plan was read with.</param>
+/// <param name="options">The options that the plan was read with.</param>
 internal sealed class FieldCheck(JsonSerializerOptions options)
 {
     private readonly List<string> _steps = [];
 
-    /// <summary>Names and positions that lead from the plan to the first mistake.</summary>
+    /// <summary>The path from the root to the first error, as property names and list indexes.</summary>
     public IReadOnlyList<string> Steps => _steps;
 
-    /// <summary>The first mistake; null when none is found.</summary>
+    /// <summary>Describes the first error; null if none is found.</summary>
     public string? Find(JsonNode? value, Type type) => value switch
     {
         JsonObject fields when IsObject(type) => InObject(fields, type),
@@ -31,7 +31,7 @@ internal sealed class FieldCheck(JsonSerializerOptions options)
         _ => ProblemOf(value, type),
     };
 
-    /// <summary>Elements of a list or a dictionary, whose type is the last argument of theirs.</summary>
+    /// <summary>Checks the elements of a list or dictionary against its last generic type argument.</summary>
     private string? FindIn(IEnumerable<KeyValuePair<string, JsonNode?>> items, Type type)
     {
         foreach (var (step, item) in items)
@@ -44,7 +44,7 @@ internal sealed class FieldCheck(JsonSerializerOptions options)
         return null;
     }
 
-    /// <summary>The steps stay where the mistake is.</summary>
+    /// <summary>Checks a child value. After an error, <see cref="Steps"/> keeps the path to it.</summary>
     private string? FindAt(string step, JsonNode? value, Type type)
     {
         _steps.Add(step);
@@ -85,7 +85,9 @@ internal sealed class FieldCheck(JsonSerializerOptions options)
         return missing is null ? null : $"has no {missing.Name}, which it needs";
     }
 
-    /// <summary>What an object may be, by its kind; nothing where it is one thing.</summary>
+    /// <summary>
+    /// Returns the derived types by their "kind" value; empty if the type is not polymorphic.
+    /// </summary>
     private SortedDictionary<string, Type> KindsOf(Type type)
     {
         IEnumerable<KeyValuePair<string, Type>> kinds = type == typeof(Fault)

@@ -4,8 +4,8 @@ using Testbed.Client;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Reads a topic as a member of a consumer group. It leaves and joins again, and at times it is too slow to
-/// stay.
+/// A client that reads a topic as a member of a consumer group. It repeatedly leaves and rejoins, and
+/// sometimes exceeds its poll interval.
 /// </summary>
 public sealed record GroupMemberPlan : ClientPlan
 {
@@ -15,41 +15,47 @@ public sealed record GroupMemberPlan : ClientPlan
     public required string Group { get; init; }
 
     /// <summary>
-    /// Another topic that it subscribes to, which may come and go. What it reads there is not judged.
+    /// A second subscribed topic, which may be deleted and recreated. Its records are not checked.
     /// </summary>
     public string? Besides { get; init; }
 
     /// <summary>
-    /// group.instance.id; null for a new member each time. Two that have the same one fence each other,
-    /// as long as clients work.
+    /// The group.instance.id; null for a dynamic member. Two members with the same id fence each other until
+    /// the plan's duration is over.
     /// </summary>
     public string? Instance { get; init; }
 
-    /// <summary>Two members of different ones convert the group.</summary>
+    /// <summary>
+    /// The group protocol. Members with different protocols make the coordinator convert the group.
+    /// </summary>
     [JsonConverter(typeof(KebabCase<GroupProtocol>))]
     public GroupProtocol Protocol { get; init; }
 
     /// <summary>
-    /// Whether it keeps what it has while partitions are shared anew (KIP-429); it always does where the
-    /// coordinator assigns.
+    /// Whether the member keeps its partitions during a rebalance (KIP-429). With the consumer protocol it
+    /// always does.
     /// </summary>
     public bool IsCooperative { get; init; }
 
-    /// <summary>At least what the brokers take: 6,000 unless they are set otherwise.</summary>
+    /// <summary>
+    /// Must be at least the brokers' group.min.session.timeout.ms, which defaults to 6,000.
+    /// </summary>
     public int SessionTimeoutMs { get; init; } = 6_000;
 
-    /// <summary>Longest time in the group at a stretch, and away from it.</summary>
+    /// <summary>The longest time before the member leaves the group, and before it rejoins.</summary>
     public long StayMsMax { get; init; } = 10_000;
 
-    /// <summary>After one poll in so many it is away for longer than it may be; never when 0.</summary>
+    /// <summary>
+    /// After a poll, the member exceeds its poll interval with a chance of 1 in N; 0: never.
+    /// </summary>
     public int SlowOneIn { get; init; }
 
     /// <summary>
-    /// Longest time in milliseconds that it takes to process the records of a poll, or to give partitions up.
-    /// Twice as long must be within its poll interval of 4,000 ms, so that it stays in the group.
+    /// The longest time that the member takes to process a poll or a revocation. Twice this time must fit
+    /// into the poll interval of 4,000 ms, so that the member stays in the group.
     /// </summary>
     public int BusyMsMax { get; init; }
 
-    /// <summary>After one poll in so many it commits.</summary>
+    /// <summary>After a poll, the member commits with a chance of 1 in N.</summary>
     public int CommitsOneIn { get; init; } = 3;
 }

@@ -5,9 +5,9 @@ using System.Text.Json.Serialization;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Values of an enumeration by name, as plans have them: power-cut. Named at the property, not in the
-/// options: equal options share what the serializer has learned of types, and only without converters are
-/// they equal.
+/// Converts enum values to and from kebab-case names such as power-cut. Apply it by attribute, not in the
+/// serializer options. Only equal options share cached type metadata, and converter instances make options
+/// unequal.
 /// </summary>
 internal sealed class KebabCase<T>() : JsonStringEnumConverter<T>(
     JsonNamingPolicy.KebabCaseLower, allowIntegerValues: false)

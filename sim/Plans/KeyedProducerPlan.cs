@@ -1,13 +1,10 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Writes new values of its own keys into a compacted topic of one partition, and deletes some.
+/// A client that writes values and tombstones for its own keys to a compacted topic with one partition.
 /// </summary>
 public sealed record KeyedProducerPlan : ProducerPlan
 {
-    /// <summary>
-    /// After so many records one of its keys has got its last value, and another takes its place; never when
-    /// 0.
-    /// </summary>
+    /// <summary>Every N records, the producer stops writing one key and starts a new key; 0: never.</summary>
     public int RecordsPerKey { get; init; }
 }

@@ -1,7 +1,7 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Moves the replicas of a topic between the log directories of their brokers (AlterReplicaLogDirs), and
-/// changes its mind at times.
+/// A client that moves a topic's replicas between the log directories of their brokers (AlterReplicaLogDirs).
+/// It sometimes redirects a move in progress.
 /// </summary>
 public sealed record MoverPlan : OperatorPlan;

@@ -7,10 +7,10 @@ namespace Testbed.Sim.Plans;
 /// <summary>One machine of the cluster with a Testbed node on it.</summary>
 public sealed record NodePlan
 {
-    /// <summary>1 to 100; clients have higher ones.</summary>
+    /// <summary>The node id, from 1 to 100. Clients have higher ids.</summary>
     public required int Id { get; init; }
 
-    /// <summary>broker, controller or both.</summary>
+    /// <summary>The process.roles: broker, controller or both.</summary>
     public IReadOnlyList<string> Roles { get; init; } = ["broker", "controller"];
 
     internal bool IsBroker => Roles.Contains("broker");
@@ -20,13 +20,13 @@ public sealed record NodePlan
     /// <summary>Log directories, each on a disk of its own.</summary>
     public IReadOnlyList<string> Disks { get; init; } = ["data"];
 
-    /// <summary>What its server.properties says besides its id, listeners and directories.</summary>
+    /// <summary>The entries of server.properties other than the id, listeners and log directories.</summary>
     public ImmutableSortedDictionary<string, string> Settings { get; init; } =
         ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <summary>How far its date is off.</summary>
+    /// <summary>The error of the machine's wall clock.</summary>
     public long WallOffsetMs { get; init; }
 
-    /// <summary>How much its clock runs too fast, in parts per million.</summary>
+    /// <summary>How much too fast the machine's clock runs, in parts per million.</summary>
     public long DriftPpm { get; init; }
 }

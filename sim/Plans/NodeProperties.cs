@@ -5,21 +5,21 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>The server.properties of a simulated node.</summary>
+/// <summary>Builds the server.properties of a simulated node.</summary>
 internal static class NodeProperties
 {
-    /// <summary>Where clients connect.</summary>
+    /// <summary>The port of the client listener.</summary>
     public const int Port = 9092;
 
-    /// <summary>Of every simulated cluster.</summary>
+    /// <summary>The id of every simulated cluster.</summary>
     public const string ClusterId = "simulated";
 
-    /// <summary>Where nodes of a cluster reach its controllers.</summary>
+    /// <summary>The port of the controller listener.</summary>
     public const int ControllerPort = 9093;
 
-    /// <param name="plan">Who else is there.</param>
-    /// <param name="node">Its id, roles and disks.</param>
-    /// <param name="settings">All else that the file says.</param>
+    /// <param name="plan">The plan, which lists the other nodes.</param>
+    /// <param name="node">The node's id, roles and disks.</param>
+    /// <param name="settings">All other entries of server.properties.</param>
     public static SettingsReading Read(
         Plan plan, NodePlan node, IEnumerable<KeyValuePair<string, string>> settings) =>
         NodeSettingsReader.Read(

@@ -1,8 +1,8 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Does to a topic, while others use it, what operators do. None of it takes a promise back. It may be the
-/// topic of the groups' offsets too, which no plan has.
+/// An admin client that changes a topic while other clients use it. All guarantees must still hold. The topic
+/// may also be __consumer_offsets, which plans do not list.
 /// </summary>
 public abstract record OperatorPlan : ClientPlan
 {

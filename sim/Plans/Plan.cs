@@ -8,39 +8,43 @@ using Testbed.Sim.Oracles;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// All that a simulated run is made of, as data: a run is a function of its plan. Times are virtual
-/// milliseconds since the run began, ids are those of nodes. <see cref="PlanText"/> is its form on disk.
+/// The complete input of a simulated run; the same plan always gives the same run. Times are virtual
+/// milliseconds since the start, and ids are node ids. <see cref="PlanText"/> reads and writes plan files.
 /// </summary>
 public sealed record Plan
 {
-    /// <summary>Plans of another version are refused: they would mean something else.</summary>
+    /// <summary>
+    /// The format version. Plans of other versions are rejected, because their meaning differs.
+    /// </summary>
     public const int CurrentVersion = 1;
 
-    /// <summary>Machines of a cluster, brokers and controllers.</summary>
+    /// <summary>The largest cluster size, counting brokers and controllers.</summary>
     public const int NodesMax = 7;
 
     public int Version { get; init; } = CurrentVersion;
 
-    /// <summary>
-    /// Names the random streams of the run: what delays, torn sectors and clients' records are drawn from.
-    /// </summary>
+    /// <summary>Seeds all randomness of the run, such as delays, torn sectors and record contents.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>How the faults were chosen; changes nothing in the run.</summary>
+    /// <summary>Records how the faults were chosen. Has no effect on the run.</summary>
     public SearchMode Mode { get; init; }
 
     public PromiseScope Promises { get; init; }
 
-    /// <summary>How long clients work and faults begin.</summary>
+    /// <summary>The length of the phase in which clients run their workloads and faults start.</summary>
     public required long DurationMs { get; init; }
 
-    /// <summary>After it everything heals and must have come to rest within this time.</summary>
+    /// <summary>
+    /// The time within which the cluster must recover after all faults end at <see cref="DurationMs"/>.
+    /// </summary>
     public long ConvergeMs { get; init; } = 120_000;
 
-    /// <summary>A shard gets to what it has posted after at most so many ticks of 100 ns.</summary>
+    /// <summary>
+    /// The longest delay before a shard runs work that it posted to itself, in ticks of 100 ns.
+    /// </summary>
     public long PostDelayTicksMax { get; init; }
 
-    /// <summary>Null for the order of time.</summary>
+    /// <summary>How events are reordered; null to run them in time order.</summary>
     public OrderPlan? Order { get; init; }
 
     public required IReadOnlyList<NodePlan> Nodes { get; init; }
@@ -53,23 +57,25 @@ public sealed record Plan
 
     public DiskOptions Disk { get; init; } = new();
 
-    /// <summary>In order of time.</summary>
+    /// <summary>The faults, ordered by start time.</summary>
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
-    /// <summary>What came of it when it was run last, where that was worth saving; changes nothing.</summary>
+    /// <summary>The saved result of an earlier run, if any. Has no effect on the run.</summary>
     public PlanOutcome? Outcome { get; init; }
 
     /// <summary>The voters of the metadata quorum.</summary>
     internal IReadOnlyList<NodeId> Controllers =>
         [.. Nodes.Where(static node => node.IsController).Select(static node => new NodeId(node.Id))];
 
-    /// <summary>Whether a client deletes the topic and makes it anew: then nobody else may use it.</summary>
+    /// <summary>
+    /// Whether a client deletes and recreates the topic. No other client may use such a topic.
+    /// </summary>
     internal bool IsRecreated(TopicPlan topic) =>
         Clients.Any(client => client is TopicLifePlan && client.Topic == topic.Name);
 
     /// <summary>
-    /// Whether a topic is synced before anything in it counts. The metadata always are; topics that no client
-    /// makes are as the brokers say.
+    /// Whether the topic's records are synced before they are acknowledged. The metadata log always is.
+    /// Topics that the plan does not list use the brokers' defaults.
     /// </summary>
     internal bool IsSynced(string topic) =>
         topic == MetadataQuorum.Topic
@@ -85,7 +91,9 @@ public sealed record Plan
             plan?.Number(TopicPlan.FlushMs) ?? long.MaxValue);
     }
 
-    /// <summary>The topic has this value, or leaves it to the brokers, which all have it.</summary>
+    /// <summary>
+    /// Whether the topic's config has this value or, if it is not set, all brokers default to it.
+    /// </summary>
     private bool IsGiven(string topic, string topicSetting, string brokerSetting, string value) =>
         Topics.FirstOrDefault(plan => plan.Name == topic)?.Configs.GetValueOrDefault(topicSetting) is { } told
             ? told == value

@@ -6,17 +6,19 @@ using Testbed.Node.Coordinators;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>What a plan must keep to, so that a run never trips over it.</summary>
+/// <summary>Validates a plan, so that a run never fails because of invalid input.</summary>
 internal static class PlanCheck
 {
-    /// <summary>Clients that read everything back at the end have ids from here on.</summary>
+    /// <summary>The first id of the clients that read all topics back at the end of a run.</summary>
     public const int FirstReader = 1_001;
 
     private const int BrokerIdMax = 100;
     private const int PartitionsMax = 1_000;
     private const long DurationMsMax = 30L * 24 * 3_600_000;
 
-    /// <exception cref="PlanException">With all that is wrong, a sentence each.</exception>
+    /// <exception cref="PlanException">
+    /// The plan is invalid. The message has one sentence per problem.
+    /// </exception>
     public static void Check(Plan plan)
     {
         var problems = Problems(plan).ToList();

@@ -7,20 +7,20 @@ using System.Text.Json.Nodes;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>What is wrong with a text that is no plan, and in which line, counted from 1.</summary>
+/// <summary>Builds the error message for a plan that cannot be parsed, with a 1-based line number.</summary>
 internal static class PlanMistake
 {
     private static ImmutableArray<string> PlacesOfSerializer { get; } =
         [" Path: ", " LineNumber: "];
 
     /// <param name="text">The plan's text.</param>
-    /// <param name="refusal">What the serializer said.</param>
-    /// <param name="options">What it was told to read with.</param>
+    /// <param name="refusal">The serializer's exception.</param>
+    /// <param name="options">The options that the plan was read with.</param>
     public static string Explain(string text, Exception refusal, JsonSerializerOptions options)
     {
         if (TryParse(text) is { } plan)
         {
-            options.MakeReadOnly(populateMissingResolver: true);    // it tells of types only then
+            options.MakeReadOnly(populateMissingResolver: true);    // GetTypeInfo needs the resolver
             var check = new FieldCheck(options);
             if (check.Find(plan, typeof(Plan)) is { } mistake)
             {
@@ -36,7 +36,7 @@ internal static class PlanMistake
         return refusal is JsonException { LineNumber: { } line } ? $"line {line + 1}: {words}" : words;
     }
 
-    /// <summary>Null when the text is no JSON.</summary>
+    /// <summary>Returns null if the text is not valid JSON.</summary>
     private static JsonNode? TryParse(string text)
     {
         try
@@ -49,7 +49,7 @@ internal static class PlanMistake
         }
     }
 
-    /// <summary>As in clients[0].codec.</summary>
+    /// <summary>Formats a JSON path, such as clients[0].codec.</summary>
     private static string Place(IReadOnlyList<string> steps)
     {
         var place = new StringBuilder();
@@ -61,7 +61,7 @@ internal static class PlanMistake
         return place.Length == 0 ? "the plan" : place.ToString();
     }
 
-    /// <summary>Where the steps lead to begins there.</summary>
+    /// <summary>Returns the line on which the value at this JSON path starts.</summary>
     private static int LineOf(string text, IReadOnlyList<string> steps, JsonSerializerOptions options)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
@@ -78,7 +78,7 @@ internal static class PlanMistake
         return 1 + bytes.AsSpan(0, (int)reader.TokenStartIndex).Count((byte)'\n');
     }
 
-    /// <summary>From the beginning of an object or a list to one of its values.</summary>
+    /// <summary>Advances the reader from the start of an object or list to the given child value.</summary>
     private static void Enter(ref Utf8JsonReader reader, string step)
     {
         var isList = reader.TokenType == JsonTokenType.StartArray;

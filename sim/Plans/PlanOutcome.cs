@@ -6,34 +6,34 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// What came of a plan when it was run: a plan with an outcome is a saved failure. Runs take no notice of it;
-/// who runs the plan again can tell whether the same has happened.
+/// The result of a run, saved with the plan of a failure. It has no effect on later runs, but lets a replay
+/// check that it reproduced the same result.
 /// </summary>
 public sealed record PlanOutcome
 {
-    /// <summary>Id of the promise that broke; null when all were kept.</summary>
+    /// <summary>The id of the violated promise; null if the run passed.</summary>
     public string? Promise { get; init; }
 
     public string? Words { get; init; }
 
-    /// <summary>Who broke it; null when the world itself did.</summary>
+    /// <summary>The node that violated the promise; null if no single node did.</summary>
     public int? Node { get; init; }
 
-    /// <summary>Virtual time of the end.</summary>
+    /// <summary>The virtual time at which the run ended.</summary>
     public long TimeMs { get; init; }
 
     public long Events { get; init; }
 
-    /// <summary>The trace hash at the end, as 16 hexadecimal digits; empty when nobody knows it.</summary>
+    /// <summary>The final trace hash, as 16 hexadecimal digits; empty if unknown.</summary>
     public string Hash { get; init; } = "";
 
-    /// <summary>What was run: the program's version with its commit.</summary>
+    /// <summary>The version and commit of the program that ran the plan.</summary>
     public string Program { get; init; } = "";
 
     /// <summary>The trace hash after each <see cref="TraceHash.CheckpointInterval"/> events.</summary>
     public IReadOnlyList<string> Checkpoints { get; init; } = [];
 
-    /// <summary>What has come of a run that is over.</summary>
+    /// <summary>Captures the outcome of a finished run.</summary>
     public static PlanOutcome Of(World world, string program)
     {
         var violation = world.Violation;

@@ -11,11 +11,12 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Plans as JSON that people read, edit and compare: one line for each node, topic, client and fault.
+/// Reads and writes plans as JSON. Each node, topic, client and fault gets one line, so that plans are easy
+/// to edit and diff.
 /// </summary>
 public static class PlanText
 {
-    /// <exception cref="PlanException">The text is no plan that can be run.</exception>
+    /// <exception cref="PlanException">The text is not a valid plan.</exception>
     public static Plan Read(string text)
     {
         try
@@ -29,12 +30,12 @@ public static class PlanText
         }
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {
-            // The latter is for a client without its kind.
+            // The serializer throws NotSupportedException for a client without "kind".
             throw new PlanException($"This is no plan: {PlanMistake.Explain(text, error, Options())}");
         }
     }
 
-    /// <summary>Null when the text is no plan that can be run.</summary>
+    /// <summary>Returns null if the text is not a valid plan.</summary>
     internal static Plan? TryRead(string text)
     {
         try
@@ -47,14 +48,16 @@ public static class PlanText
         }
     }
 
-    /// <summary>Whether these fields mean the plan whose whole text is <paramref name="whole"/>.</summary>
+    /// <summary>
+    /// Whether the JSON, with defaults filled in, is the plan written as <paramref name="whole"/>.
+    /// </summary>
     internal static bool IsSame(JsonObject fields, string whole) =>
         TryRead(fields.ToJsonString()) is { } plan && Write(plan) == whole;
 
     public static string Write(Plan plan) =>
         Write(JsonSerializer.SerializeToNode(plan, Options())!.AsObject());
 
-    /// <summary>The same layout for a plan that is JSON already.</summary>
+    /// <summary>Formats a plan that is already a JSON object.</summary>
     internal static string Write(JsonObject fields)
     {
         var text = new StringBuilder("{\n");
@@ -69,7 +72,7 @@ public static class PlanText
         return text.Append("\n}\n").ToString();
     }
 
-    /// <summary>What a plan says of a fault besides its id, kind and time.</summary>
+    /// <summary>Returns a fault's parameters as text, without its id, kind and start time.</summary>
     public static IReadOnlyList<KeyValuePair<string, string>> FieldsOf(Fault fault)
     {
         var told = new List<KeyValuePair<string, string>>();
@@ -85,8 +88,8 @@ public static class PlanText
         return told;
     }
 
-    /// <summary>The text as JSON, of whatever kind.</summary>
-    /// <exception cref="JsonException">It is none, or names something twice.</exception>
+    /// <summary>Parses any JSON value.</summary>
+    /// <exception cref="JsonException">The text is not valid JSON or has a duplicate property.</exception>
     internal static JsonNode? Parse(string text) => JsonNode.Parse(text, null, new JsonDocumentOptions
     {
         AllowDuplicateProperties = false,
@@ -108,7 +111,7 @@ public static class PlanText
         ReadCommentHandling = JsonCommentHandling.Skip,
     };
 
-    /// <summary>Nullable annotations say nothing of what is in a list.</summary>
+    /// <summary>Rejects null list elements, for which the serializer ignores nullable annotations.</summary>
     private static void CheckLists(Plan plan)
     {
         IEnumerable<object?> items = [.. plan.Nodes, .. plan.Topics, .. plan.Clients, .. plan.Faults];
@@ -130,7 +133,7 @@ public static class PlanText
         }
     }
 
-    /// <summary>The elements of a list on a line each, everything else on one.</summary>
+    /// <summary>Writes a list with one element per line, and any other value on a single line.</summary>
     private static void Write(StringBuilder text, JsonNode? value, JsonSerializerOptions options)
     {
         if (value is not JsonArray { Count: > 0 } list)

@@ -4,14 +4,16 @@ using Testbed.Compression;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Sends records that tell who they are, idempotently, to random partitions of a topic.</summary>
+/// <summary>
+/// An idempotent producer that sends uniquely identifiable records to random partitions of a topic.
+/// </summary>
 public record ProducerPlan : ClientPlan
 {
     /// <summary>Longest pause between two records.</summary>
     public long PauseMsMax { get; init; } = 40;
 
     /// <summary>
-    /// So many records follow each other within a millisecond each, once in a while; never when 0.
+    /// The size of occasional bursts, in which records are sent 1 ms apart; 0 for no bursts.
     /// </summary>
     public int BurstRecords { get; init; }
 
@@ -22,7 +24,9 @@ public record ProducerPlan : ClientPlan
 
     public long LingerMs { get; init; } = 5;
 
-    /// <summary>1 to 5: Kafka's limit for idempotent producers.</summary>
+    /// <summary>
+    /// The limit of requests in flight, from 1 to 5 (Kafka's limit for idempotent producers).
+    /// </summary>
     public int InFlightMax { get; init; } = 5;
 
     internal ProducerOptions Options() => new()

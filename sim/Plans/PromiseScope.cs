@@ -2,19 +2,19 @@ using System.Text.Json.Serialization;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>What a run is held to.</summary>
+/// <summary>Selects the guarantees that a run checks.</summary>
 [JsonConverter(typeof(KebabCase<PromiseScope>))]
 public enum PromiseScope
 {
     /// <summary>
-    /// Nothing acknowledged is lost, and everything works again once it has healed. Faults that damage disks
-    /// for good break this, and so show oracles at work.
+    /// No acknowledged record is lost, and the cluster recovers after all faults end. Faults that damage
+    /// disks permanently violate this, which can be used to test the oracles.
     /// </summary>
     All,
 
     /// <summary>
-    /// Nobody is ever given wrong data. Where the plan damages more than the replicas can bear, records may
-    /// be gone.
+    /// No client ever receives wrong data. Records may be lost if the plan does more damage than replication
+    /// tolerates.
     /// </summary>
     Safety,
 }

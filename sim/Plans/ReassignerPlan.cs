@@ -1,7 +1,7 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Moves the partitions of a topic between brokers (AlterPartitionReassignments): gives them more replicas,
-/// fewer or others, and changes its mind at times.
+/// A client that adds, removes and replaces replicas of a topic's partitions (AlterPartitionReassignments).
+/// It sometimes cancels or changes a reassignment in progress.
 /// </summary>
 public sealed record ReassignerPlan : OperatorPlan;

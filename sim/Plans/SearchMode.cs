@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// How the faults of a plan are chosen. None finds every bug first, so a sweep uses several.
+/// How the faults of a plan are chosen. No mode is best for all bugs, so a sweep uses several.
 /// </summary>
 [JsonConverter(typeof(KebabCase<SearchMode>))]
 public enum SearchMode
@@ -16,14 +16,12 @@ public enum SearchMode
     /// </summary>
     Swarm,
 
-    /// <summary>
-    /// A message that was just sent is held back, and something happens around its delivery.
-    /// </summary>
+    /// <summary>Favours faults that delay a message and inject a second fault around its delivery.</summary>
     Edge,
 
     /// <summary>
-    /// Disks that rot, misdirect, lie about syncing or are replaced: more than one replica can bear, so only
-    /// safety is asked for.
+    /// Adds bit rot, misdirected writes, ignored syncs and wiped disks. A replica cannot survive these, so
+    /// only safety is checked.
     /// </summary>
     Damage,
 }

@@ -8,7 +8,8 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Settings in a plan are those of the engine: what it would refuse or ignore is the plan's mistake.
+/// Validates the broker and topic settings of a plan. A setting that the broker would reject or ignore is an
+/// error.
 /// </summary>
 internal static class SettingsCheck
 {
@@ -49,7 +50,9 @@ internal static class SettingsCheck
     private static SettingsChange? ChangeIn(Fault fault) =>
         fault.Companion is { } companion ? ChangeIn(companion) : fault as SettingsChange;
 
-    /// <summary>Nothing for a node that is not there, which is told elsewhere.</summary>
+    /// <summary>
+    /// Returns no problems for an unknown node id, because <see cref="PlanCheck"/> reports it.
+    /// </summary>
     private static IEnumerable<string> OfNode(
         Plan plan, int id, IEnumerable<KeyValuePair<string, string>> settings)
     {

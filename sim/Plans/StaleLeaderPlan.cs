@@ -1,8 +1,8 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Asks the controllers of a cluster, in the name of a partition's leader, for changes that are reckoned from
-/// an earlier state of the partition.
+/// A client that poses as a partition's leader and sends the controllers ISR changes with an outdated
+/// partition epoch.
 /// </summary>
 public sealed record StaleLeaderPlan : ClientPlan
 {

@@ -1,8 +1,7 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Speaks to the controllers of a cluster as if it were one of them, and belongs to another cluster, or comes
-/// for a log that is gone.
+/// A client that poses as a controller and requests votes with a wrong cluster id or directory id.
 /// </summary>
 public sealed record StrangerPlan : ClientPlan
 {

@@ -22,21 +22,23 @@ public sealed record TopicPlan
         ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// How many crashes that lose unsynced data each partition may suffer before its replicas have caught up
-    /// again; null for any number with durability=fsync or flush.messages=1, and none without. Beyond it
-    /// nothing is promised, so such a crash then spares the data.
+    /// How many crashes that lose unsynced data a partition tolerates until its replicas have caught up. Null
+    /// means unlimited with durability=fsync or flush.messages=1, and 0 otherwise. Further crashes keep the
+    /// unsynced data, because no guarantee would be left to check.
     /// </summary>
     public int? LossyCrashesMax { get; init; }
 
-    /// <summary>Only the last value of each key stays, so it has one partition and keyed producers.</summary>
+    /// <summary>
+    /// Whether cleanup.policy includes compact. Such a topic needs one partition and keyed producers.
+    /// </summary>
     [JsonIgnore]
     public bool IsCompacted => CleansBy("compact");
 
-    /// <summary>Old records go.</summary>
+    /// <summary>Whether cleanup.policy includes delete, which is the default.</summary>
     [JsonIgnore]
     public bool IsDeleted => !Configs.ContainsKey("cleanup.policy") || CleansBy("delete");
 
-    /// <summary>The number that a setting is given; null when it has the default.</summary>
+    /// <summary>Returns the value of a numeric config; null if the plan does not set it.</summary>
     internal long? Number(string config) => Configs.TryGetValue(config, out var told)
         ? long.Parse(told, CultureInfo.InvariantCulture)
         : null;

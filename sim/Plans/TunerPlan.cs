@@ -1,6 +1,7 @@
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Gives a topic other settings (IncrementalAlterConfigs), and those of its plan again when the work is over.
+/// A client that keeps changing a topic's configs (IncrementalAlterConfigs). It restores the planned configs
+/// when the plan's duration is over.
 /// </summary>
 public sealed record TunerPlan : OperatorPlan;

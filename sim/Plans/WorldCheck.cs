@@ -3,11 +3,11 @@ using System.Linq;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>What the network and the disks of a plan must keep to.</summary>
+/// <summary>Validates the network, disk and event order options of a plan.</summary>
 internal static class WorldCheck
 {
     private const long TicksMax = 1_000_000_000_000;    // about a day
-    private const long LateTicksLimit = 1_000_000;    // more would look like a fault
+    private const long LateTicksLimit = 1_000_000;    // a longer delay would act like a fault
     private const int ChangesLimit = 1_000;
     private const int WindowBytesLeast = 64;
 

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Disk operations as recordings name them.</summary>
+/// <summary>The event names of disk operations in a recording.</summary>
 internal static class DiskEventNames
 {
     public static string Of(DiskRequestKind kind) => kind switch

@@ -1,4 +1,6 @@
 namespace Testbed.Sim.Recording;
 
-/// <summary>One field of events of a shape. The value of a text is its position among the texts.</summary>
+/// <summary>
+/// A field of a recorded event. The value of a text field is an index into <see cref="RunRecording.Texts"/>.
+/// </summary>
 public readonly record struct EventField(string Name, bool IsText);

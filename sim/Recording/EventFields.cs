@@ -6,10 +6,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>The fields of the event that is being recorded, one event after another.</summary>
+/// <summary>Collects the fields of the event being recorded. One instance is reused for all events.</summary>
 internal sealed class EventFields(TextPool texts) : ITraceFields
 {
-    /// <summary>Larger numbers lose digits where a recording is shown: they are kept as text.</summary>
+    /// <summary>
+    /// Larger numbers are stored as text, because the viewer's JavaScript would round them.
+    /// </summary>
     private const long ExactMax = 1L << 53;
 
     private readonly List<EventField> _fields = [];
@@ -43,7 +45,9 @@ internal sealed class EventFields(TextPool texts) : ITraceFields
         _values.Add(texts.PositionOf(value));
     }
 
-    /// <summary>The number of that name, also if it is told as text, or <paramref name="absent"/>.</summary>
+    /// <summary>
+    /// Returns a field as a number, parsing text if necessary, or else <paramref name="absent"/>.
+    /// </summary>
     public long Number(string name, long absent)
     {
         var at = _fields.IndexOf(new EventField(name, IsText: false));
@@ -56,7 +60,7 @@ internal sealed class EventFields(TextPool texts) : ITraceFields
             : absent;
     }
 
-    /// <summary>The text of that name; null when there is none.</summary>
+    /// <summary>Returns the value of a text field; null if there is no such field.</summary>
     public string? Text(string name)
     {
         var at = _fields.IndexOf(new EventField(name, IsText: true));

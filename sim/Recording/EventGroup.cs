@@ -1,9 +1,9 @@
 namespace Testbed.Sim.Recording;
 
-/// <summary>Where an event of a recording comes from.</summary>
+/// <summary>The category of a recorded event.</summary>
 public enum EventGroup
 {
-    /// <summary>A fact that a program reported.</summary>
+    /// <summary>A trace event that a broker, controller or client emitted.</summary>
     Fact,
 
     /// <summary>A node started, booted or crashed.</summary>
@@ -12,7 +12,7 @@ public enum EventGroup
     /// <summary>A fault began or ended.</summary>
     Fault,
 
-    /// <summary>A message left its sender or reached its receiver; the field is its position.</summary>
+    /// <summary>A message was sent or received. The field is its index in the recording's messages.</summary>
     Message,
 
     /// <summary>A disk completed an operation.</summary>
@@ -21,6 +21,6 @@ public enum EventGroup
     /// <summary>A rare branch was reached.</summary>
     Mark,
 
-    /// <summary>The promise that broke: the last event, if there is one.</summary>
+    /// <summary>A promise was violated. If present, this is the last event.</summary>
     Violation,
 }

@@ -2,5 +2,5 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>What events of one kind have in common. Their values come in the order of the fields.</summary>
+/// <summary>The schema of one kind of recorded event. An event's values are stored in field order.</summary>
 public sealed record EventShape(EventGroup Group, string Name, IReadOnlyList<EventField> Fields);

@@ -7,8 +7,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Recording;
 
 /// <summary>
-/// Reads from the facts about faults when each began and ended, and whom it names. It knows the names of
-/// fields, not kinds of faults: what a new kind says of itself is read like all others.
+/// Derives each fault's time span and affected nodes from trace events. It relies on field names, not on
+/// kinds of faults, so a new kind needs no change here.
 /// </summary>
 internal sealed class FaultSpans
 {
@@ -24,7 +24,8 @@ internal sealed class FaultSpans
     public static bool IsFault(string name) => name is "fault-began" or "fault-ended";
 
     /// <summary>
-    /// A fault lasts as long as it says, unless it is told to be over at another time.
+    /// Handles a fault's trace event. The end is estimated from the fault's parameters until a fault-ended
+    /// event gives the real time.
     /// </summary>
     public void Add(string name, EventFields fields, Instant time)
     {
@@ -42,7 +43,7 @@ internal sealed class FaultSpans
         _all.Add(new FaultSpan(id, fields.Text("kind") ?? "", Nodes(fields), time, time.PlusMs(lengthMs)));
     }
 
-    /// <summary>Numbers of fields that name one node or a list of them.</summary>
+    /// <summary>Collects the ids from all fields that hold a node or a list of nodes.</summary>
     private static List<NodeId> Nodes(EventFields fields)
     {
         var nodes = new List<NodeId>();

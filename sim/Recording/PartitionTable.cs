@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>The partitions that a run is about, in the order in which they were first heard of.</summary>
+/// <summary>Numbers the partitions of a recording in order of first appearance.</summary>
 internal sealed class PartitionTable
 {
     /// <summary>Stands for no partition.</summary>
@@ -13,12 +13,14 @@ internal sealed class PartitionTable
     private readonly Dictionary<string, int> _positions = new(StringComparer.Ordinal);
     private readonly List<string> _names = [];
 
-    /// <summary>As directories are named: topic-0.</summary>
+    /// <summary>The partition names, in the form topic-0.</summary>
     public IReadOnlyList<string> Names => _names;
 
     public int PositionOf(TopicPartition partition) => PositionOf($"{partition.Topic}-{partition.Partition}");
 
-    /// <summary>What the event is about, if it has a topic and a partition.</summary>
+    /// <summary>
+    /// Returns the index of the partition named by an event's fields, or <see cref="None"/>.
+    /// </summary>
     public int PositionOf(EventFields fields)
     {
         var partition = fields.Number("partition", None);
@@ -27,7 +29,9 @@ internal sealed class PartitionTable
             : None;
     }
 
-    /// <summary>The partition whose directory holds the file.</summary>
+    /// <summary>
+    /// Returns the index of the partition whose directory holds the file, or <see cref="None"/>.
+    /// </summary>
     public int PositionOfFile(string path)
     {
         var end = path.IndexOf('/', StringComparison.Ordinal);

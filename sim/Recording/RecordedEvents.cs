@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>All events of a recording, in order, as columns of equal length. Only appended to.</summary>
+/// <summary>The events of a recording in order, stored as append-only columns.</summary>
 public sealed class RecordedEvents
 {
     private readonly List<long> _steps = [];
@@ -17,24 +17,25 @@ public sealed class RecordedEvents
     public int Count => _ticks.Count;
 
     /// <summary>
-    /// The step of the world in which each happened, counted as <see cref="World.EventCount"/> does: events
-    /// of one unit of work have the same.
+    /// The <see cref="World.EventCount"/> at each event. Events of one unit of work have the same value.
     /// </summary>
     public IReadOnlyList<long> Steps => _steps;
 
-    /// <summary>Virtual time of the world, in ticks of 100 ns; never falls.</summary>
+    /// <summary>The simulation time of each event, in ticks of 100 ns. It never decreases.</summary>
     public IReadOnlyList<long> Ticks => _ticks;
 
-    /// <summary>Node ids; that of <see cref="NodeId.None"/> stands for the world.</summary>
+    /// <summary>The node id of each event; <see cref="NodeId.None"/> stands for the simulator.</summary>
     public IReadOnlyList<int> Nodes => _nodes;
 
-    /// <summary>Positions among the shapes.</summary>
+    /// <summary>Each event's index into <see cref="RunRecording.Shapes"/>.</summary>
     public IReadOnlyList<int> Shapes => _shapes;
 
-    /// <summary>Positions among the partitions; -1 where an event is about none.</summary>
+    /// <summary>Each event's index into <see cref="RunRecording.Partitions"/>; -1 for no partition.</summary>
     public IReadOnlyList<int> Partitions => _partitions;
 
-    /// <summary>The values of all events in a row: as many for each as its shape has fields.</summary>
+    /// <summary>
+    /// The field values of all events, concatenated. An event has one per field of its shape.
+    /// </summary>
     public IReadOnlyList<long> Values => _values;
 
     internal void Add(World world, NodeId node, int shape, int partition, ReadOnlySpan<long> values)

@@ -2,10 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>A message and its way. Times are the world's.</summary>
-/// <param name="Message">What it is.</param>
-/// <param name="SentAt">Its first bytes left the sender.</param>
-/// <param name="LeftAt">Its last byte left the sender; null when it never got there.</param>
-/// <param name="ReceivedAt">Its last byte was handed to the receiver; null when it never got there.</param>
+/// <summary>A network message with its send and receive times, in simulation time.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="SentAt">When the first bytes were sent.</param>
+/// <param name="LeftAt">When the last byte was sent; null if the message never arrived.</param>
+/// <param name="ReceivedAt">When the receiver got the last byte; null if the message never arrived.</param>
 public readonly record struct RecordedMessage(
     NetworkMessage Message, Instant SentAt, Instant? LeftAt, Instant? ReceivedAt);

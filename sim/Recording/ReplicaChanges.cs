@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Looks at what nodes show of their partitions and keeps what is new.</summary>
+/// <summary>Compares a node's replicas with their last recorded state and records the changes.</summary>
 internal sealed class ReplicaChanges(PartitionTable partitions)
 {
     private readonly List<ReplicaChange> _all = [];

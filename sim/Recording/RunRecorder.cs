@@ -6,8 +6,7 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Recording;
 
 /// <summary>
-/// Listens to a world and keeps what a person needs to understand the run. It changes nothing: the trace hash
-/// is the same with and without it.
+/// Records a simulated run for the viewer. Recording does not affect the run or its trace hash.
 /// </summary>
 public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepWatcher
 {
@@ -20,8 +19,8 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
     private readonly FaultSpans _faults = new();
     private readonly EventFields _fields;
     private readonly ReplicaChanges _changes;
-    private readonly SortedDictionary<int, string> _roles = [];    // of nodes that have shown what they are
-    private long _firstMessage;    // number of the first one that was recorded
+    private readonly SortedDictionary<int, string> _roles = [];    // by node id; clients have no entry
+    private long _firstMessage;    // number of the first recorded message
 
     private RunRecorder(World world)
     {
@@ -30,7 +29,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         _changes = new ReplicaChanges(_partitions);
     }
 
-    /// <summary>Records <paramref name="world"/> from now on: before anything happens is best.</summary>
+    /// <summary>Starts recording. Call it before the first step to capture the whole run.</summary>
     public static RunRecorder On(World world)
     {
         var recorder = new RunRecorder(world);
@@ -45,7 +44,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         return recorder;
     }
 
-    /// <summary>The run is over. To be called once.</summary>
+    /// <summary>Returns the recording. Call it once, after the run has ended.</summary>
     public RunRecording Finish()
     {
         if (_world.Violation is { } violation)
@@ -109,7 +108,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
 
     public void OnMark(World world, NodeId node, string name)
     {
-        if (!name.StartsWith("fault.", StringComparison.Ordinal))    // told as an event of its own
+        if (!name.StartsWith("fault.", StringComparison.Ordinal))    // faults have their own events
         {
             _fields.Clear();
             Add(EventGroup.Mark, name, node, PartitionTable.None);

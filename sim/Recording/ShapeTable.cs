@@ -4,12 +4,15 @@ using System.Linq;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Each shape once. Events of one name usually have one shape; nothing depends on it.</summary>
+/// <summary>
+/// Stores each event schema once and gives it an index. Events of one name usually share a schema, but need
+/// not.
+/// </summary>
 internal sealed class ShapeTable
 {
     private readonly Dictionary<string, List<int>> _byName = new(StringComparer.Ordinal);
     private readonly List<EventShape> _shapes = [];
-    private readonly List<EventField[]> _fields = [];    // of the shape at the same position
+    private readonly List<EventField[]> _fields = [];    // parallel to _shapes
 
     public IReadOnlyList<EventShape> Shapes => _shapes;
 

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Each text once; everything else refers to its position.</summary>
+/// <summary>Stores each string of a recording once, so that events can refer to it by index.</summary>
 internal sealed class TextPool
 {
     private readonly Dictionary<string, int> _positions = new(StringComparer.Ordinal);

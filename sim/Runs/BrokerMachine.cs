@@ -9,8 +9,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// A machine on which the real node runs, with its server.properties. Somebody looks after the process: where
-/// it refuses to start because of its disks, it is started again a second later.
+/// Runs the production node code on a simulated machine, with its server.properties. Like a process
+/// supervisor, it retries after a second if the node refuses to start because of its disks.
 /// </summary>
 internal sealed class BrokerMachine : IWork
 {
@@ -36,15 +36,17 @@ internal sealed class BrokerMachine : IWork
             DriftPpm = own.DriftPpm,
         };
         Node = _world.AddNode(new NodeId(own.Id), shard => _ = Run(shard), options);
-        _ = Settings();    // wrong ones are the plan's mistake, and told before the run
+        _ = Settings();    // reports invalid settings as a plan error before the run starts
     }
 
     public SimNode Node { get; }
 
-    /// <summary>Faults of its disks that go on; while there are any it may refuse to start.</summary>
+    /// <summary>
+    /// The number of active disk faults. While there are any, the node may refuse to start.
+    /// </summary>
     public int DiskTroubles { get; set; }
 
-    /// <summary>Other settings, from the next start on.</summary>
+    /// <summary>Changes settings. They take effect at the next start.</summary>
     public void Change(ImmutableSortedDictionary<string, string> settings)
     {
         foreach (var (name, value) in settings)
@@ -53,12 +55,12 @@ internal sealed class BrokerMachine : IWork
         }
     }
 
-    /// <summary>
-    /// Asks the process to end, as a person would. Does nothing while it is down or starting.
-    /// </summary>
+    /// <summary>Requests a clean shutdown. Does nothing while the node is down or starting.</summary>
     public void BeginStop() => Node.Shard?.Post(this, 0);
 
-    /// <summary>Of the broker's shard: stops it.</summary>
+    /// <summary>
+    /// Runs on the node's shard and starts the shutdown requested by <see cref="BeginStop"/>.
+    /// </summary>
     public void Run(long token)
     {
         if (ReferenceEquals(_runningOn, Node.Shard))

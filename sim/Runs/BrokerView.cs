@@ -6,7 +6,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
 
-/// <summary>The partitions of a running broker.</summary>
+/// <summary>A read-only view of a running node's replicas and metadata, for oracles and recordings.</summary>
 internal sealed class BrokerView(Testbed.Node.Node node, NodePlan plan) : INodeView
 {
     public string Role { get; } = string.Join(" and ", plan.Roles);

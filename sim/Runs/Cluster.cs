@@ -8,10 +8,10 @@ using Files = System.Collections.Generic.SortedDictionary<string, byte[]>;
 
 namespace Testbed.Sim.Runs;
 
-/// <summary>The nodes of a plan, each with the real broker as its program.</summary>
+/// <summary>The simulated brokers and controllers of a plan. Each runs the production node code.</summary>
 internal sealed class Cluster
 {
-    /// <summary>A node that runs has noted a failed sync by then, also on a slow disk.</summary>
+    /// <summary>A running node records a failed sync within this time, even on a slow disk.</summary>
     private const long NotedWithinMs = 2_000;
 
     private readonly SortedDictionary<int, BrokerMachine> _machines = [];
@@ -33,13 +33,12 @@ internal sealed class Cluster
 
     public Plan Plan { get; }
 
-    /// <summary>Who watches the nodes.</summary>
     public OracleSet Oracles { get; }
 
-    /// <summary>Is told of disks that can no longer be relied on.</summary>
+    /// <summary>Called when the data on a disk can no longer be trusted.</summary>
     public Action<SimDisk, DamageKind>? Damaged { get; set; }
 
-    /// <summary>What clients are told to begin with.</summary>
+    /// <summary>The bootstrap servers for clients.</summary>
     public IReadOnlyList<NetworkAddress> Bootstrap
     {
         get
@@ -53,10 +52,10 @@ internal sealed class Cluster
         }
     }
 
-    /// <summary>Where controllers listen for other nodes; a node alone does not.</summary>
+    /// <summary>The addresses of the controller listeners. A single-node cluster does not open one.</summary>
     public IReadOnlyList<NetworkAddress> ControllerAddresses => [.. Controllers.Select(AddressOf)];
 
-    /// <summary>Machines with a controller, in the order of their addresses.</summary>
+    /// <summary>The controllers' ids, in the same order as <see cref="ControllerAddresses"/>.</summary>
     public IEnumerable<NodeId> Controllers =>
         Plan.Nodes.Where(static node => node.IsController).Select(static node => new NodeId(node.Id));
 
@@ -67,9 +66,9 @@ internal sealed class Cluster
     public BrokerMachine Machine(int node) => _machines[node];
 
     /// <summary>
-    /// Takes a machine down. Where the topics cannot bear a power cut it is shut down in order instead, and
-    /// writes everything back, unless safety alone is asked for. A process that dies soon after a failed sync
-    /// takes its machine along, because it has had no time to note the failure.
+    /// Crashes a node. If the topics cannot tolerate a power cut, only the process dies and the page cache is
+    /// flushed, unless the plan checks safety alone. A process crash soon after a failed sync counts as a
+    /// power cut, because the node had no time to record the failure.
     /// </summary>
     public void Crash(SimNode machine, CrashKind kind, CrashDamage damage = CrashDamage.Drawn)
     {
@@ -88,8 +87,8 @@ internal sealed class Cluster
     }
 
     /// <summary>
-    /// Restarts the machine of a node whose process is down. Its volumes are mounted again, without what
-    /// failed syncs have left in the page cache.
+    /// Reboots the machine of a node whose process is down. Afterwards the page cache no longer differs from
+    /// the disk, as it can after a failed sync.
     /// </summary>
     public void RestartMachine(SimNode machine)
     {
@@ -110,9 +109,9 @@ internal sealed class Cluster
     }
 
     /// <summary>
-    /// Kills a node, and <paramref name="lose"/> has one of its disks come back with less than programs saw
-    /// there. Where the topics cannot bear that, the volume is unmounted in order; where they cannot bear a
-    /// broker that may have lost records either, it stays mounted.
+    /// Kills a node and calls <paramref name="lose"/> to drop unsynced data from one disk. If the topics
+    /// cannot tolerate the loss, the volume is remounted cleanly instead. If they cannot even tolerate a
+    /// broker that reports a possible loss, the volume stays mounted.
     /// </summary>
     public void KillAndLose(SimNode machine, SimDisk disk, Action<SimDisk> lose)
     {
@@ -140,8 +139,8 @@ internal sealed class Cluster
     }
 
     /// <summary>
-    /// Kills a node, and <paramref name="copy"/> takes the place of one partition's directory, if its topic
-    /// can bear that.
+    /// Kills a node and replaces a partition's directory with <paramref name="copy"/>, if the topic can
+    /// tolerate the loss.
     /// </summary>
     public void KillAndReplace(SimNode machine, SimDisk disk, TopicPartition partition, Files? copy)
     {
@@ -154,7 +153,9 @@ internal sealed class Cluster
         }
     }
 
-    /// <summary>Whether a disk of this machine may fail, and no more be lost than topics can bear.</summary>
+    /// <summary>
+    /// Whether a disk of this machine may fail without losing more than the topics tolerate.
+    /// </summary>
     public bool MayFailDisk(SimNode machine) =>
         Plan.Promises == PromiseScope.Safety || _budget.TryDoubt(machine);
 

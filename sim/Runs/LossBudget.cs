@@ -6,15 +6,15 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// Keeps crashes that lose unsynced data within what the topics' settings can bear: more of them, and no
-/// promise would be left to check.
+/// Limits crashes that lose unsynced data to the number that each topic's settings tolerate. Beyond that
+/// limit data loss is legal, so no guarantee would be left to check.
 /// </summary>
 internal sealed class LossBudget(Cluster cluster)
 {
-    private readonly SortedDictionary<TopicPartition, SortedSet<int>> _suffered = [];    // by whom
+    private readonly SortedDictionary<TopicPartition, SortedSet<int>> _suffered = [];    // nodes with a loss
 
     /// <summary>
-    /// Whether this machine may lose power now. If so, it is charged to every partition that it has.
+    /// Whether this machine may lose power now. If so, charges the loss to the partitions that it hosts.
     /// </summary>
     public bool TryTake(SimNode machine)
     {
@@ -24,7 +24,7 @@ internal sealed class LossBudget(Cluster cluster)
             var open = StillOpen(partition, machine.Id);
             if ((MaxOf(TopicOf(partition)) ?? (open.Count > 0 ? int.MaxValue : null)) is not { } max)
             {
-                continue;    // nothing is lost, and others are whole
+                continue;    // the topic is synced, and no other replica has lost data
             }
             if (open.Count >= max || !HasAnother(partition, machine.Id, open))
             {
@@ -37,8 +37,8 @@ internal sealed class LossBudget(Cluster cluster)
     }
 
     /// <summary>
-    /// Whether a disk of this machine may fail now. After that its broker says of itself that it may have
-    /// lost records, whatever it has kept, and is not relied on: so others have to be there, who are.
+    /// Whether a disk of this machine may fail now. Afterwards the broker reports a possible loss, even if it
+    /// lost nothing, and the controller stops relying on it. Another intact replica must therefore exist.
     /// </summary>
     public bool TryDoubt(SimNode machine)
     {
@@ -81,8 +81,8 @@ internal sealed class LossBudget(Cluster cluster)
         partitions.ForEach(partition => _suffered[partition].Add(machine.Id.Value));
 
     /// <summary>
-    /// Somebody else who runs is in sync, and has lost nothing itself. Who is alone in the ISR, or has only
-    /// dead company, has records that no other replica is known to have.
+    /// Whether the ISR has another running member that has lost no data. Otherwise the crashing node may have
+    /// records that no other replica is known to have.
     /// </summary>
     private bool HasAnother(TopicPartition partition, NodeId crashing, SortedSet<int> open)
     {
@@ -108,7 +108,9 @@ internal sealed class LossBudget(Cluster cluster)
     private int? MaxOf(TopicPlan? topic) =>
         topic is null ? null : topic.LossyCrashesMax ?? (cluster.Plan.IsSynced(topic.Name) ? null : 0);
 
-    /// <summary>Other machines whose loss has not been made good: those not in sync again.</summary>
+    /// <summary>
+    /// Returns the other nodes that lost data of the partition and have not rejoined the ISR.
+    /// </summary>
     private SortedSet<int> StillOpen(TopicPartition partition, NodeId crashing)
     {
         if (!_suffered.TryGetValue(partition, out var nodes))
@@ -124,7 +126,7 @@ internal sealed class LossBudget(Cluster cluster)
     {
         if (cluster.Machine(id).DiskTroubles > 0)
         {
-            return false;    // it will not be relied on
+            return false;    // the broker will report a possible loss
         }
         var members = cluster.World.Node(new NodeId(id)).View?.Find(partition)?.InSync ?? "";
         return $",{members},".Contains($",{id},", System.StringComparison.Ordinal);

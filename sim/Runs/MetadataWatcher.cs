@@ -5,7 +5,9 @@ using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim.Runs;
 
-/// <summary>Shows oracles the metadata of a node each time that it has grown.</summary>
+/// <summary>
+/// Passes a node's metadata image to the oracles whenever the node has applied new records.
+/// </summary>
 internal sealed class MetadataWatcher(ClusterMetadata metadata, NodeId node, OracleSet oracles)
     : IMetadataWatcher
 {

@@ -13,8 +13,8 @@ using Testbed.Sim.Workloads;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// One simulated run: a cluster, its clients, their faults; then everything heals, all logs are read back,
-/// and the histories decide. A function of the plan alone.
+/// Runs a plan deterministically. First the clients use the cluster while faults are injected. Then all
+/// faults end, all topics are read back, and the clients' histories are checked.
 /// </summary>
 public sealed class PlanRun
 {
@@ -24,11 +24,11 @@ public sealed class PlanRun
     private readonly FaultScene _faults;
     private readonly Ghost _ghost;
     private readonly ClientPrograms _programs;
-    private readonly ExploringQueue? _queue;    // where the plan has an order
+    private readonly ExploringQueue? _queue;    // null unless the plan reorders events
     private Instant _until = Instant.Never;
 
-    /// <param name="plan">What is run.</param>
-    /// <param name="choice">Decides what happens next in place of the strategy that the plan names.</param>
+    /// <param name="plan">The plan to run.</param>
+    /// <param name="choice">Overrides the plan's strategy for ordering events.</param>
     /// <exception cref="PlanException">The plan cannot be run; the message says why.</exception>
     public PlanRun(Plan plan, IEventChoice? choice = null)
     {
@@ -56,19 +56,21 @@ public sealed class PlanRun
 
     public World World { get; }
 
-    /// <summary>The plan with the choices of this run instead of a strategy.</summary>
+    /// <summary>The plan with its ordering strategy replaced by the choices made in this run.</summary>
     public Plan GivenPlan => _queue is null ? _plan : _plan with
     {
         Order = _plan.Order! with { Strategy = OrderStrategy.Given, Picks = _queue.Picks },
     };
 
-    /// <summary>Records that were acknowledged and therefore checked.</summary>
+    /// <summary>The number of records that were acknowledged and therefore checked.</summary>
     public long AcknowledgedCount => _ghost.AcknowledgedCount;
 
-    /// <summary>The newest that any node knows of.</summary>
+    /// <summary>The newest metadata image of any node.</summary>
     public MetadataImage NewestMetadata => _oracles.NewestMetadata;
 
-    /// <summary>Ends at this virtual time at the latest; the world is then as it is in a whole run.</summary>
+    /// <summary>
+    /// Runs at most until this virtual time. The state then equals that of a full run at the same time.
+    /// </summary>
     public SimulationReport RunUntil(Instant until)
     {
         _until = until;
@@ -91,7 +93,10 @@ public sealed class PlanRun
         return World.Report();
     }
 
-    /// <summary>A disk is not to be relied on any more. Where all is promised, that shows.</summary>
+    /// <summary>
+    /// Relaxes the checks for a damaged disk if the plan checks safety alone. In other plans, the damage is
+    /// meant to cause a violation.
+    /// </summary>
     private void OnDamaged(SimDisk disk, DamageKind kind)
     {
         if (_plan.Promises == PromiseScope.Safety)
@@ -102,8 +107,8 @@ public sealed class PlanRun
     }
 
     /// <summary>
-    /// Producers first hear of all they have sent, and topics are as planned again. Then new consumers read
-    /// everything, within the same deadline.
+    /// The final phase. Waits until producers have all their results, topic configs are restored and
+    /// consumers have caught up. Then new consumers read all topics, within the same deadline.
     /// </summary>
     private void ReadBack(Instant deadline)
     {
@@ -147,7 +152,10 @@ public sealed class PlanRun
     private bool IsCaughtUp(int client) =>
         _ghost.Followers.TryGetValue(client, out var follower) && follower.HasCaughtUp;
 
-    /// <summary>Lets the run go on until these clients have come so far.</summary>
+    /// <summary>
+    /// Runs until all given clients meet the condition. Missing the deadline is a violation, unless the plan
+    /// checks safety alone.
+    /// </summary>
     private void Converge(List<int> clients, Predicate<int> hasCome, string promise, Instant deadline)
     {
         var limit = Instant.Min(deadline, _until);

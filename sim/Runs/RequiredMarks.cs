@@ -7,12 +7,12 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Runs;
 
 /// <summary>
-/// The marks that a sweep must have seen when it is over. One that is missed means that plans no longer lead
-/// to that branch, and so test less than they seem to.
+/// The marks (coverage counters) that a sweep over many seeds must hit. A missed mark means that generated
+/// plans no longer reach that branch.
 /// </summary>
 /// <remarks>
-/// Measured over a thousand seeds each: after so many, a mark is missed by chance less than once in a million
-/// sweeps.
+/// The seed counts come from hit rates measured over a thousand seeds. With the given count, fewer than one
+/// in a million sweeps miss the mark by chance.
 /// </remarks>
 public static class RequiredMarks
 {
@@ -43,7 +43,9 @@ public static class RequiredMarks
         new("client.stale-commit-refused", 1_000),
     ];
 
-    /// <summary>Where the modes take turns.</summary>
+    /// <summary>
+    /// The additional marks for sweeps that alternate between the fixed, swarm and edge modes.
+    /// </summary>
     private static ImmutableArray<RequiredMark> InPortfolio { get; } =
     [
         new("swap-completed-at-opening", 2_000),
@@ -68,7 +70,7 @@ public static class RequiredMarks
         new("epochs-read-from-log", 10_000),
     ];
 
-    /// <param name="mode">How faults were chosen; null for the modes that take turns.</param>
+    /// <param name="mode">The search mode of the sweep; null if the modes alternate.</param>
     public static IReadOnlyList<RequiredMark> Of(SearchMode? mode) =>
     [
         .. FaultKinds.All.Where(kind => mode == SearchMode.Damage || !kind.IsDamage)

@@ -1,14 +1,14 @@
 namespace Testbed.Sim.Runs;
 
-/// <summary>Ids of the promises that a whole run is held to (heal and converge).</summary>
+/// <summary>The ids of the liveness promises, which say that a cluster recovers from faults.</summary>
 public static class RunPromises
 {
-    /// <summary>Every node starts again with the disks it has.</summary>
+    /// <summary>Every node can restart from the contents of its disks.</summary>
     public const string Starts = "V1";
 
-    /// <summary>Once everything has healed, whatever clients wait for comes within bounded time.</summary>
+    /// <summary>After all faults end, every client operation completes within a bounded time.</summary>
     public const string Answers = "V2";
 
-    /// <summary>And all replicas come into sync.</summary>
+    /// <summary>After all faults end, all replicas get back in sync.</summary>
     public const string Replicates = "V3";
 }

@@ -10,21 +10,21 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// One member somewhere in a plan's JSON that may be made simpler. New kinds of faults and clients have
-/// theirs found without being named here: a number whose name ends in a unit or in Max is a quantity, others
-/// are ids.
+/// A property in a plan's JSON that the shrinker may remove or reduce. Properties are found by name, so new
+/// kinds of faults and clients need no change here. A number whose name ends in a unit or in Max is a
+/// quantity; other numbers are ids.
 /// </summary>
 internal sealed class PlanValue
 {
     /// <summary>
-    /// Members that say who is meant, or what is promised: with others a plan might fail the same way for
-    /// another reason, and rightly.
+    /// Properties that are never simplified, because they identify something or define the guarantees. With
+    /// other values, a plan could fail in the same way without any bug.
     /// </summary>
     private static ImmutableArray<string> Kept { get; } =
     [
         "version", "seed", "promises", "convergeMs", "topics", "clients", "faults", "nodes",
         "id", "kind", "name", "topic", "roles", "disks", "replicas", "lossyCrashesMax",
-        "at", "take", "strategy", "hasOwnTimes",    // of an order
+        "at", "take", "strategy", "hasOwnTimes",    // properties of the event order
         "configs", "durability", "flush.messages", "flush.ms", "retention.ms", "cleanup.policy",
         "minTicks", "spreadTicks", "slowOneIn", "slowTicks",    // a delay changes as a whole
     ];
@@ -32,7 +32,9 @@ internal sealed class PlanValue
     private static ImmutableArray<string> Units { get; } =
         ["Ms", "Bytes", "Ppm", "Millionth", "PerSecond", "Max", "partitions"];
 
-    /// <summary>How the world behaves: as it does by default, or else as it was.</summary>
+    /// <summary>
+    /// Values under these paths are either reset to their defaults or kept, but never reduced.
+    /// </summary>
     private static ImmutableArray<string> Surroundings { get; } = ["$.network", "$.disk"];
 
     private readonly string _plan;
@@ -47,20 +49,22 @@ internal sealed class PlanValue
             : null;
     }
 
-    /// <summary>Null when it is no number, or one that names something.</summary>
+    /// <summary>The numeric value; null if the property is not a quantity.</summary>
     public long? Quantity { get; }
 
-    /// <summary>The plan would be the same without it, so that there is nothing to simplify.</summary>
+    /// <summary>True if the property has its default value, so there is nothing to simplify.</summary>
     public bool IsDefault => PlanText.IsSame(Removed(), _plan);
 
-    /// <summary>All of them, from the beginning of the text; owners come before what they own.</summary>
+    /// <summary>
+    /// Returns all properties that may be simplified, in text order, parents before children.
+    /// </summary>
     public static List<PlanValue> Of(Plan plan)
     {
         var text = PlanText.Write(plan);
         return [.. Places(JsonOf(text)).Select((place, index) => new PlanValue(text, index, place))];
     }
 
-    /// <summary>The plan's JSON without it.</summary>
+    /// <summary>Returns the plan's JSON without this property.</summary>
     public JsonObject Removed()
     {
         var plan = JsonOf(_plan);

@@ -6,8 +6,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// A plan without what is at its default, in narrow lines: for people to read beside code. It means something
-/// else once a default changes, so files have the whole text.
+/// Formats a plan without default values and in narrow lines, for pasting into source code. The meaning
+/// changes if a default changes, so plan files use the full text.
 /// </summary>
 public static class ShortPlanText
 {
@@ -27,7 +27,7 @@ public static class ShortPlanText
         return text.ToString().TrimEnd() + "\n";
     }
 
-    /// <summary>Takes out every member without which <paramref name="plan"/> still means the same.</summary>
+    /// <summary>Removes every property whose absence does not change the meaning of the plan.</summary>
     private static void LeaveOut(JsonNode? node, JsonObject plan, string whole)
     {
         foreach (var element in node as JsonArray ?? [])
@@ -50,7 +50,7 @@ public static class ShortPlanText
         }
     }
 
-    /// <summary>Breaks behind commas between members, where the line would be too long.</summary>
+    /// <summary>Wraps a long line after the commas between properties.</summary>
     private static void Wrap(StringBuilder text, string line)
     {
         while (line.Length > WidthMax && BreakOf(line) is > 0 and var at)
@@ -61,7 +61,9 @@ public static class ShortPlanText
         text.Append(line).Append('\n');
     }
 
-    /// <summary>Behind the last comma outside of strings that leaves a line of the right width.</summary>
+    /// <summary>
+    /// Returns the position after the last comma that fits the width and is outside strings, or 0.
+    /// </summary>
     private static int BreakOf(string line)
     {
         var (isInString, found) = (false, 0);

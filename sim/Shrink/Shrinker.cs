@@ -7,27 +7,26 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// Makes a plan that fails smaller for as long as it fails in the same way: the order of time, fewer faults,
-/// topics, clients and nodes, a shorter time, then defaults and small round numbers. It starts over until
-/// nothing helps any more.
+/// Minimizes a failing plan while it still fails in the same way. It tries no event reordering, then fewer
+/// faults, topics, clients and nodes, a shorter duration, default values, and small round numbers. It repeats
+/// these steps until none helps.
 /// </summary>
 /// <remarks>
-/// Lists are thinned as in delta debugging (Zeller and Hildebrandt, 2002): everything goes first, then
-/// halves, then single elements. No plan is run twice, and none that <see cref="PlanText.Read"/> would
-/// refuse.
+/// Lists are reduced as in delta debugging (Zeller and Hildebrandt, 2002): remove all elements, then halves,
+/// and so on down to single elements. Duplicate and invalid plans are not run.
 /// </remarks>
-/// <param name="run">Runs a plan: how it fails, such as the promise's id; null when it does not.</param>
-/// <param name="runsMax">So many runs at most, the first one included.</param>
+/// <param name="run">Runs a plan. Returns the kind of failure, such as a promise id, or null.</param>
+/// <param name="runsMax">The maximum number of runs, including the first.</param>
 public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
 {
     private readonly HashSet<string> _tried = new(StringComparer.Ordinal);
-    private Plan _smallest = null!;    // fails in the way that the first plan does
+    private Plan _smallest = null!;    // fails in the same way as the original plan
     private string _failure = "";
     private bool _isStopped;
 
     public int RunCount { get; private set; }
 
-    /// <summary>The smallest plan found; null when the first one does not fail.</summary>
+    /// <summary>Returns the smallest failing plan found; null if the given plan does not fail.</summary>
     public Plan? Shrink(Plan plan)
     {
         _smallest = plan with { Outcome = null };
@@ -57,15 +56,15 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
         return _smallest;
     }
 
-    /// <summary>No further plan is run; the smallest one found by now is the result.</summary>
+    /// <summary>Stops trying further plans. The smallest plan found so far becomes the result.</summary>
     public void Stop() => _isStopped = true;
 
-    /// <summary>Clients go with the topic that they use.</summary>
+    /// <summary>Replaces the topics and drops the clients of removed topics.</summary>
     private static Plan WithTopics(Plan plan, IReadOnlyList<TopicPlan> topics) => WithClients(
         plan with { Topics = topics },
         [.. plan.Clients.Where(client => topics.Any(topic => topic.Name == client.Topic))]);
 
-    /// <summary>Faults go with the clients and nodes that they would hit.</summary>
+    /// <summary>Replaces the clients and drops the faults that target removed clients or nodes.</summary>
     private static Plan WithClients(Plan plan, IReadOnlyList<ClientPlan> clients)
     {
         var nodes = plan.Nodes.Select(static node => node.Id);
@@ -93,7 +92,7 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
         }
     }
 
-    /// <summary>Faults that would come after the new end go.</summary>
+    /// <summary>Reduces the duration and drops the faults that would start after the new end.</summary>
     private void Shorten()
     {
         while (SmallNumbers.Below(_smallest.DurationMs).Exists(ms => Try(_smallest with
@@ -105,7 +104,9 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
         }
     }
 
-    /// <summary>With an owner goes all that it owns, so it comes first.</summary>
+    /// <summary>
+    /// Resets properties to their defaults. Parents come first, because that resets their children too.
+    /// </summary>
     private void UseDefaults()
     {
         var values = PlanValue.Of(_smallest);
@@ -128,7 +129,7 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
                 && SmallNumbers.Below(quantity).Exists(number => Try(value.Replaced(number))))
             {
                 values = PlanValue.Of(_smallest);
-                at--;    // it may get smaller still
+                at--;    // try to reduce the same value again
             }
         }
     }

@@ -3,10 +3,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Shrink;
 
-/// <summary>Numbers that are simpler than another: nearer to zero, or rounder.</summary>
+/// <summary>Proposes smaller, rounder replacements for a number in a plan that is being shrunk.</summary>
 internal static class SmallNumbers
 {
-    /// <summary>The simplest first; each is nearer to zero than <paramref name="number"/>.</summary>
+    /// <summary>Returns candidates closer to zero than <paramref name="number"/>, simplest first.</summary>
     public static List<long> Below(long number)
     {
         var simpler = new List<long>();
@@ -30,7 +30,7 @@ internal static class SmallNumbers
         }
     }
 
-    /// <summary>So many digits, then zeros; never more than the number.</summary>
+    /// <summary>Rounds down to one or two significant digits.</summary>
     private static long Round(long number, int digits)
     {
         var unit = 1L;

@@ -1,6 +1,6 @@
 namespace Testbed.Sim;
 
-/// <summary>Bytes of a file that are handed to a connection, without the program having seen them.</summary>
+/// <summary>A byte range sent straight from a file to a connection, as with sendfile.</summary>
 public readonly struct FileSend
 {
     internal FileSend(string path, FileNode file, long startBytes, long endBytes)
@@ -11,14 +11,14 @@ public readonly struct FileSend
         EndBytes = endBytes;
     }
 
-    /// <summary>The one it was opened by.</summary>
+    /// <summary>The path that the file was opened with.</summary>
     public string Path { get; }
 
     public long StartBytes { get; }
 
     public long EndBytes { get; }
 
-    /// <summary>So much of the file a power cut would spare.</summary>
+    /// <summary>The synced length of the file.</summary>
     public long DurableBytes => File.DurableLength;
 
     internal FileNode File { get; }

@@ -3,19 +3,21 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Watches what disks do and knows a promise about it: what is synced before what, which files are replaced
-/// how. Reports a broken one by <see cref="World.Fail"/>.
+/// Observes disk operations to check a promise, such as the order of syncs or how files are replaced. Reports
+/// violations with <see cref="World.Fail"/>.
 /// </summary>
 public interface IDiskWatcher
 {
-    /// <summary>An operation was asked for; it may have to wait for others.</summary>
+    /// <summary>
+    /// Called when an operation is submitted. It may still have to wait for other operations.
+    /// </summary>
     void OnDiskAsked(World world, SimDisk disk, in DiskRequest request)
     {
     }
 
     /// <summary>
-    /// An operation has ended with <paramref name="status"/>; the disk shows its effect already. Operations
-    /// that a crash interrupts are not told.
+    /// Called after an operation has completed and taken effect. Not called for operations that a crash
+    /// interrupts.
     /// </summary>
     void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status);
 }

@@ -3,20 +3,20 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Is told of the messages of Kafka's protocol that cross the network. What it does meanwhile to nodes and
-/// links happens at that moment: a node may crash, a link may be cut or stalled.
+/// Observes the Kafka messages on the simulated network. A callback may crash a node or cut or stall a link,
+/// with immediate effect.
 /// </summary>
 public interface IMessageWatcher
 {
     /// <summary>
-    /// The first bytes of a message have left its sender. None of them arrives before the call has returned:
-    /// <see cref="SimNetwork.Stall"/> still holds them back.
+    /// Called when the first bytes of a message are sent. None arrives before the call returns, so
+    /// <see cref="SimNetwork.Stall"/> can still delay them.
     /// </summary>
     void OnSent(World world, in NetworkMessage message);
 
     /// <summary>
-    /// The last byte, which left the sender at <paramref name="leftAt"/>, is about to be handed to the
-    /// receiver. A receiver that crashes now never sees it. Messages that get lost are not told again.
+    /// Called just before the receiver gets the last byte, which was sent at <paramref name="leftAt"/>. A
+    /// receiver that crashes during the call never sees the message. Not called for lost messages.
     /// </summary>
     void OnReceived(World world, in NetworkMessage message, Instant leftAt);
 }

@@ -1,8 +1,8 @@
 namespace Testbed.Sim;
 
-/// <summary>Watches what leaves a node straight from its files.</summary>
+/// <summary>Observes the bytes that nodes send straight from files, as with sendfile.</summary>
 public interface ISendWatcher
 {
-    /// <summary>Called for each piece, when it leaves.</summary>
+    /// <summary>Called for each byte range when it is sent.</summary>
     void OnSent(World world, SimDisk disk, in FileSend send);
 }

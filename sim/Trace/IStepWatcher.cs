@@ -3,15 +3,16 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Follows a run event by event, to look at nodes whenever something may have changed. Changes nothing.
+/// Observes a run step by step, to inspect nodes whenever their state may have changed. It must not affect
+/// the run.
 /// </summary>
 public interface IStepWatcher
 {
-    /// <summary>A rare branch was reached.</summary>
+    /// <summary>Called when a node hits a mark (the coverage counter of a rare branch).</summary>
     void OnMark(World world, NodeId node, string name);
 
     /// <summary>
-    /// An event is over; it was a unit of work of <paramref name="node"/>, or of the world when none.
+    /// Called after each event. <paramref name="node"/> is None if the event did not run on a node.
     /// </summary>
     void OnStepDone(World world, NodeId node);
 }

@@ -2,7 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>What one incarnation tells. In the simulator somebody always listens: the trace hash.</summary>
+/// <summary>
+/// Forwards one incarnation's trace events and marks to the simulator. Tracing is on until the node crashes,
+/// because every event enters the trace hash.
+/// </summary>
 internal sealed class SimTrace(SimShard shard) : ITrace
 {
     public bool IsListening => shard.IsAlive;

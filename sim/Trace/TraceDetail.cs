@@ -1,14 +1,14 @@
 namespace Testbed.Sim;
 
-/// <summary>How much a listener to trace lines wants to read. Each level contains the one before.</summary>
+/// <summary>The verbosity of trace lines. Each level includes the previous level.</summary>
 public enum TraceDetail
 {
-    /// <summary>What nodes and the world report.</summary>
+    /// <summary>The trace events that nodes and the simulator emit.</summary>
     Facts,
 
-    /// <summary>Disk and network operations too.</summary>
+    /// <summary>Adds disk and network operations.</summary>
     Operations,
 
-    /// <summary>Every executed event too: all that goes into the trace hash.</summary>
+    /// <summary>Adds every executed event of the queue, to show the input of the trace hash.</summary>
     Events,
 }

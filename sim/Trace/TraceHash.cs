@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// One number for all that has happened in a run: each event, each fact, each operation changes it, in order.
-/// Two runs of the same plan must end with the same number, on any machine.
+/// A running hash of all executed events, trace events and I/O operations of a run, in order. Two runs of the
+/// same plan must end with the same hash on any machine.
 /// </summary>
 public sealed class TraceHash : ITraceFields
 {
-    /// <summary>Events from one checkpoint to the next.</summary>
+    /// <summary>The number of events between two checkpoints.</summary>
     public const int CheckpointInterval = 512;
 
     private readonly List<HashCheckpoint> _checkpoints = [];
@@ -18,19 +18,21 @@ public sealed class TraceHash : ITraceFields
 
     public ulong Value => StableHash.Finish(_state);
 
-    /// <summary>One for each full interval, from the first on.</summary>
+    /// <summary>The hash after each full interval, oldest first.</summary>
     public IReadOnlyList<HashCheckpoint> Checkpoints => _checkpoints;
 
     public void Add(long value) => _state = StableHash.Add(_state, value);
 
     public void Add(ReadOnlySpan<char> text) => _state = StableHash.Add(_state, text);
 
-    /// <summary>A field by its value; its name follows from the fact's name and its position.</summary>
+    /// <summary>
+    /// Hashes only the value, because the event's name and the field's position imply the name.
+    /// </summary>
     public void Add(string name, long value) => Add(value);
 
     public void Add(string name, string value) => Add(value.AsSpan());
 
-    /// <summary>The <paramref name="eventCount"/>th event of the run is about to happen.</summary>
+    /// <summary>Called just before event number <paramref name="eventCount"/> runs.</summary>
     public void BeginEvent(long eventCount, Instant time)
     {
         Add(time.Ticks);

@@ -4,8 +4,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim;
 
 /// <summary>
-/// What ended a run: the promise, the node that broke it (none when the world itself did), and the
-/// virtual time. The same in every run of the same plan.
+/// The broken promise that ended a run, with the responsible node (None if there is no single one) and the
+/// virtual time. It is the same in every run of the same plan.
 /// </summary>
 public sealed record Violation(BrokenPromise Promise, NodeId Node, Instant Time)
 {

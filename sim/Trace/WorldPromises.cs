@@ -1,18 +1,18 @@
 namespace Testbed.Sim;
 
-/// <summary>Ids of the promises that the world itself watches over.</summary>
+/// <summary>The ids of the promises that the simulator checks itself, without an oracle.</summary>
 public static class WorldPromises
 {
-    /// <summary>What the program asserts of itself holds.</summary>
+    /// <summary>No assertion in the simulated code fails.</summary>
     public const string Assertion = "assertion";
 
     public const string NoException = "no-exception";
 
-    /// <summary>Nothing posts itself for ever without time passing.</summary>
+    /// <summary>No work reposts itself endlessly without virtual time advancing.</summary>
     public const string TimeGoesOn = "time-goes-on";
 
     /// <summary>
-    /// Bytes given to a write are left alone until it completes: pooled buffers are not given back too early.
+    /// The buffers of a write do not change until it completes, so pooled buffers are not released too early.
     /// </summary>
     public const string StableBytes = "L9";
 }

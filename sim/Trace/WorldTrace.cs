@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// All that is told about a run passes here: into the hash always, to the oracles and to a reader of lines
-/// when there are any. Nothing here can change what happens, except an oracle that ends the run.
+/// Distributes the events of a run to the trace hash, the oracles, the watchers and an optional reader of
+/// trace lines. Tracing itself does not affect the run, but an oracle may end it.
 /// </summary>
 public sealed class WorldTrace
 {
@@ -34,24 +34,22 @@ public sealed class WorldTrace
 
     public void AddSendWatcher(ISendWatcher watcher) => _sendWatchers.Add(watcher);
 
-    /// <summary>Hears of messages on connections that are opened from now on.</summary>
+    /// <summary>Adds a watcher for the messages on connections opened from now on.</summary>
     public void AddMessageWatcher(IMessageWatcher watcher) => _messageWatchers.Add(watcher);
 
     public void AddStepWatcher(IStepWatcher watcher) => _stepWatchers.Add(watcher);
 
-    /// <summary>
-    /// Has <paramref name="reader"/> called with a line for each event of the wanted detail.
-    /// </summary>
+    /// <summary>Passes <paramref name="reader"/> one line per event at the given level of detail.</summary>
     public void ReadLines(Action<string> reader, TraceDetail detail)
     {
         _reader = reader;
         _detail = detail;
     }
 
-    /// <summary>Whether anybody wants to hear of messages; nobody looks for them otherwise.</summary>
+    /// <summary>Connections parse their bytes into messages only if this is true.</summary>
     internal bool HasMessageWatchers => _messageWatchers.Count > 0;
 
-    /// <summary>Something that oracles and people want to know.</summary>
+    /// <summary>Hashes and prints a trace event, and passes it to the oracles.</summary>
     internal void Fact<T>(NodeId node, in T happened)
         where T : struct, ITraceEvent
     {
@@ -67,11 +65,11 @@ public sealed class WorldTrace
         }
     }
 
-    /// <summary>An operation of a simulated device: hashed and printed, nothing for oracles.</summary>
+    /// <summary>Hashes and prints a disk or network operation. Oracles do not see it.</summary>
     internal void Operation<T>(NodeId node, in T happened)
         where T : struct, ITraceEvent => Note(node, in happened, TraceDetail.Operations);
 
-    /// <summary>Only for watchers: what is asked shows in the trace when it is done.</summary>
+    /// <summary>Notifies only the watchers. The trace shows a disk operation when it completes.</summary>
     internal void DiskAsked(SimDisk disk, in DiskRequest request)
     {
         foreach (var watcher in _diskWatchers)
@@ -89,7 +87,7 @@ public sealed class WorldTrace
         }
     }
 
-    /// <summary>Only for watchers: what is sent shows in the trace as what is received.</summary>
+    /// <summary>Notifies only the watchers. The trace shows the bytes when they are received.</summary>
     internal void DiskSent(SimDisk disk, in FileSend send)
     {
         foreach (var watcher in _sendWatchers)
@@ -129,7 +127,7 @@ public sealed class WorldTrace
         }
     }
 
-    /// <summary>The event that was <see cref="Executed"/> last is over.</summary>
+    /// <summary>Called when the event last passed to <see cref="Executed"/> has finished.</summary>
     internal void StepDone(in SimEvent done)
     {
         foreach (var watcher in _stepWatchers)

@@ -7,7 +7,7 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>Starts on each client machine what the plan has for it.</summary>
+/// <summary>Starts the workload that the plan specifies for each client machine.</summary>
 internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
 {
     public const long RequestTimeoutMs = 5_000;
@@ -57,7 +57,9 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
         }
     }
 
-    /// <summary>Reads a whole topic from its beginning to its end and lets the history judge.</summary>
+    /// <summary>
+    /// Starts a consumer that reads a whole topic and checks it against the recorded history.
+    /// </summary>
     public void StartReader(TopicPlan topic, IShard shard)
     {
         if (topic.IsCompacted)
@@ -71,7 +73,10 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
         }
     }
 
-    /// <summary>Brokers make the topic of offsets themselves, and nobody reads it.</summary>
+    /// <summary>
+    /// Returns the expected state of an admin client's topic. __consumer_offsets gets a placeholder, because
+    /// brokers create it themselves and no client reads it.
+    /// </summary>
     private TopicGhost Operated(OperatorPlan plan) => ghost.Find(plan.Topic) ?? new TopicGhost(
         new TopicPlan
         {
@@ -88,7 +93,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
         {
             Bootstrap = cluster.Bootstrap,
             RequestTimeoutMs = RequestTimeoutMs,
-            AllowAutoTopicCreation = false,    // the ghost knows only topics that the workload has created
+            AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
         }),
         ghost.History.AddClient($"client {shard.Id.Node} since {ghost.Now} s"));
 }

@@ -5,24 +5,22 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>
-/// What every client program has: its shard, its way to the cluster, and who writes down what it sees.
-/// </summary>
-/// <param name="Shard">The incarnation it runs on.</param>
-/// <param name="Ghost">What the run knows.</param>
+/// <summary>The context that every simulated client workload runs in.</summary>
+/// <param name="Shard">The shard of the client's current incarnation.</param>
+/// <param name="Ghost">The expected state of the run, shared by all clients.</param>
 /// <param name="Cluster">The connections of this incarnation.</param>
-/// <param name="Life">The incarnation in the histories of clients.</param>
+/// <param name="Life">Records this incarnation's operations in the client history.</param>
 internal sealed record ClientSeat(IShard Shard, Ghost Ghost, ClusterClient Cluster, HistoryClient Life)
 {
-    private readonly SortedDictionary<TopicPartition, NodeId> _leaders = [];    // those known last
+    private readonly SortedDictionary<TopicPartition, NodeId> _leaders = [];    // last known leaders
 
     public NodeId Node => Shard.Id.Node;
 
     public TopicCalls Topics { get; } = new(Shard, Cluster);
 
     /// <summary>
-    /// Who has answered for the partition just now; while nobody leads it, who did when this client heard of
-    /// it last.
+    /// Returns the leader that this client knows for the partition. If it knows none now, returns the last
+    /// known leader, or else a node that hosts the partition.
     /// </summary>
     public NodeId LeaderOf(TopicPartition partition)
     {
@@ -33,7 +31,7 @@ internal sealed record ClientSeat(IShard Shard, Ghost Ghost, ClusterClient Clust
         return _leaders.TryGetValue(partition, out var leader) ? leader : Ghost.HolderOf(partition);
     }
 
-    /// <summary>What the broker says is the latest offset: it has to be committed.</summary>
+    /// <summary>Requests the latest offset, and lets the oracles check that it is committed.</summary>
     public async EngineTask<Offset> FindEnd(TopicPartition partition)
     {
         var end = await Topics.FindEnd(partition);
@@ -41,6 +39,6 @@ internal sealed record ClientSeat(IShard Shard, Ghost Ghost, ClusterClient Clust
         return end;
     }
 
-    /// <summary>Ends the run when <paramref name="broken"/> is a broken promise.</summary>
+    /// <summary>Fails the run unless <paramref name="broken"/> is null.</summary>
     public void Check(BrokenPromise? broken) => Ghost.Check(broken, Node);
 }

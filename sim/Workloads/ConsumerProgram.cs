@@ -8,19 +8,22 @@ using Testbed.Wire;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>Reads every partition of a topic from its beginning and writes down what it sees.</summary>
+/// <summary>
+/// A workload that reads all partitions of a topic from the beginning, checks the records and adds them to
+/// the client history.
+/// </summary>
 internal sealed class ConsumerProgram : IFollower
 {
     private const long PollMs = 1_000;
     private const long RestMs = 500;
     private const int PlacesPerPartition = 12;
-    private const int SearchedPartitionsMax = 10;    // of many, some are searched here and there
+    private const int SearchedPartitionsMax = 10;    // partitions that get seeks and timestamp lookups
 
     private readonly ClientSeat _seat;
     private readonly TopicGhost _topic;
     private readonly ConsumerPlan _plan;
     private readonly PartitionConsumer _consumer;
-    private readonly List<long> _next = [];    // by partition: the offset that comes next
+    private readonly List<long> _next = [];    // next expected offset, by partition
 
     public ConsumerProgram(ClientSeat seat, TopicGhost topic, ConsumerPlan plan)
     {
@@ -39,7 +42,7 @@ internal sealed class ConsumerProgram : IFollower
 
     public bool HasCaughtUp => _seat.Ghost.IsReadToEnd(_topic, partition => _next[partition]);
 
-    /// <summary>Follows the log for ever.</summary>
+    /// <summary>Keeps consuming until the run ends.</summary>
     public async EngineTask Follow()
     {
         _seat.Ghost.Followers[_seat.Node.Value] = this;
@@ -61,7 +64,7 @@ internal sealed class ConsumerProgram : IFollower
         }
     }
 
-    /// <summary>The last one, when all is over.</summary>
+    /// <summary>Performs the final read of the topic at the end of the run.</summary>
     public async EngineTask ReadBack()
     {
         await _seat.Topics.Make(_topic.Plan);
@@ -70,8 +73,8 @@ internal sealed class ConsumerProgram : IFollower
     }
 
     /// <summary>
-    /// Reads to the end of every partition, to which nobody writes any more; then the histories can be
-    /// judged.
+    /// Reads every partition to its end, so that the histories can be checked. All producers must have
+    /// finished.
     /// </summary>
     public async EngineTask ReadAll()
     {
@@ -100,7 +103,10 @@ internal sealed class ConsumerProgram : IFollower
 
     public void Close() => _consumer.Close();
 
-    /// <summary>L7: what an index says of an offset is what reading from the beginning has shown.</summary>
+    /// <summary>
+    /// Checks promise L7: reads at random offsets, which use the index, return the same records as the
+    /// sequential read.
+    /// </summary>
     private async EngineTask ReadHereAndThere(int partition)
     {
         var random = _seat.Shard.Random("places");
@@ -112,7 +118,7 @@ internal sealed class ConsumerProgram : IFollower
         }
     }
 
-    /// <summary>To any place up to <paramref name="end"/>.</summary>
+    /// <summary>Seeks to a random offset up to <paramref name="end"/>.</summary>
     private void GoBack(int partition, long end, Prng random)
     {
         var start = _seat.Ghost.StartOf(_topic, partition);
@@ -158,7 +164,7 @@ internal sealed class ConsumerProgram : IFollower
             await Rest(partition, poll);
             return;
         }
-        if (poll.Records.Count > 0 && !_seat.Ghost.IsDamaged)    // no checksum guards offsets against rot
+        if (poll.Records.Count > 0 && !_seat.Ghost.IsDamaged)    // the batch CRC does not cover offsets
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
@@ -170,7 +176,10 @@ internal sealed class ConsumerProgram : IFollower
         operation.OnEnded(Outcome.Ok, _seat.Ghost.Now);
     }
 
-    /// <summary>F1: what is read was readable, also by what the broker says with it.</summary>
+    /// <summary>
+    /// Checks promise F1: the fetched records are committed, and below the high watermark or last stable
+    /// offset of the same response.
+    /// </summary>
     private void CheckBound(TopicPartition partition, Offset last, Offset readableEnd)
     {
         _seat.Ghost.Oracles.OnRead(_seat.LeaderOf(partition), partition, last);
@@ -182,8 +191,8 @@ internal sealed class ConsumerProgram : IFollower
     }
 
     /// <summary>
-    /// What was deleted is passed over. A partition whose disk fails comes back; one that was damaged may
-    /// not.
+    /// Handles a fetch error and backs off. Skips deleted records. Any other error is a violation unless data
+    /// was damaged, because a partition must recover from a mere disk failure.
     /// </summary>
     private async EngineTask Rest(TopicPartition partition, ConsumerPoll poll)
     {
@@ -207,7 +216,7 @@ internal sealed class ConsumerProgram : IFollower
     {
         var expected = _next[partition];
         _next[partition] = record.Offset.Value + 1;
-        if (record.Offset.Value != expected && !_seat.Ghost.IsDamaged)    // goes back where a log was cut
+        if (record.Offset.Value != expected && !_seat.Ghost.IsDamaged)    // a damaged log may be truncated
         {
             var words = $"offsets have no gap: {record.Offset} came where {expected} was next";
             _seat.Check(new BrokenPromise("F3", words));

@@ -7,9 +7,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// R1: retention deletes no record that is younger than retention.ms by any broker's date, unless a client
-/// has deleted it or the log keeps retention.bytes without it; and what retention has deleted is owed to
-/// nobody any more.
+/// Checks promise R1: retention deletes no record that is younger than retention.ms by all brokers' clocks.
+/// Exceptions are records that a client deleted, and logs that still have retention.bytes afterwards. Also
+/// removes deleted records from the expected state.
 /// </summary>
 internal sealed class DeletedIsOld(Ghost ghost) : IOracle
 {
@@ -50,11 +50,13 @@ internal sealed class DeletedIsOld(Ghost ghost) : IOracle
         topic.Places[partition.Partition].OnDeletedBelow(deleted.StartOffset.Value);
         if (ghost.HasOneCopy(topic.Plan))
         {
-            topic.OnDeleted(partition.Partition, deleted.StartOffset);    // else others may still have it
+            topic.OnDeleted(partition.Partition, deleted.StartOffset);    // no other replica has the records
         }
     }
 
-    /// <summary>A node may have died after it had deleted segments and before it could report that.</summary>
+    /// <summary>
+    /// Accounts for segments that a node deleted just before a crash, without a trace event.
+    /// </summary>
     private void OnOpened(World world, NodeId node, TopicGhost topic, in LogOpened opened)
     {
         var (index, start) = (opened.Partition.Partition, opened.StartOffset.Value);
@@ -66,8 +68,8 @@ internal sealed class DeletedIsOld(Ghost ghost) : IOracle
     }
 
     /// <summary>
-    /// Whether the log has retention.bytes left. Of several segments some may have gone for their age after
-    /// that.
+    /// Whether retention.bytes justifies the deletion, because the log still has that size. The size is not
+    /// checked if several segments were deleted, because the later ones may have expired by age.
     /// </summary>
     private static bool IsTooMuch(TopicPlan topic, SimNode node, in SegmentsDeleted deleted) =>
         topic.Number("retention.bytes") is { } bytes and >= 0

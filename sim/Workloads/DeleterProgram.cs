@@ -6,8 +6,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Deletes records from the beginning of random partitions, up to a random offset. From the moment it asks,
-/// nothing below is owed to anybody.
+/// A workload that sends DeleteRecords for random partitions and offsets. As soon as a request is sent, the
+/// checks allow the records below its offset to be missing.
 /// </summary>
 internal sealed class DeleterProgram(ClientSeat seat, TopicGhost topic, DeleterPlan plan)
 {

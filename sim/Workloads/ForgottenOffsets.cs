@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Offsets that nobody has needed for long are forgotten (KIP-211), and not owed to members any more; so is a
-/// group without any. Whether they were needed is a promise about groups.
+/// Removes expired committed offsets (KIP-211) and deleted groups from the expected state when the
+/// coordinator writes their tombstones. A group oracle checks separately that the expiry was allowed.
 /// </summary>
 internal sealed class ForgottenOffsets(Ghost ghost) : IOracle
 {

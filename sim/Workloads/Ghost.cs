@@ -11,8 +11,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// What the run knows beyond any node's memory: what every client did and was told, and who is done with its
-/// work. A promise that breaks ends the run at once.
+/// The expected state of a run, kept outside all nodes so that it survives crashes. It records each client's
+/// requests and results, and which clients have finished. A violation ends the run at once.
 /// </summary>
 public sealed class Ghost
 {
@@ -38,34 +38,34 @@ public sealed class Ghost
         }
     }
 
-    /// <summary>What watches the run from outside; clients tell it what they are told.</summary>
+    /// <summary>The oracles of the run. Clients report their responses to them.</summary>
     public OracleSet Oracles { get; }
 
     public ClientHistory History { get; } = new();
 
-    /// <summary>Producers draw their numbers here, so that no incarnation uses another's.</summary>
+    /// <summary>A counter that gives each producer incarnation a unique number.</summary>
     public long ProducersStarted { get; set; }
 
-    /// <summary>Clients that have come to the end of their work.</summary>
+    /// <summary>The ids of the clients that have finished their workload.</summary>
     public SortedSet<int> Done { get; } = [];
 
-    /// <summary>By their node: clients that follow topics for ever.</summary>
+    /// <summary>The clients that keep consuming until the run ends, by node id.</summary>
     internal SortedDictionary<int, IFollower> Followers { get; } = [];
 
     /// <summary>
-    /// Disks were damaged beyond what the replicas can bear: what was stored may be gone, and its offsets
-    /// given anew. Nobody is given wrong data all the same.
+    /// True if disks were damaged beyond what replication tolerates. Records may then be lost and their
+    /// offsets reused, but clients must still never receive wrong data.
     /// </summary>
     public bool IsDamaged { get; set; }
 
     public long AcknowledgedCount { get; private set; }
 
-    /// <summary>Clients work until then; afterwards they bring to an end what they have begun.</summary>
+    /// <summary>True during the plan's duration. Afterwards clients only finish pending operations.</summary>
     internal bool IsWorkTime => _world.Now < new Instant(0).PlusMs(_plan.DurationMs);
 
     /// <summary>
-    /// Nothing has happened yet that can cost a member of the group its place: no fault, nothing that an
-    /// operator does to the offsets, no instance that replaces another, no change of the protocol.
+    /// Whether there is no valid reason yet to evict a member of the group. Reasons are a fault, an admin
+    /// client that changes __consumer_offsets, static members, and mixed group protocols.
     /// </summary>
     internal bool IsUndisturbed(string group)
     {
@@ -75,7 +75,9 @@ public sealed class Ghost
             && members.TrueForAll(one => one.Instance is null && one.Protocol == members[0].Protocol);
     }
 
-    /// <summary>No second replica can have what the first has deleted.</summary>
+    /// <summary>
+    /// Whether the topic always has just one replica, so that deleted records exist nowhere else.
+    /// </summary>
     internal bool HasOneCopy(TopicPlan topic) => topic.Replicas == 1
         && !_plan.Clients.Any(client => client is ReassignerPlan && client.Topic == topic.Name);
 
@@ -85,7 +87,7 @@ public sealed class Ghost
 
     internal TopicGhost Topic(string name) => _topics[name];
 
-    /// <summary>A topic was deleted and is made anew: from now on nothing in it is the old one's.</summary>
+    /// <summary>Starts an empty expected state for a topic that was deleted and recreated.</summary>
     internal TopicGhost BeginAnew(string topic)
     {
         var earlier = _topics[topic];
@@ -93,7 +95,9 @@ public sealed class Ghost
         return _topics[topic];
     }
 
-    /// <summary>Of which all members read the same topic, and others perhaps.</summary>
+    /// <summary>
+    /// Gets or creates a group's history. All members must read this topic, and may read others.
+    /// </summary>
     internal GroupHistory Group(string id, string topic)
     {
         if (!_groups.TryGetValue(id, out var group))
@@ -105,15 +109,15 @@ public sealed class Ghost
         return group;
     }
 
-    /// <summary>Null when no client of the plan has been in it.</summary>
+    /// <summary>Returns null if no client of the plan has used the group.</summary>
     internal GroupHistory? FindGroup(string id) => _groups.GetValueOrDefault(id);
 
-    /// <summary>Null for topics that are not the plan's.</summary>
+    /// <summary>Returns null for topics that the plan does not list.</summary>
     internal TopicGhost? Find(string name) => _topics.GetValueOrDefault(name);
 
     /// <summary>
-    /// Below it records may be gone: somebody has asked for that, or a broker is about to report that
-    /// retention has deleted them.
+    /// Returns the offset below which records may be missing, because of DeleteRecords or retention. Includes
+    /// deletions that a broker has not reported yet.
     /// </summary>
     internal long StartOf(TopicGhost topic, int partition)
     {
@@ -126,8 +130,8 @@ public sealed class Ghost
     }
 
     /// <summary>
-    /// Where brokers let consumers read to; null while whoever has the partition shows nothing. A topic that
-    /// nobody has made has nothing to read.
+    /// Returns the highest high watermark of the running replicas. If there is no such replica, returns null
+    /// while a broker is down, and otherwise 0 because the topic was never created.
     /// </summary>
     internal Offset? ReadableEnd(TopicPartition partition)
     {
@@ -137,9 +141,9 @@ public sealed class Ghost
         return found ?? (views.Contains(null) ? null : Offset.Zero);
     }
 
-    /// <summary>Whether somebody has read every partition as far as brokers let consumers read.</summary>
-    /// <param name="topic">With the partitions.</param>
-    /// <param name="readEnd">By partition: below it all was read.</param>
+    /// <summary>Whether a consumer has read every partition up to its high watermark.</summary>
+    /// <param name="topic">The topic to check.</param>
+    /// <param name="readEnd">Maps a partition to the offset below which all records were read.</param>
     internal bool IsReadToEnd(TopicGhost topic, Func<int, long> readEnd)
     {
         for (var i = 0; i < topic.Plan.Partitions; i++)
@@ -152,7 +156,9 @@ public sealed class Ghost
         return true;
     }
 
-    /// <summary>Whether all brokers are there and have heard of the same decisions.</summary>
+    /// <summary>
+    /// Whether all brokers are running and have applied the metadata log up to the same offset.
+    /// </summary>
     internal bool IsAgreed => _plan.Nodes.Where(static node => node.IsBroker)
         .Select(node => _world.Node(new NodeId(node.Id)).View?.MetadataEnd)
         .Distinct().ToList() is [not null];
@@ -160,16 +166,16 @@ public sealed class Ghost
     /// <inheritdoc cref="SimNetwork.HasHalfOpen"/>
     internal bool HasHalfOpen(NodeId node) => _world.Network.HasHalfOpen(node);
 
-    /// <summary>Whether a node serves the topic still, as it has not heard that it is deleted.</summary>
+    /// <summary>Whether the topic is still in the metadata image of any running node.</summary>
     internal bool IsKnown(Uuid topic) => _world.Nodes.Any(node => node.View?.Knows(topic) == true);
 
-    /// <summary>Who leads the partition, or has its files while nobody does.</summary>
+    /// <summary>Returns the partition's leader or, if there is none, a node that has its files.</summary>
     internal NodeId HolderOf(TopicPartition partition) =>
         (_world.Nodes.FirstOrDefault(node => node.View?.Find(partition) is { Role: "leader" })
             ?? _world.Nodes.First(node => LogPlace.Find(node, partition) is not null)).Id;
 
     /// <summary>
-    /// Whether a client's date may have been too far ahead of a broker's for its records to be taken
+    /// Whether the client's wall clock may have been so far ahead that a broker rejects its timestamps
     /// (KIP-937).
     /// </summary>
     internal bool IsAheadOfBrokers(NodeId client)
@@ -186,7 +192,7 @@ public sealed class Ghost
 
     internal void CountAcknowledged() => AcknowledgedCount++;
 
-    /// <summary>Ends the run when <paramref name="broken"/> is a broken promise.</summary>
+    /// <summary>Fails the run unless <paramref name="broken"/> is null.</summary>
     internal void Check(BrokenPromise? broken, NodeId node)
     {
         if (broken is not null)
@@ -195,7 +201,7 @@ public sealed class Ghost
         }
     }
 
-    /// <summary>Everything is over and was read back: the histories as a whole.</summary>
+    /// <summary>Checks the complete client history, after all topics were read back.</summary>
     internal void Judge()
     {
         if (!IsDamaged && HistoryJudge.Judge(History).Broken is [var first, ..])

@@ -9,13 +9,14 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Reads a topic together with the other members of its group, commits now and then, and leaves, comes back
-/// or is too slow at times. Once clients have done their work it stays.
+/// A workload that reads a topic as a group member and commits at random. It leaves, rejoins and sometimes
+/// exceeds its poll interval. After the plan's duration it stays in the group.
 /// </summary>
 /// <remarks>
-/// Two of one instance fence each other, and convert the group each time if they speak different protocols.
-/// The sessions of all its members begin anew then, as Kafka has it: also those of the dead, whose partitions
-/// nobody reads. That ends with the work: who is fenced later comes back without the instance's name.
+/// Two members with the same group.instance.id fence each other, and convert the group each time if their
+/// protocols differ. As in Kafka, a conversion restarts all sessions, so crashed members never expire and
+/// their partitions stay unread. To end this, a member fenced after the plan's duration rejoins without an
+/// instance id.
 /// </remarks>
 internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, GroupMemberPlan plan)
     : IFollower, IRebalanceListener
@@ -25,7 +26,7 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
 
     private readonly GroupHistory _group = seat.Ghost.Group(plan.Group, topic.Name);
     private readonly Prng _random = seat.Shard.Random("workload");
-    private readonly SortedSet<int> _begun = [];    // partitions that it has read since it got them
+    private readonly SortedSet<int> _begun = [];    // partitions read since their assignment
     private readonly SortedDictionary<int, (string Member, int Generation)> _since = [];    // by partition
     private GroupConsumer _consumer = null!;
     private string? _instance = plan.Instance;
@@ -57,7 +58,7 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
             _begun.Remove(partition.Partition);
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
-            seat.Check(seat.Ghost.IsDamaged ? null : broken);    // a lost group counts generations anew
+            seat.Check(seat.Ghost.IsDamaged ? null : broken);    // a lost group restarts its generations
             seat.Shard.Trace.Mark("client.partition-assigned");
         }
     }
@@ -120,7 +121,7 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
         }
     }
 
-    /// <summary>Takes some time for what it has to do, and stays within the limits of the group.</summary>
+    /// <summary>Simulates processing time, short enough to stay within the poll interval.</summary>
     private async EngineTask Work()
     {
         if (plan.BusyMsMax > 0 && seat.Ghost.IsWorkTime && _random.Chance(1, 2))
@@ -143,7 +144,7 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
         }
     }
 
-    /// <summary>Tried once only: what is known of it then is what the last one has done.</summary>
+    /// <summary>Commits without retrying, so that the result describes exactly one attempt.</summary>
     private async EngineTask Commit()
     {
         var generation = _consumer.Generation;
@@ -157,7 +158,8 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
         var result = await _consumer.CommitAsync();
         if (result.IsOk && offsets.Count > 0 && generation < 0)
         {
-            // The coordinator takes it for somebody who reads partitions of its own choice.
+            // The coordinator treats a commit without a generation as one from a consumer with manual
+            // assignment.
             seat.Check(new BrokenPromise("G4", $"who is out of group {plan.Group} has committed for it"));
         }
         foreach (var (partition, next) in offsets)
@@ -190,7 +192,7 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
 
     private bool IsJudged(TopicPartition partition) => partition.Topic == topic.Name;
 
-    /// <summary>The coordinator has taken all offsets but those of the other topic.</summary>
+    /// <summary>Whether the coordinator rejected only offsets of the second, unchecked topic.</summary>
     private bool IsRefusedElsewhere(in CommitResult result) =>
         result.Refused.Count > 0 && !result.Refused.Any(refused => IsJudged(refused.Key));
 }

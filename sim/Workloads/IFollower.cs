@@ -1,8 +1,8 @@
 namespace Testbed.Sim.Workloads;
 
-/// <summary>A client that follows a topic for ever.</summary>
+/// <summary>A client that keeps consuming a topic until the run ends.</summary>
 internal interface IFollower
 {
-    /// <summary>It has read every partition as far as consumers may.</summary>
+    /// <summary>Whether the client has read every partition up to its high watermark.</summary>
     bool HasCaughtUp { get; }
 }

@@ -6,9 +6,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Writes values of its own keys into a compacted topic, and deletes some. One key after the other gets its
-/// last value, so that deletions stay to be compacted. Every start has new keys: what an earlier one left on
-/// its way may arrive late.
+/// A workload that writes values and tombstones for its own keys to a compacted topic. It retires keys one by
+/// one, so that some tombstones remain for compaction to remove. Each incarnation uses new keys, because
+/// requests of an earlier incarnation may arrive late.
 /// </summary>
 internal sealed class KeyedProducerProgram : IProduceListener
 {

@@ -7,8 +7,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Records of the compacted topic: the key is 8 bytes, and a header tells the number of its value, so that a
-/// tombstone has one too.
+/// Builds and parses the records of compacted topics. The key has 8 bytes. The record's sequence number is in
+/// a header, so that tombstones have one too.
 /// </summary>
 internal static class KeyedRecord
 {
@@ -27,7 +27,7 @@ internal static class KeyedRecord
         };
     }
 
-    /// <summary>Null for a record that no workload has made.</summary>
+    /// <summary>Returns null if the record does not have this format.</summary>
     public static (long Key, long Number)? Read(in ConsumedRecord record)
     {
         if (record.Key is not { Length: sizeof(long) } key || record.Headers.Count != 1)

@@ -6,8 +6,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// P1: a record that compaction leaves is the one that was sent, with its value and its timestamp, where its
-/// producer was told that it is.
+/// Checks promise P1: a record that survives compaction keeps its value, its timestamp and its acknowledged
+/// offset.
 /// </summary>
 internal sealed class KeyedValues(string name)
 {
@@ -26,7 +26,9 @@ internal sealed class KeyedValues(string name)
         Times.Add(offset.Value, sent.TimestampMs);
     }
 
-    /// <summary>Whoever sent it is known already.</summary>
+    /// <summary>
+    /// Compares a consumed record with the sent one. The caller has checked that it was sent.
+    /// </summary>
     public BrokenPromise? OnRead(long key, long number, in ConsumedRecord record)
     {
         var sent = _sent[(key, number)];

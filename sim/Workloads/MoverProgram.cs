@@ -8,8 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Has replicas move between the disks of their broker (KIP-113) while others use them: any to any disk, also
-/// where it is already, and again before the last move has ended.
+/// A workload that moves random replicas between the log directories of their broker (KIP-113) while they are
+/// in use. The target may be the current directory, and an earlier move may still be in progress.
 /// </summary>
 internal sealed class MoverProgram(
     ClientSeat seat, TopicGhost topic, MoverPlan plan, IReadOnlyList<NodePlan> brokers)
@@ -44,7 +44,7 @@ internal sealed class MoverProgram(
         _ = await seat.Cluster.FindBrokers(seat.Shard.Now.PlusMs(TimeoutMs));
         if (random.Chance(1, RepeatsOneIn))
         {
-            _ = Send();    // as who has heard nothing for too long
+            _ = Send();    // a duplicate, like a retry after a timeout
         }
         await Send();
 

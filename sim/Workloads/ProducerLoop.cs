@@ -6,15 +6,17 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// What producers do: they send now and then, at times many records in a row, so that several batches are on
-/// their way at once. Then they wait until they have heard of each.
+/// The send loop of all producer workloads. It sends at random intervals, with occasional bursts that put
+/// several batches in flight. Finally it waits for the result of every record.
 /// </summary>
 internal sealed class ProducerLoop(ClientSeat seat, Producer producer, ProducerPlan plan, Prng random)
 {
     private const long FlushMs = 60_000;
     private const int BurstOneIn = 20;
 
-    /// <summary>Until the run's work is over, or <paramref name="countMax"/> records are sent.</summary>
+    /// <summary>
+    /// Sends until the plan's duration is over, but at most <paramref name="countMax"/> records.
+    /// </summary>
     public async EngineTask Run(Action send, long countMax = long.MaxValue)
     {
         var inRow = 0;

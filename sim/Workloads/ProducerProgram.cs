@@ -9,7 +9,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Sends records that tell who they are, and writes down what became of them. Every start is a new producer.
+/// A workload that sends uniquely identifiable records and adds their results to the client history. Each
+/// incarnation is a new producer.
 /// </summary>
 internal sealed class ProducerProgram : IProduceListener
 {
@@ -22,7 +23,7 @@ internal sealed class ProducerProgram : IProduceListener
     private readonly Producer _producer;
     private readonly List<SentRecord> _sent = [];    // by token
     private readonly long _number;
-    private bool _hasGivenUp;    // what comes behind may be refused for the gap
+    private bool _hasGivenUp;    // a send failed, so later batches may be rejected for a sequence gap
 
     public ProducerProgram(ClientSeat seat, TopicGhost topic, ProducerPlan plan)
     {
@@ -43,7 +44,7 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>
-    /// Sends at most so many records, while the run's work goes on, and hears what became of each.
+    /// Sends up to the given number of records within the plan's duration, and awaits all results.
     /// </summary>
     public EngineTask Send(long countMax = long.MaxValue) =>
         new ProducerLoop(_seat, _producer, _plan, _random).Run(
@@ -95,8 +96,8 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>
-    /// The producer has given up. Not because the broker has forgotten what it was sent: as long as nothing
-    /// was given up before, it knows each batch again, or takes it.
+    /// Handles a record whose outcome is unknown. OUT_OF_ORDER_SEQUENCE_NUMBER is a violation unless an
+    /// earlier send failed, because the broker must either append a retried batch or detect the duplicate.
     /// </summary>
     private void OnUnknown(SentRecord sent, in ProduceResult result)
     {
@@ -109,7 +110,7 @@ internal sealed class ProducerProgram : IProduceListener
         _hasGivenUp = true;
     }
 
-    /// <summary>The producer knows for certain that the record is not stored.</summary>
+    /// <summary>Handles a record that was definitely not stored.</summary>
     private void OnFailed(SentRecord sent, in ProduceResult result)
     {
         _hasGivenUp = true;
@@ -123,7 +124,8 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>
-    /// Everything has healed: once all brokers agree on the metadata, whatever is sent is stored at once.
+    /// Checks liveness after all faults have ended. Once all brokers have the same metadata, every partition
+    /// must acknowledge a record promptly.
     /// </summary>
     private async EngineTask Probe()
     {
@@ -155,8 +157,8 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>
-    /// Where a broker lost power that owed an answer, whatever is asked of it now waits behind that until the
-    /// old question is given up.
+    /// Returns the time allowed for an acknowledgement. On a half-open connection, a new request may first
+    /// have to wait until an unanswered request times out.
     /// </summary>
     private long PatienceMs() => ClientPrograms.RequestTimeoutMs
         + (_seat.Ghost.HasHalfOpen(_seat.Node) ? _seat.Cluster.Options.MetadataTimeoutMs : 0);
@@ -170,7 +172,7 @@ internal sealed class ProducerProgram : IProduceListener
         await reader.Check();
     }
 
-    /// <summary>Disks are damaged, or the record's date is too far ahead for its broker.</summary>
+    /// <summary>Whether the failure is legal: disks are damaged, or the timestamp is too far ahead.</summary>
     private bool IsExcused(in ProduceResult result) => _seat.Ghost.IsDamaged
         || (result.Error == ErrorCode.InvalidTimestamp && _seat.Ghost.IsAheadOfBrokers(_seat.Node));
 

@@ -9,9 +9,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Has partitions move between brokers (KIP-455) while others use them, one after another; at times it wants
-/// them back at once. What it leaves under way has to come to its end once all faults are over: see <see
-/// cref="Oracles.ReplicasAreAlike"/>.
+/// A workload that reassigns partitions (KIP-455) one at a time while they are in use, and sometimes reverts
+/// a reassignment at once. <see cref="Oracles.ReplicasAreAlike"/> checks that pending reassignments complete
+/// after all faults end.
 /// </summary>
 internal sealed class ReassignerProgram(
     ClientSeat seat, TopicGhost topic, ReassignerPlan plan, IReadOnlyList<int> brokers)
@@ -21,7 +21,7 @@ internal sealed class ReassignerProgram(
     private const int RegretsOneIn = 3;
     private const int RegretMsMax = 10;
 
-    private readonly SortedDictionary<int, Move> _moves = [];    // by partition, what was asked for last
+    private readonly SortedDictionary<int, Move> _moves = [];    // last requested move, by partition
 
     public async EngineTask Run()
     {
@@ -48,7 +48,9 @@ internal sealed class ReassignerProgram(
         }
     }
 
-    /// <summary>A move that is under way is left alone mostly.</summary>
+    /// <summary>
+    /// Requests or cancels a reassignment. Usually skips a partition that is being reassigned.
+    /// </summary>
     private async EngineTask Ask(PartitionImage partition, Prng random)
     {
         if (partition.IsReassigned && !random.Chance(1, CancelsOneIn))
@@ -87,8 +89,8 @@ internal sealed class ReassignerProgram(
     }
 
     /// <summary>
-    /// One replica more, one less, or another in the place of one; never fewer than have to be in sync, as
-    /// what the topic bears is reckoned from that.
+    /// Adds, removes or replaces one replica at random. Never goes below min.insync.replicas, because the
+    /// number of tolerated crashes is derived from it.
     /// </summary>
     private List<int> Others(PartitionImage partition, Prng random)
     {
@@ -107,8 +109,8 @@ internal sealed class ReassignerProgram(
         return replicas;
     }
 
-    /// <summary>Where a partition is to go.</summary>
-    /// <param name="Replicas">Who is to have it.</param>
-    /// <param name="IsBack">To where it was: an earlier move is cancelled.</param>
+    /// <summary>A requested reassignment.</summary>
+    /// <param name="Replicas">The target replicas.</param>
+    /// <param name="IsBack">True if the request cancels an earlier reassignment.</param>
     private sealed record Move(IReadOnlyList<int> Replicas, bool IsBack);
 }

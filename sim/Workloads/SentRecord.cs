@@ -2,6 +2,6 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>A record that a producer program has sent, and the operation it is in the histories.</summary>
+/// <summary>A record that a producer workload has sent, with its operation in the client history.</summary>
 internal readonly record struct SentRecord(
     int Partition, RecordIdentity Record, HistoryOperation Operation, long TimestampMs);

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// F4: nobody is given records of a topic who asks for an earlier one of its name or with a leader epoch that
-/// is not the partition's; neither in a session that was begun when all was right.
+/// Checks promise F4: a fetch is rejected if it has a wrong leader epoch, or the id of a deleted topic whose
+/// name was reused. This also holds in a fetch session that was valid when it was opened.
 /// </summary>
 internal sealed class StaleFetches(ClientSeat seat, string topic)
 {
@@ -22,7 +22,9 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
     private FetchWish? _wish;
     private NodeId _broker;
 
-    /// <summary>The topic has this id, and records to read.</summary>
+    /// <summary>
+    /// Opens a fetch session and tries wrong leader epochs. The topic must have this id and contain records.
+    /// </summary>
     public async EngineTask Begin(Uuid id)
     {
         if (seat.Cluster.KnownLeader(_partition) is not { IsFound: true, Leader: var leader })
@@ -34,7 +36,7 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
             _partition, id, Offset.Zero, leader.Epoch, LeaderEpoch.None, Offset.None, BytesMax);
         if (ErrorIn(await Ask(wish, _session)) != ErrorCode.None)
         {
-            return;    // the broker has yet to hear of that epoch: an earlier one is right for it
+            return;    // the broker may not know this epoch yet, and would rightly accept the previous one
         }
         _wish = wish;
         foreach (var epoch in new[] { leader.Epoch.Value - 1, leader.Epoch.Value + EpochsAhead })
@@ -47,7 +49,9 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
         }
     }
 
-    /// <summary>The topic of then was deleted, and another has its name.</summary>
+    /// <summary>
+    /// Fetches with the id given to <see cref="Begin"/>, after the topic has been recreated.
+    /// </summary>
     public async EngineTask Check()
     {
         if (_wish is not { } wish)
@@ -55,13 +59,13 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
             return;
         }
         _wish = null;
-        for (var i = 0; i < 2; i++)    // in the old session, and in a new one where that is forgotten
+        for (var i = 0; i < 2; i++)    // in the old session, then in a new one if the old one was evicted
         {
             Judge(await Ask(wish, _session), $"id {wish.TopicId} of a topic that was deleted");
         }
     }
 
-    /// <summary>What a broker says of the partition: null when there is no answer about it.</summary>
+    /// <summary>Fetches the partition. Returns null if no response arrives.</summary>
     private async EngineTask<FetchResponse?> Ask(FetchWish wish, FetchSession session)
     {
         var request = new FetchRequest { MaxBytes = BytesMax };
@@ -72,7 +76,9 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
         return outcome.Response;
     }
 
-    /// <summary>Of the partition; null when nothing is said of it.</summary>
+    /// <summary>
+    /// Returns the partition's error code; null if the response does not contain the partition.
+    /// </summary>
     private static ErrorCode? ErrorIn(FetchResponse? response) =>
         response?.Responses is [{ Partitions: [var answer] }] ? answer.ErrorCode : null;
 

@@ -10,8 +10,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// I7: the set of replicas in sync changes only from the state that its leader knew. This leader is always
-/// one change behind, and must be refused whatever it asks for (AlterPartition, KIP-497).
+/// Checks promise I7: an ISR change must be based on the partition's current state. This workload poses as
+/// the leader and sends AlterPartition (KIP-497) with the previous partition epoch, which the controller must
+/// reject.
 /// </summary>
 internal sealed class StaleLeaderProgram(
     ClientSeat seat, TopicGhost topic, StaleLeaderPlan plan, IReadOnlyList<NetworkAddress> controllers)
@@ -40,7 +41,8 @@ internal sealed class StaleLeaderProgram(
     }
 
     /// <summary>
-    /// To keep things as they are, said a change ago. Null while nobody leads the partition.
+    /// Builds a request with the previous partition epoch that shrinks the ISR to the leader. Returns null if
+    /// the partition has no leader or no previous epoch.
     /// </summary>
     private AlterPartitionRequest? Wish(int index)
     {

@@ -11,8 +11,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// K13: messages of another cluster or directory are refused. This one asks for votes in an epoch that nobody
-/// has come to, once for a cluster of another name and once for a log in a directory that is not there.
+/// Checks promise K13: controllers reject messages meant for another cluster or directory. This workload
+/// sends Vote requests with a far higher epoch and either a wrong cluster id or a wrong voter directory id.
 /// </summary>
 internal sealed class StrangerProgram(
     ClientSeat seat,

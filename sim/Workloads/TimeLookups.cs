@@ -8,8 +8,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// F8 and L7: asked for a point of time, the broker names the first record that has this timestamp or a later
-/// one, as somebody finds it who has read everything.
+/// Checks promises F8 and L7: ListOffsets returns the first record with the requested or a later timestamp.
+/// The expected result comes from a full read of the partition.
 /// </summary>
 internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
 {
@@ -19,7 +19,9 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
 
     private readonly Admin _admin = new(seat.Cluster);
 
-    /// <summary>Nobody writes to the partition any more, and its records were read.</summary>
+    /// <summary>
+    /// Checks one partition. Its producers must have finished, and its records must have been read.
+    /// </summary>
     public async EngineTask Check(int index)
     {
         var records = topic.Times[index].Between(seat.Ghost.StartOf(topic, index), long.MaxValue).ToList();
@@ -34,7 +36,7 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
             var wantedMs = near + random.Between(-SpreadMs, SpreadMs);
             if (await Ask(index, wantedMs) is { } told)
             {
-                // Records may have been deleted between the question and its answer.
+                // Records may have been deleted between the request and the response.
                 JudgeFirst(index, wantedMs, told, First(records, seat.Ghost.StartOf(topic, index), wantedMs));
             }
         }
@@ -45,7 +47,8 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
     }
 
     /// <summary>
-    /// Null where there is no answer to judge. No record is named that was known to be deleted.
+    /// Sends ListOffsets and checks that the result was not already deleted. Returns null after an error or
+    /// disk damage.
     /// </summary>
     private async EngineTask<long?> Ask(int index, long timestampMs)
     {
@@ -65,8 +68,8 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
     }
 
     /// <summary>
-    /// What the broker names is late enough, and no record that is owed comes before it. One that was to be
-    /// deleted may still be there.
+    /// Checks that the returned record is not too old, and not above the first matching record that must
+    /// still exist. A lower offset is allowed, because a requested deletion may not have happened.
     /// </summary>
     private void JudgeFirst(int index, long wantedMs, long told, long owed)
     {
@@ -78,7 +81,9 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
         }
     }
 
-    /// <summary>No record that is owed has a larger timestamp than the one that is named.</summary>
+    /// <summary>
+    /// Checks that no record that must still exist has a larger timestamp than the returned record.
+    /// </summary>
     private void JudgeLatest(int index, long told, List<StoredTime> records)
     {
         var start = seat.Ghost.StartOf(topic, index);
@@ -93,7 +98,7 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
     private void Fail(int index, string problem) =>
         seat.Check(new BrokenPromise("F8", $"{topic.Partition(index)}: {problem}"));
 
-    /// <summary>The largest number when there is none.</summary>
+    /// <summary>Returns the first offset with at least the wanted timestamp, or long.MaxValue.</summary>
     private static long First(IReadOnlyList<StoredTime> records, long from, long wantedMs)
     {
         foreach (var record in records)

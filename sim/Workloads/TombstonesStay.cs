@@ -6,12 +6,13 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// P4: a tombstone stays for delete.retention.ms after a cleaning has passed it for the first time (KIP-534),
-/// so that whoever reads the log from its beginning meanwhile learns of the deletion.
+/// Checks promise P4: a tombstone stays for delete.retention.ms after compaction first processes it
+/// (KIP-534). A consumer that reads the log from the beginning within that time then sees the deletion.
 /// </summary>
 /// <remarks>
-/// When a cleaning began is not told. It was after the batch was appended, and after the cleaning before it
-/// had ended, both on the same node. Copies take over when the first of them was passed.
+/// The trace does not show when a compaction started. The lower bound used here is the later of the batch's
+/// append and the end of the previous compaction on that node. The earliest bound of all replicas counts,
+/// because replicas copy the delete horizon with the batch.
 /// </remarks>
 internal sealed class TombstonesStay(Ghost ghost) : IOracle
 {
@@ -80,8 +81,9 @@ internal sealed class TombstonesStay(Ghost ghost) : IOracle
         public List<(Offset End, Instant At)> Cleanings { get; } = [];
 
         /// <summary>
-        /// The first cleaning that passed this offset began after this moment; null where it never was. A
-        /// copy that was given up and made again may have taught others when it was passed the first time.
+        /// Returns a lower bound for the start of the first compaction of this offset; null if the node never
+        /// had the offset. Uses the first append, because a replica that was since removed and recreated may
+        /// have passed its delete horizon on.
         /// </summary>
         public Instant? PassedAfter(Offset offset)
         {

@@ -5,7 +5,7 @@ using Testbed.Wire;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>What clients of a workload ask about a topic, again and again until the broker answers.</summary>
+/// <summary>The admin requests that workloads send about topics. Each is retried until it succeeds.</summary>
 internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
 {
     private const long RetryMs = 200;
@@ -16,8 +16,8 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
     private readonly Admin _admin = new(cluster);
 
     /// <summary>
-    /// Completes once the topic is there. True when a request of this call has created it for sure. False
-    /// when the topic existed, or an earlier attempt of this call may have created it.
+    /// Creates the topic unless it exists. Returns true if this call definitely created it. Returns false if
+    /// it existed, possibly because of an earlier attempt of this call.
     /// </summary>
     public async EngineTask<bool> Make(TopicPlan plan)
     {
@@ -54,7 +54,7 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
         }
     }
 
-    /// <summary>Completes once the topic has so many partitions: more than it was made with.</summary>
+    /// <summary>Increases the partition count, which must be above the count at creation.</summary>
     public async EngineTask Grow(string name, int partitionCount)
     {
         while (true)
@@ -62,13 +62,13 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
             var told = await _admin.CreatePartitions(name, partitionCount, TimeoutMs);
             if (told is { IsOk: true, Value: [{ Error: ErrorCode.None or ErrorCode.InvalidPartitions }] })
             {
-                return;    // also when an earlier request was answered by nobody
+                return;    // INVALID_PARTITIONS: an earlier attempt succeeded, but its response was lost
             }
             await shard.Delay(RetryMs);
         }
     }
 
-    /// <summary>Completes once the topic is gone, whoever has deleted it.</summary>
+    /// <summary>Deletes the topic. Also succeeds if the topic is already deleted.</summary>
     public async EngineTask Delete(Uuid id)
     {
         while (true)

@@ -5,7 +5,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>What the run knows of one topic.</summary>
+/// <summary>The expected state of one topic, built from the clients' requests and results.</summary>
 internal sealed class TopicGhost
 {
     private readonly List<PartitionHistory> _partitions = [];
@@ -14,9 +14,9 @@ internal sealed class TopicGhost
 
     private readonly TopicGhost? _earlier;
 
-    /// <param name="plan">What the topic is like.</param>
-    /// <param name="history">Of all clients.</param>
-    /// <param name="earlier">The topic of the same name that was deleted before this one was made.</param>
+    /// <param name="plan">The topic's name, size and configs.</param>
+    /// <param name="history">The history that all clients share.</param>
+    /// <param name="earlier">The deleted topic that had the same name, if any.</param>
     public TopicGhost(TopicPlan plan, ClientHistory history, TopicGhost? earlier = null)
     {
         Plan = plan;
@@ -38,22 +38,27 @@ internal sealed class TopicGhost
 
     public string Name => Plan.Name;
 
-    /// <summary>Judged while the run goes on.</summary>
+    /// <summary>The partition histories that are checked during the run.</summary>
     public IReadOnlyList<PartitionHistory> Partitions => _partitions;
 
-    /// <summary>Judged when it is over; none for compacted topics, which owe no single record.</summary>
+    /// <summary>
+    /// The partition histories that are checked after the run. Empty for compacted topics, which need not
+    /// keep every record.
+    /// </summary>
     public IReadOnlyList<HistoryPartition> Places => _places;
 
-    /// <summary>When records were made, as producers say.</summary>
+    /// <summary>The producers' record timestamps, by partition.</summary>
     public IReadOnlyList<StoredTimes> Times => _times;
 
-    /// <summary>By partition: somebody was told that all below is gone.</summary>
+    /// <summary>
+    /// By partition, the offset below which a broker has confirmed the deletion of all records.
+    /// </summary>
     public SortedDictionary<int, long> DeletedBelow { get; } = [];
 
-    /// <summary>Of a compacted topic.</summary>
+    /// <summary>For a compacted topic, the expected latest value of each key.</summary>
     public LatestValues Latest { get; }
 
-    /// <summary>The same; what is in its records.</summary>
+    /// <summary>For a compacted topic, the expected contents of each record.</summary>
     public KeyedValues Values { get; }
 
     public TopicPartition Partition(int index) => new(Name, index);
@@ -62,8 +67,8 @@ internal sealed class TopicGhost
         long.Max(DeletedBelow.GetValueOrDefault(partition), below.Value);
 
     /// <summary>
-    /// What holds where disks were damaged: a consumer reads only what was sent. An earlier topic of the same
-    /// name may be there again, when the metadata has lost its deletion.
+    /// The weaker check after disk damage: a consumer reads only records that were sent. Records of an
+    /// earlier topic with the same name are allowed, because the metadata log may have lost the deletion.
     /// </summary>
     public BrokenPromise? CheckContent(int partition, long offset, RecordIdentity record)
     {

@@ -6,8 +6,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Makes a topic, fills it, reads it back and deletes it, again and again under the same name. Each life has
-/// histories of its own: what an earlier one held is unknown there.
+/// A workload that repeatedly creates, fills, reads and deletes a topic with the same name. Each incarnation
+/// of the topic has its own history, so a record of an earlier incarnation is a violation.
 /// </summary>
 internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLifePlan plan)
 {
@@ -24,7 +24,7 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
         seat.Ghost.Done.Add(seat.Node.Value);
     }
 
-    /// <summary>One life of the topic. Returns its id.</summary>
+    /// <summary>Creates, fills and reads one incarnation of the topic. Returns its topic id.</summary>
     private async EngineTask<Uuid> Live()
     {
         var id = await Make();
@@ -43,8 +43,8 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     }
 
     /// <summary>
-    /// An earlier start of this client may have left the topic behind: then it goes first. A broker that lags
-    /// may not know the topic, so it can still be there when it is made.
+    /// Creates the topic, after deleting any leftover from an earlier start of this client. A broker with
+    /// stale metadata may not report the leftover, so the creation can still find that it exists.
     /// </summary>
     private async EngineTask<Uuid> Make()
     {
@@ -70,8 +70,8 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     }
 
     /// <summary>
-    /// Afterwards nobody is told of it any more. What is sent to a broker that has not heard of the deletion
-    /// goes into the old topic, and is gone with it: this client waits until all have.
+    /// Deletes the topic and waits until all running brokers know. Otherwise a broker could append new
+    /// records to the old topic, and they would be deleted with it.
     /// </summary>
     private async EngineTask Delete(Uuid id)
     {
@@ -84,8 +84,8 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     }
 
     /// <summary>
-    /// The topic's id, as it has to be now. A node alone knows at once what it has decided; in a cluster a
-    /// broker may hear of it later, and is asked again.
+    /// Looks up the topic id until it meets the condition. In a cluster a broker's metadata may lag, but a
+    /// single node must be right the first time.
     /// </summary>
     private async EngineTask<Uuid?> Find(Predicate<Uuid?> isRight, string promise)
     {

@@ -10,9 +10,9 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Has a topic work in other ways than its plan says, none of which may lose a record: more replicas have to
-/// be in sync, batches are compressed anew or split, segments are short or long, and what is compacted is so
-/// no longer for a while.
+/// A workload that changes a topic's configs in ways that must not lose records. It raises
+/// min.insync.replicas, forces batches to be recompressed or split, varies segment.ms, and turns compaction
+/// off for a while.
 /// </summary>
 internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan plan)
 {
@@ -21,7 +21,7 @@ internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan 
     private const string PolicyName = "cleanup.policy";
     private const string RetentionName = "retention.ms";
 
-    /// <summary>Has room for the largest record of a workload.</summary>
+    /// <summary>The lowest max.message.bytes, which still fits the largest record of a workload.</summary>
     private const int MessageBytesMin = 10_000;
 
     private static ImmutableArray<string> Codecs { get; } = ["producer", "uncompressed", "gzip", "snappy"];
@@ -55,7 +55,10 @@ internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan 
         seat.Ghost.Done.Add(seat.Node.Value);
     }
 
-    /// <summary>A compacted topic that is deleted from keeps all the same what is old.</summary>
+    /// <summary>
+    /// Picks random changes. A compacted topic always gets retention.ms=-1, so that the delete policy removes
+    /// nothing.
+    /// </summary>
     private List<ConfigChange> Choose(Prng random)
     {
         var changes = new List<ConfigChange>();
@@ -90,7 +93,7 @@ internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan 
     private ConfigChange AsPlanned(string name) =>
         new(name, topic.Plan.Configs.TryGetValue(name, out var planned) ? planned : null);
 
-    /// <summary>True when the cluster has them, or has no such topic yet.</summary>
+    /// <summary>Returns true if the changes were applied or the topic does not exist yet.</summary>
     private async EngineTask<bool> Alter(List<ConfigChange> changes)
     {
         var told = await _admin.AlterConfigs(ConfigResource.Topic, topic.Name, changes, TimeoutMs);

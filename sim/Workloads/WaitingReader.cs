@@ -5,13 +5,13 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// V2: a consumer that waits at the end of a partition is answered when a record arrives, not when its time
-/// to wait is over.
+/// Checks promise V2: a fetch that waits at the end of a partition completes when a record arrives, not only
+/// after fetch.max.wait.ms.
 /// </summary>
 internal sealed class WaitingReader
 {
     private const int WaitMs = 5_000;
-    private const long SettleMs = 300;     // until its question has come to the broker
+    private const long SettleMs = 300;     // time for the fetch to reach the broker
     private const long AnswerMsMax = 2_000;
 
     private readonly ClientSeat _seat;
@@ -19,9 +19,9 @@ internal sealed class WaitingReader
     private readonly PartitionConsumer _consumer;
     private Instant? _wokenAt;
 
-    /// <param name="seat">Whose it is.</param>
-    /// <param name="partition">One that can be read.</param>
-    /// <param name="end">Behind its newest record.</param>
+    /// <param name="seat">The context of the client that runs the check.</param>
+    /// <param name="partition">A readable partition.</param>
+    /// <param name="end">The offset after the partition's newest record.</param>
     public WaitingReader(ClientSeat seat, TopicPartition partition, Offset end)
     {
         _seat = seat;
@@ -34,14 +34,16 @@ internal sealed class WaitingReader
         _consumer.Assign(partition, end);
     }
 
-    /// <summary>Completes when it waits at the broker.</summary>
+    /// <summary>Sends the fetch and gives it time to reach the broker.</summary>
     public async EngineTask Begin()
     {
         _ = Wait();
         await _seat.Shard.Delay(SettleMs);
     }
 
-    /// <summary>A record has been stored since.</summary>
+    /// <summary>
+    /// Checks that the fetch completes soon. Call it after a new record has been acknowledged.
+    /// </summary>
     public async EngineTask Check()
     {
         var storedAt = _seat.Ghost.Now;
@@ -60,7 +62,7 @@ internal sealed class WaitingReader
 
     private async EngineTask Wait()
     {
-        // What retention has deleted already wakes it too, with an error.
+        // An error counts too, because retention may already have deleted the offset.
         if (await _consumer.Poll(WaitMs + ClientPrograms.RequestTimeoutMs) is { Partition: not null })
         {
             _wokenAt = _seat.Ghost.Now;

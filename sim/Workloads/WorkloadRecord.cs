@@ -9,17 +9,18 @@ using Testbed.Wire.Records;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Records that tell who sent them, with or without a key and headers.
-///
-///     value: producer int64 | sequence int64 | random bytes, half of them equal so that codecs have work
+/// Builds records that identify their producer and sequence number, with optional random keys and headers.
+/// <code>
+///   value: producer int64 | sequence int64 | padding (half constant so that it compresses, half random)
+/// </code>
 /// </summary>
 internal static class WorkloadRecord
 {
     private const int ValueHeaderBytes = 16;
     private const int KeyBytesMax = 20;
-    private const byte Filling = (byte)'.';    // whole sectors of zeros look like what a crash has taken
+    private const byte Filling = (byte)'.';    // not 0, because zeroed sectors look like crash damage
     private const int HeadersMax = 3;
-    private const long LateMsMax = 300;    // some records are made earlier or later than they are sent
+    private const long LateMsMax = 300;    // some timestamps differ from the send time by up to this
 
     public static ProducerRecord Make(
         TopicPartition partition, long producer, long sequence, int valueBytesMax, Prng random, long nowMs)
@@ -50,7 +51,7 @@ internal static class WorkloadRecord
             ?? throw new InvariantException("the workload sends records with its own values");
     }
 
-    /// <summary>Null for a record that no workload has made.</summary>
+    /// <summary>Returns null if the value is too short to come from a workload.</summary>
     public static RecordIdentity? IdentityOf(in ConsumedRecord record)
     {
         var hash = Add(Add(StableHash.Seed, record.Key), record.Value);
@@ -94,8 +95,8 @@ internal static class WorkloadRecord
     }
 
     /// <summary>
-    /// A null array stays null. By itself it becomes empty memory, and so does the null beside a memory in a
-    /// conditional expression.
+    /// Converts an array and preserves null. The implicit conversion would turn null into empty memory, even
+    /// in a conditional expression.
     /// </summary>
     internal static ReadOnlyMemory<byte>? OrNull(byte[]? bytes)
     {

@@ -5,7 +5,9 @@ using Testbed.Models.Histories;
 
 namespace Testbed.Sim.Workloads;
 
-/// <summary>P3: compaction leaves records alone for min.compaction.lag.ms (KIP-58).</summary>
+/// <summary>
+/// Checks promise P3: compaction skips records younger than min.compaction.lag.ms (KIP-58).
+/// </summary>
 internal sealed class YoungStayWhole(Ghost ghost) : IOracle
 {
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)

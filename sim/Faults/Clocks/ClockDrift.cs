@@ -2,12 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A node's date runs too fast or too slow for a while, and is set right afterwards.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="MsPerSecond">How much it gains each second, or loses where negative.</param>
-/// <param name="ForMs">How long.</param>
+/// <summary>A node's wall clock runs too fast or too slow for a while, and is corrected afterwards.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="MsPerSecond">The milliseconds that the clock gains per second; negative to lose time.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record ClockDrift(int Node, long MsPerSecond, long ForMs) : Fault
 {
     public const string Named = "clock-drift";

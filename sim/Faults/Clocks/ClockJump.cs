@@ -3,10 +3,10 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A node's date jumps and stays there, as when a wrong clock is set. The monotonic clock does not.
+/// A node's wall clock jumps permanently, as when it is set by hand. The monotonic clock is not affected.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="ByMs">Ahead, or back where negative.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="ByMs">The size of the jump; negative to jump back.</param>
 public sealed record ClockJump(int Node, long ByMs) : Fault
 {
     public const string Named = "clock-jump";

@@ -2,12 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A node's date is off for a while, and then right again.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="OffsetMs">Ahead, or behind where negative.</param>
-/// <param name="ForMs">How long.</param>
+/// <summary>A node's wall clock is off by a fixed amount for a while, and is corrected afterwards.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="OffsetMs">How far the clock is ahead; negative to set it back.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record ClockSkew(int Node, long OffsetMs, long ForMs) : Fault
 {
     public const string Named = "clock-skew";

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>Moves a node's date away from the truth, a little ten times a second.</summary>
+/// <summary>Makes a node's wall clock drift by shifting it every 100 ms.</summary>
 internal sealed class Drift(World world, SimNode node, long msPerSecond) : IWork
 {
     private const long StepMs = 100;
@@ -24,7 +24,7 @@ internal sealed class Drift(World world, SimNode node, long msPerSecond) : IWork
         }
     }
 
-    /// <summary>The date is right again, as far as this drift goes.</summary>
+    /// <summary>Stops the drift and undoes its shift. Shifts by other faults remain.</summary>
     public void End()
     {
         _isOver = true;

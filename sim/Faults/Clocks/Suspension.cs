@@ -3,16 +3,16 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// All brokers are suspended at the same time and resume together, like virtual machines of one host.
-/// Their dates are later afterwards. Their monotonic clocks are not, so no timeout expires.
+/// All brokers are suspended and resume together, like virtual machines of one host. Their wall clocks jump
+/// ahead. Their monotonic clocks do not, so no timeout expires.
 /// </summary>
-/// <param name="Brokers">All of them.</param>
-/// <param name="ForMs">How much later the dates are.</param>
+/// <param name="Brokers">The ids of all brokers.</param>
+/// <param name="ForMs">How far the wall clocks jump ahead.</param>
 public sealed record Suspension(IReadOnlyList<int> Brokers, long ForMs) : Fault
 {
     public const string Named = "suspension";
 
-    private const long RetentionMsMin = 60_000;    // committed offsets can expire after so long
+    private const long RetentionMsMin = 60_000;    // the shortest retention of committed offsets
 
     internal override string Kind => Named;
 

@@ -3,13 +3,11 @@ using Testbed.Sim.Oracles;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// One bit of a file changes its mind, on the disk and in memory.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <summary>One bit of a file flips, on the disk and in the page cache.</summary>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="Suffix">Of files whose names end so...</param>
-/// <param name="PlaceMillionth">...the one bit at this millionth of all their bytes.</param>
+/// <param name="Suffix">Only files whose names end with this suffix are affected.</param>
+/// <param name="PlaceMillionth">The bit's position, in millionths of the total size of these files.</param>
 public sealed record BitRot(int Node, string Disk, string Suffix, int PlaceMillionth) : Fault
 {
     public const string Named = "bit-rot";

@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A disk fails every operation (EIO) until it is repaired, with its contents, and the machine is started
-/// again.
+/// A disk fails every operation (EIO). Later it is repaired with its contents intact, and the machine
+/// reboots.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="RepairMs">How long it is dead.</param>
+/// <param name="RepairMs">The time until the repair.</param>
 public sealed record DeadDisk(int Node, string Disk, long RepairMs) : Fault
 {
     public const string Named = "dead-disk";

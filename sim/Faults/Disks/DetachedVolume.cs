@@ -3,13 +3,13 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A volume is detached by force and comes back without its page cache, while its machine runs on. Or a
-/// snapshot of the log directory takes its place, and the volume stays mounted. The node is killed with it.
+/// A node is killed, and one volume loses its page cache without a reboot. Either the volume is detached by
+/// force and reattached, or a snapshot replaces the log directory.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="DownMs">Until the node is started again.</param>
-/// <param name="IsSnapshot">The volume stays, and a snapshot takes the directory's place.</param>
+/// <param name="DownMs">How long the node stays down.</param>
+/// <param name="IsSnapshot">If true, a snapshot replaces the directory and the volume stays mounted.</param>
 public sealed record DetachedVolume(int Node, string Disk, long DownMs, bool IsSnapshot = false) : Fault
 {
     public const string Named = "detached-volume";

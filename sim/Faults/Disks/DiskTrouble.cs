@@ -1,4 +1,4 @@
 namespace Testbed.Sim.Faults;
 
-/// <summary>What one fault does to the operations of a disk.</summary>
+/// <summary>Decides how one active fault affects a disk operation.</summary>
 internal delegate DiskFault DiskTrouble(in DiskRequest request);

@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// All that is wrong with one disk at a time; where two things are, an operation suffers both.
-/// </summary>
+/// <summary>Combines the active faults of one disk. Delays add up, and the first error wins.</summary>
 internal sealed class DiskTroubles : IDiskFaults
 {
     private readonly List<DiskTrouble> _troubles = [];

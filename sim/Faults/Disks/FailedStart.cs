@@ -6,18 +6,16 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A node is asked to stop, and its next start meets a disk that fails one operation. If the node serves
-/// without that disk, it is asked to stop again. Then the machine is restarted.
+/// A node is shut down, and one disk operation fails during its next start. If the node comes up without that
+/// disk, it is shut down again. Then the machine reboots.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="StopMs">From the asking to the end of the process.</param>
-/// <param name="DownMs">Until it is started.</param>
-/// <param name="Operation">What fails during the start...</param>
-/// <param name="Skip">...after so many of this kind.</param>
-/// <param name="RepairMs">
-/// From the start to the restart of the machine; half of that to the second stop.
-/// </param>
+/// <param name="StopMs">The time from the shutdown request until the process is killed.</param>
+/// <param name="DownMs">How long the node stays down.</param>
+/// <param name="Operation">The kind of disk operation that fails during the start.</param>
+/// <param name="Skip">The number of such operations that succeed first.</param>
+/// <param name="RepairMs">The time from the start to the reboot. The second shutdown begins halfway.</param>
 public sealed record FailedStart(
     int Node,
     string Disk,
@@ -62,7 +60,7 @@ public sealed record FailedStart(
             });
             var isHit = scene.Trouble(this, Node, Disk, DownMs + RepairMs, trouble, needsRestart: true);
             scene.Crash(this, Node, CrashKind.Process, DownMs);
-            if (isHit)    // then the machine is restarted
+            if (isHit)    // only then does a reboot follow that starts the node again
             {
                 scene.Later(DownMs + (RepairMs / 2), machine.BeginStop);
             }

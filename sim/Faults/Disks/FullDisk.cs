@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A disk has no room (ENOSPC) for anything that would grow, until somebody makes room and starts the machine
-/// again.
+/// A disk is full: writing and creating directories fail (ENOSPC). Later space is freed and the machine
+/// reboots.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="RepairMs">How long it is full.</param>
+/// <param name="RepairMs">How long the disk is full.</param>
 public sealed record FullDisk(int Node, string Disk, long RepairMs) : Fault
 {
     public const string Named = "full-disk";

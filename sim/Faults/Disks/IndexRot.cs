@@ -3,11 +3,11 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// One bit of an offset index turns over. Nothing is lost by it: an index can be made anew from its segment.
+/// One bit of an offset index flips. No data is lost, because an index can be rebuilt from its segment.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="PlaceMillionth">The bit at this millionth of the bytes of all offset indexes.</param>
+/// <param name="PlaceMillionth">The bit's position, in millionths of the size of all offset indexes.</param>
 public sealed record IndexRot(int Node, string Disk, int PlaceMillionth) : Fault
 {
     public const string Named = "index-rot";

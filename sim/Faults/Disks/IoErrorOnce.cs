@@ -6,13 +6,13 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// One operation of a disk fails, as a device error (EIO). The log directory goes offline with it; the
-/// machine is started again after a while, as it must be.
+/// One disk operation fails with a device error (EIO), which takes the log directory offline. Later the
+/// machine reboots to bring the directory back.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="Operation">The next one of this kind fails.</param>
-/// <param name="RepairMs">From the begin of the fault to the restart.</param>
+/// <param name="Operation">The next disk operation of this kind fails.</param>
+/// <param name="RepairMs">The time from the start of the fault to the reboot.</param>
 public sealed record IoErrorOnce(
     int Node,
     string Disk,

@@ -3,12 +3,12 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A machine loses power soon after a file was made, renamed or deleted, and with it every name in its
-/// directories that was not synced.
+/// A machine loses power soon after it opens, renames or deletes a file. All unsynced changes of directory
+/// entries are lost.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="AfterUs">So many microseconds after the change has begun.</param>
-/// <param name="DownMs">Until the machine is started again.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="AfterUs">The microseconds from the start of that operation to the power cut.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record LostDirectoryEntry(int Node, long AfterUs, long DownMs) : Fault
 {
     public const string Named = "lost-directory-entry";

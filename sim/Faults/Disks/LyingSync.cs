@@ -3,9 +3,10 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A disk reports that it has synced and has not, from now on for ever. Nobody keeps promises on such a disk.
+/// For the rest of the run, a disk reports successful syncs without making anything durable. No broker can
+/// guarantee durability on such a disk.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
 public sealed record LyingSync(int Node, string Disk) : Fault
 {

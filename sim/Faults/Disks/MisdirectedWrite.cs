@@ -3,11 +3,11 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// The next write to a log segment lands elsewhere in the same file; where it should be there are zeros.
+/// The next write to a log segment lands elsewhere in the same file. The intended position holds zeros.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="PlaceMillionth">Where it lands, in millionths of the file.</param>
+/// <param name="PlaceMillionth">The position at which the write lands, in millionths of the file.</param>
 public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth) : Fault
 {
     public const string Named = "misdirected-write";
@@ -31,7 +31,7 @@ public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth)
             if (isIt)
             {
                 hasHappened = true;
-                scene.Damage(disk);    // what is written now, not only from the beginning of the fault
+                scene.Damage(disk);    // also covers data written since the fault began
             }
             return isIt ? new DiskFault(LandsAtMillionth: PlaceMillionth) : DiskFault.None;
         }));

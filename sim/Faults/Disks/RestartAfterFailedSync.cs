@@ -4,14 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A disk fails to sync a segment once. An operator restarts the node and not its machine, whose page cache
-/// still shows what the disk does not have. The machine follows later.
+/// One sync of a segment fails. An operator restarts only the process, so the page cache still shows data
+/// that is not on the disk. The machine reboots later.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="AfterMs">From the failed sync to the end of the process.</param>
-/// <param name="DownMs">Until the process is started again.</param>
-/// <param name="RepairMs">From the begin of the fault to the restart of the machine.</param>
+/// <param name="AfterMs">The time from the failed sync until the process is killed.</param>
+/// <param name="DownMs">How long the process stays down.</param>
+/// <param name="RepairMs">The time from the start of the fault to the reboot.</param>
 public sealed record RestartAfterFailedSync(int Node, string Disk, long AfterMs, long DownMs, long RepairMs)
     : Fault
 {

@@ -11,11 +11,15 @@ namespace Testbed.Sim.Faults;
 /// An operator copies the directory of a partition while its node runs. Later the node is killed, and the
 /// copy replaces the directory. Without a copy the directory is deleted. All other files stay as they are.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="PlaceMillionth">Which partition, in millionths of all.</param>
-/// <param name="AgeMs">Of the copy when the node is killed; 0 where the directory is only deleted.</param>
-/// <param name="DownMs">Until the node is started again.</param>
+/// <param name="PlaceMillionth">
+/// Selects the partition, in millionths of the disk's list of partitions.
+/// </param>
+/// <param name="AgeMs">
+/// The age of the copy when the node is killed; 0 to delete the directory instead.
+/// </param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth, long AgeMs, long DownMs)
     : Fault
 {
@@ -27,7 +31,9 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
 
     internal override bool Waits => true;
 
-    /// <summary>Mostly soon back: later the controllers do not count on it any more.</summary>
+    /// <summary>
+    /// Prefers a short downtime, because after a long one the controllers no longer rely on the replica.
+    /// </summary>
     internal static Fault Draw(FaultDraw draw) => new RestoredPartition(
         draw.Broker(),
         draw.Disk(),
@@ -53,8 +59,8 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
     }
 
     /// <summary>
-    /// Name and size. A node cannot tell a copy that ends where its log ends: then only compaction may have
-    /// changed the log.
+    /// Returns the name and size of the newest segment. A node cannot detect a copy that ends where its log
+    /// ends. Such a copy differs from the log only by compaction.
     /// </summary>
     private static (string Name, int Bytes)? NewestSegment(SortedDictionary<string, byte[]>? files) => files?
         .Where(static file => file.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))

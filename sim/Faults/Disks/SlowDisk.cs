@@ -7,10 +7,10 @@ namespace Testbed.Sim.Faults;
 /// <summary>
 /// Every operation of a disk takes longer for a while.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="ExtraMs">Up to so much longer, drawn for each operation.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="ExtraMs">The upper bound of the random delay added to each operation.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record SlowDisk(int Node, string Disk, long ExtraMs, long ForMs) : Fault
 {
     public const string Named = "slow-disk";
@@ -29,7 +29,7 @@ public sealed record SlowDisk(int Node, string Disk, long ExtraMs, long ForMs) :
         var endTicks = ExtraMs * Instant.TicksPerMs + 1;
         scene.Trouble(this, Node, Disk, ForMs, new DiskTrouble((in DiskRequest _) =>
         {
-            // Nothing takes longer than until everything heals.
+            // Cap the delay at the time when all faults end.
             var leftTicks = Math.Max(0, scene.HealsAt.Ticks - world.Now.Ticks);
             return new DiskFault(ExtraTicks: Math.Min(chance.Now.Below(endTicks), leftTicks));
         }));

@@ -3,18 +3,17 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A machine loses power while a disk writes: the last sector of every file that was not synced holds
-/// anything.
+/// A machine loses power during a disk write. The last sector of every file with unsynced data holds garbage.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="Suffix">The power goes around the next sync of a file whose name ends so...</param>
-/// <param name="AfterUs">...so many microseconds after it has begun.</param>
-/// <param name="DownMs">Until the machine is started again.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="Suffix">The next sync of a file whose name has this suffix triggers the power cut.</param>
+/// <param name="AfterUs">The microseconds from the start of that sync to the power cut.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record TornSector(int Node, string Suffix, long AfterUs, long DownMs) : Fault
 {
     public const string Named = "torn-sector";
 
-    /// <summary>Small files are written beside and renamed.</summary>
+    /// <summary>Small files are written and synced under this temporary suffix, then renamed.</summary>
     private const string DraftSuffix = ".tmp";
 
     internal override string Kind => Named;

@@ -2,12 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A machine goes down and comes back with an empty disk in place of one of its own.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
+/// <summary>A machine loses power and restarts with one disk replaced by an empty one.</summary>
+/// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
-/// <param name="DownMs">Until it is started again.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record WipedDisk(int Node, string Disk, long DownMs) : Fault
 {
     public const string Named = "wiped-disk";

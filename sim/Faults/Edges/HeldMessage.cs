@@ -6,16 +6,16 @@ using Testbed.Wire;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A message that has just been sent is held back on its way, and something else happens around its delivery:
-/// many bugs need a second thing within the moment in which a first one is under way.
+/// A message is delayed in transit, and a second fault happens around its delivery. Many bugs show only if a
+/// fault hits while a particular message is in flight.
 /// </summary>
-/// <param name="Node">Whose message it is, as its receiver or, for answers, as its sender.</param>
-/// <param name="Api">What it asks or answers.</param>
-/// <param name="IsResponse">It is an answer.</param>
-/// <param name="Skip">So many of its kind go through first.</param>
-/// <param name="HoldMs">How long it is held back, with all that follows it.</param>
-/// <param name="Then">What happens.</param>
-/// <param name="ThenAfterMs">How long after the sending.</param>
+/// <param name="Node">The node that receives the request or sends the response.</param>
+/// <param name="Api">The API of the message.</param>
+/// <param name="IsResponse">True to delay a response, false to delay a request.</param>
+/// <param name="Skip">The number of matching messages that pass first.</param>
+/// <param name="HoldMs">How long the message and all later traffic on its link are delayed.</param>
+/// <param name="Then">The second fault.</param>
+/// <param name="ThenAfterMs">The time from sending the message to the second fault.</param>
 public sealed record HeldMessage(
     int Node,
     [property: JsonConverter(typeof(KebabCase<ApiKey>))] ApiKey Api,

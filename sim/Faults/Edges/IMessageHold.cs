@@ -1,9 +1,9 @@
 namespace Testbed.Sim.Faults;
 
-/// <summary>A fault that waits for a message and then holds it back.</summary>
+/// <summary>A fault that waits for a particular network message and then delays it.</summary>
 internal interface IMessageHold
 {
-    /// <summary>How many messages of its kind go through first.</summary>
+    /// <summary>The number of matching messages that pass first.</summary>
     int Skip { get; }
 
     /// <summary>Whether the message is of the kind that the fault waits for.</summary>

@@ -9,19 +9,19 @@ using Testbed.Wire;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A request between brokers or controllers stays on its way for seconds, with all that follows it on its
-/// connection. Its sender gives up waiting and sends the request again on another connection. Something else
-/// happens in the meantime, so that both requests meet another state than the one that they were written for.
+/// A request between brokers or controllers is delayed for seconds, with all later traffic on its connection.
+/// The sender times out and retries on another connection. A second fault happens meanwhile, so both requests
+/// arrive after the state they were based on has changed.
 /// </summary>
-/// <param name="Node">Its sender.</param>
+/// <param name="Node">The sender of the request.</param>
 /// <param name="Api">
-/// The kind of the request. Requests to the controller are sent in envelopes: of these, alter-partition and
-/// broker-registration are told apart.
+/// The API of the request. Requests to the controller count as envelope, except for alter-partition and
+/// broker-registration.
 /// </param>
-/// <param name="Skip">So many of its kind go through first.</param>
-/// <param name="HoldMs">How long it is held back.</param>
-/// <param name="Then">What happens in the meantime.</param>
-/// <param name="ThenAfterMs">How long after the sending.</param>
+/// <param name="Skip">The number of matching requests that pass first.</param>
+/// <param name="HoldMs">How long the request is delayed.</param>
+/// <param name="Then">The second fault.</param>
+/// <param name="ThenAfterMs">The time from sending the request to the second fault.</param>
 public sealed record LateRequest(
     int Node,
     [property: JsonConverter(typeof(KebabCase<ApiKey>))] ApiKey Api,
@@ -38,7 +38,8 @@ public sealed record LateRequest(
     private const long ShortMsMax = 500;
 
     /// <summary>
-    /// Mostly ISR changes, because the state of a follower can change while they are on their way.
+    /// The APIs to pick from. Favours ISR changes, because a follower's state can change while the request is
+    /// in flight.
     /// </summary>
     private static ImmutableArray<ApiKey> Apis { get; } =
     [

@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// The follower that a leader has asked the controllers to add to the ISR loses power. It comes back soon,
-/// but cannot reach that leader for a while. So it lacks what the leader saw it have.
+/// A follower loses power after its leader has asked the controller to add it to the ISR. It restarts soon
+/// but cannot reach the leader for a while, so it lacks records that the leader believes it has.
 /// </summary>
-/// <param name="Node">The leader; nothing happens unless its last request adds a follower.</param>
-/// <param name="DownMs">Until the follower is started again.</param>
-/// <param name="AwayMs">How long it cannot reach the leader.</param>
+/// <param name="Node">The leader. Nothing happens unless its last ISR change request adds a follower.</param>
+/// <param name="DownMs">How long the follower stays down.</param>
+/// <param name="AwayMs">How long the follower cannot reach the leader.</param>
 public sealed record LostJoiner(int Node, long DownMs, long AwayMs) : Fault
 {
     public const string Named = "lost-joiner";

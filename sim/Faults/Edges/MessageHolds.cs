@@ -10,19 +10,19 @@ namespace Testbed.Sim.Faults;
 
 /// <summary>Watches the network for the messages that faults wait for.</summary>
 /// <remarks>
-/// Brokers send their requests to the active controller in envelopes (KIP-590). The trace tells which request
-/// a broker is about to send, so that faults can name it.
+/// Brokers wrap requests to the active controller in Envelope requests (KIP-590). A trace event announces the
+/// inner request, so that faults can match its API.
 /// </remarks>
 internal sealed class MessageHolds(FaultScene scene) : IMessageWatcher, IOracle
 {
     private readonly List<Waiting> _waiting = [];
     private readonly SortedDictionary<int, NodeId?> _joiners = [];    // by leader
-    private readonly SortedDictionary<int, ApiKey> _enveloped = [];    // by sender: its next envelope has it
+    private readonly SortedDictionary<int, ApiKey> _enveloped = [];    // API in each sender's next envelope
 
     public void Add(IMessageHold fault) => _waiting.Add(new Waiting(fault));
 
     /// <summary>
-    /// The follower that a leader's last request is to add to an ISR; null when it adds none.
+    /// Returns the follower that the leader last asked to add to an ISR; null if its last request adds none.
     /// </summary>
     public NodeId? JoinerOf(NodeId leader) => _joiners.GetValueOrDefault(leader.Value);
 
@@ -66,7 +66,7 @@ internal sealed class MessageHolds(FaultScene scene) : IMessageWatcher, IOracle
 
     public void OnReceived(World world, in NetworkMessage message, Instant leftAt)
     {
-        // What is to happen then has been scheduled when it was sent.
+        // OnSent has already scheduled everything that happens around the delivery.
     }
 
     private sealed class Waiting(IMessageHold fault)

@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// All connections between two nodes break at once, at both ends, with what was on its way.
-/// </summary>
+/// <summary>All connections between two nodes are reset at both ends. Data in flight is lost.</summary>
 public sealed record ConnectionReset(int One, int Other) : Fault
 {
     public const string Named = "connection-reset";

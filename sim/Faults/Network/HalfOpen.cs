@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// Something on the way forgets the connections between two nodes: neither end hears of it, and nothing more
-/// gets across on them. New ones work.
+/// The existing connections between two nodes silently drop all traffic, as when a firewall forgets them.
+/// Neither end is notified. New connections work.
 /// </summary>
 public sealed record HalfOpen(int One, int Other) : Fault
 {

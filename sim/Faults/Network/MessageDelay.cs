@@ -4,12 +4,12 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// Everything that one node sends another takes longer for a while; order within a connection stays.
+/// All traffic from one node to another is delayed for a while. Each connection keeps its order.
 /// </summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="ExtraMs">On top of the usual delay.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="ExtraMs">The delay added to the usual latency.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record MessageDelay(int From, int To, long ExtraMs, long ForMs) : Fault
 {
     public const string Named = "message-delay";

@@ -3,10 +3,10 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// Nothing that some nodes send reaches the others for a while; the other way works.
+/// For a while, no traffic from some nodes reaches the others. The opposite direction works.
 /// </summary>
-/// <param name="Side">Who is cut off; nodes on the same side reach each other.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="Side">The isolated nodes. They still reach each other.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record OneWayPartition(IReadOnlyList<int> Side, long ForMs) : Fault
 {
     public const string Named = "one-way-partition";

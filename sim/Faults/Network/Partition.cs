@@ -5,8 +5,8 @@ namespace Testbed.Sim.Faults;
 /// <summary>
 /// Some nodes are cut off from all others for a while, in both directions.
 /// </summary>
-/// <param name="Side">Who is cut off; nodes on the same side reach each other.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="Side">The isolated nodes. They still reach each other.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record Partition(IReadOnlyList<int> Side, long ForMs) : Fault
 {
     public const string Named = "partition";

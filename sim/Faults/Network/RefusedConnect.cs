@@ -2,11 +2,9 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A node refuses new connections for a while; those it has go on.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="ForMs">How long.</param>
+/// <summary>A node refuses new connections for a while. Existing connections keep working.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record RefusedConnect(int Node, long ForMs) : Fault
 {
     public const string Named = "refused-connect";

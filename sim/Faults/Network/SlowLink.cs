@@ -3,13 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// The way from one node to another carries only so many bytes a second for a while.
-/// </summary>
+/// <summary>The bandwidth from one node to another is limited for a while.</summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="BytesPerSecond">At least 1.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="BytesPerSecond">The bandwidth; at least 1.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record SlowLink(int From, int To, long BytesPerSecond, long ForMs) : Fault
 {
     public const string Named = "slow-link";

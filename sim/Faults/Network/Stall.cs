@@ -4,11 +4,11 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// What one node sends another is held back for a while, and then arrives at once and in order.
+/// Traffic from one node to another stops for a while, then arrives all at once and in order.
 /// </summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record Stall(int From, int To, long ForMs) : Fault
 {
     public const string Named = "stall";

@@ -3,13 +3,13 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// All brokers are stopped, one soon after another, and started again together: whoever is the last has
-/// nobody to give its partitions to.
+/// All brokers shut down in quick succession and restart together. The last broker cannot hand its
+/// leaderships over to another.
 /// </summary>
-/// <param name="Brokers">In this order.</param>
-/// <param name="GapMs">From the asking of one to that of the next.</param>
-/// <param name="StopMs">What the last one gets to stop.</param>
-/// <param name="DownMs">How long all are down.</param>
+/// <param name="Brokers">The brokers, in shutdown order.</param>
+/// <param name="GapMs">The time between two shutdown requests.</param>
+/// <param name="StopMs">The time that the last broker gets to shut down.</param>
+/// <param name="DownMs">How long all brokers stay down.</param>
 public sealed record ClusterRestart(IReadOnlyList<int> Brokers, long GapMs, long StopMs, long DownMs) : Fault
 {
     public const string Named = "cluster-restart";

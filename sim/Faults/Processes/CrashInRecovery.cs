@@ -2,12 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A machine loses power, and again while it recovers, as many times as the plan says.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="DownMs">Until it is started again, each time.</param>
-/// <param name="AfterMs">How long after each start it goes down once more.</param>
+/// <summary>A machine loses power, and loses it again one or more times during recovery.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="DownMs">How long the machine stays down each time.</param>
+/// <param name="AfterMs">For each further power cut, the time since the preceding restart.</param>
 public sealed record CrashInRecovery(int Node, long DownMs, IReadOnlyList<long> AfterMs) : Fault
 {
     public const string Named = "crash-in-recovery";

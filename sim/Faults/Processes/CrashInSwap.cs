@@ -2,13 +2,11 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A machine loses power while compacted segments take the place of those that they were made of.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="Skip">Renames of such segments that are let pass.</param>
-/// <param name="AfterUs">So many microseconds after the next one has begun.</param>
-/// <param name="DownMs">Until the machine is started again.</param>
+/// <summary>A machine loses power while compaction swaps cleaned segments in for the originals.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="Skip">The number of renames of .cleaned or .swap files that pass first.</param>
+/// <param name="AfterUs">The microseconds from the start of the next such rename to the power cut.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record CrashInSwap(int Node, int Skip, long AfterUs, long DownMs) : Fault
 {
     public const string Named = "crash-in-swap";

@@ -3,16 +3,16 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A broker is away for hours. While it is down all dates go ahead, so that the others delete what has grown
-/// old, and go on without it.
+/// A broker appears to be down for hours. All wall clocks jump ahead while it is down, so retention deletes
+/// old records on the other brokers.
 /// </summary>
 /// <remarks>
-/// Only dates pass: retention goes by them, and an idle cluster would take seconds for each virtual hour. All
-/// absences of a run together stay below a day, after which brokers forget producers.
+/// Only wall clocks advance, because retention uses them and simulating an idle hour would take seconds. All
+/// absences of a run total less than a day, after which brokers expire producer ids.
 /// </remarks>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="AwayMs">How far the dates of all machines go ahead.</param>
-/// <param name="DownMs">Until it is started again.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="AwayMs">How far the wall clocks of all machines jump ahead.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record LongAbsence(int Node, long AwayMs, long DownMs) : Fault
 {
     public const string Named = "long-absence";

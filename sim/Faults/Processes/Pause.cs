@@ -3,11 +3,11 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A process is stopped for a while (SIGSTOP, a frozen virtual machine): time passes, its kernel answers, and
-/// it does nothing until it goes on with all that has piled up.
+/// A process is paused for a while (SIGSTOP, a frozen virtual machine). Time passes and its kernel still
+/// responds. When the process resumes, it handles all accumulated work.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="ForMs">How long.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
 public sealed record Pause(int Node, long ForMs) : Fault
 {
     public const string Named = "pause";

@@ -2,11 +2,9 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A machine loses power: any part of what it had not synced may be gone, by sectors, lengths and names.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="DownMs">Until it is started again.</param>
+/// <summary>A machine loses power. Any unsynced sector, file length or directory entry may be lost.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record PowerCut(int Node, long DownMs) : Fault
 {
     public const string Named = "power-cut";

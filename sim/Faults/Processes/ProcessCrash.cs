@@ -3,10 +3,10 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// kill -9 of a node. What it wrote stays, and its kernel closes the connections.
+/// A process is killed (kill -9). Its writes survive, and the kernel closes its connections.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="DownMs">Until it is started again.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record ProcessCrash(int Node, long DownMs) : Fault
 {
     public const string Named = "process-crash";

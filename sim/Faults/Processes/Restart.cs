@@ -3,12 +3,12 @@ using System.Collections.Generic;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A node is asked to stop. Its process ends a while later, whether or not it has come to the end of that,
-/// and is started again.
+/// A node is asked to shut down. After a while its process is killed, whether or not the shutdown has
+/// finished, and is then restarted.
 /// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="StopMs">From the asking to the end of the process.</param>
-/// <param name="DownMs">Until it is started again.</param>
+/// <param name="Node">The affected node.</param>
+/// <param name="StopMs">The time from the shutdown request until the process is killed.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record Restart(int Node, long StopMs, long DownMs) : Fault
 {
     public const string Named = "restart";

@@ -5,10 +5,10 @@ namespace Testbed.Sim.Faults;
 /// <summary>
 /// All brokers are restarted one after another, as for an upgrade.
 /// </summary>
-/// <param name="Brokers">In this order.</param>
-/// <param name="StopMs">What each gets to stop.</param>
-/// <param name="DownMs">How long each is down.</param>
-/// <param name="GapMs">From the start of one to the stop of the next.</param>
+/// <param name="Brokers">The brokers, in restart order.</param>
+/// <param name="StopMs">The time that each broker gets to shut down.</param>
+/// <param name="DownMs">How long each broker stays down.</param>
+/// <param name="GapMs">The time from the start of one broker to the shutdown of the next.</param>
 public sealed record RollingRestart(IReadOnlyList<int> Brokers, long StopMs, long DownMs, long GapMs) : Fault
 {
     public const string Named = "rolling-restart";

@@ -4,13 +4,11 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Faults;
 
-/// <summary>
-/// A node is restarted with other settings in its server.properties; they stay.
-/// </summary>
-/// <param name="Node">Whom it hits.</param>
-/// <param name="Settings">Names and values that replace what it had.</param>
-/// <param name="StopMs">What it gets to stop.</param>
-/// <param name="DownMs">How long it is down.</param>
+/// <summary>A node is restarted with a changed server.properties. The change is permanent.</summary>
+/// <param name="Node">The affected node.</param>
+/// <param name="Settings">The names and new values of the settings.</param>
+/// <param name="StopMs">The time that the node gets to shut down.</param>
+/// <param name="DownMs">How long the node stays down.</param>
 public sealed record SettingsChange(
     int Node, ImmutableSortedDictionary<string, string> Settings, long StopMs, long DownMs) : Fault
 {

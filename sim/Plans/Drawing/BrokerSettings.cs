@@ -6,7 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Draws settings of a broker that make much happen in little time: short segments, frequent checkpoints.
+/// Generates random broker settings with short intervals, so that a short run has many segment rolls,
+/// checkpoints and similar events.
 /// </summary>
 internal static class BrokerSettings
 {
@@ -30,12 +31,12 @@ internal static class BrokerSettings
         Add("group.consumer.session.timeout.ms", 1_000, 6_000);
         Add("group.consumer.heartbeat.interval.ms", 100, 800);
         Add("offsets.retention.check.interval.ms", 200, 4_000);
-        settings.Add("offsets.retention.minutes", "1");    // offsets are that old when a clock jumps
+        settings.Add("offsets.retention.minutes", "1");    // a clock jump can then expire offsets
         settings.Add("group.consumer.min.heartbeat.interval.ms", "100");
         settings.Add("group.consumer.min.session.timeout.ms", "1000");
         settings.Add("group.min.session.timeout.ms", "1000");
-        settings.Add("log.durability", "fsync");    // of offsets; other topics say for themselves
-        // Clocks are wrong on purpose: a record is not refused because of its date.
+        settings.Add("log.durability", "fsync");    // for __consumer_offsets; other topics set their own
+        // Clocks are wrong on purpose, so brokers must not reject records for their timestamps.
         settings.Add("log.message.timestamp.after.max.ms", Text(long.MaxValue));
         return settings.ToImmutable();
 

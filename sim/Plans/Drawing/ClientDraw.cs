@@ -6,7 +6,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Draws who uses the topics of a run, and how.</summary>
+/// <summary>Generates the random clients of a plan.</summary>
 internal static class ClientDraw
 {
     private const int FirstProducer = 101;
@@ -19,7 +19,7 @@ internal static class ClientDraw
     private const int ProducersMax = 3;
     private const int ConsumersMax = 2;
 
-    /// <summary>Those that are at hand on every machine.</summary>
+    /// <summary>The codecs that are available on every machine.</summary>
     private static System.ReadOnlySpan<CompressionCodec> Codecs =>
         [CompressionCodec.None, CompressionCodec.Gzip, CompressionCodec.Snappy];
 
@@ -70,14 +70,14 @@ internal static class ClientDraw
         return clients;
     }
 
-    /// <summary>In a third of the runs.</summary>
+    /// <summary>Generates the members of a consumer group, in a third of the runs.</summary>
     private static IEnumerable<GroupMemberPlan> Group(
         Prng random, TopicPlan topic, IReadOnlyList<TopicPlan> topics)
     {
         var count = random.Chance(1, 3) ? (int)random.Between(1, GroupMembersMax) : 0;
         var isCooperative = random.Chance(1, 2);
         var passing = topics.FirstOrDefault(static topic => topic.Name == TopicDraw.PassingName)?.Name;
-        var consumersOf4 = random.Below(5);    // the group is converted when it is neither none nor all
+        var consumersOf4 = random.Below(5);    // 1 to 3 can mix protocols, which converts the group
         for (var i = 0; i < count; i++)
         {
             yield return new GroupMemberPlan

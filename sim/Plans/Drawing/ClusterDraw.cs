@@ -7,7 +7,10 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Draws the machines of a run: mostly one node alone, at times up to seven.</summary>
+/// <summary>
+/// Generates the random machines of a plan, up to seven. With the defaults of <see cref="PlanDraw"/>, about
+/// 42% of the plans have a single node.
+/// </summary>
 internal static class ClusterDraw
 {
     public const int BrokersMax = 5;
@@ -29,7 +32,7 @@ internal static class ClusterDraw
         return [.. isReplicated && HasRacks(seed) ? nodes.Select(InRack) : nodes];
     }
 
-    /// <summary>Brokers are in racks, and consumers read in their own.</summary>
+    /// <summary>Whether brokers have racks and consumers fetch from their own rack.</summary>
     public static bool HasRacks(ulong seed) => PlanDraw.Stream(seed, "racks").Chance(1, 2);
 
     public static string RackOf(int id) => id % 2 == 0 ? "even" : "odd";
@@ -41,7 +44,7 @@ internal static class ClusterDraw
             .Add(ReplicaSelector.Setting, ReplicaSelector.NearestRack),
     };
 
-    /// <summary>Of each node, in the order of their ids.</summary>
+    /// <summary>Returns the roles of each node, in id order.</summary>
     private static IEnumerable<ImmutableArray<string>> Roles(Prng random, bool isReplicated)
     {
         if (random.Chance(isReplicated ? 1 : 3, 4))
@@ -70,7 +73,9 @@ internal static class ClusterDraw
         };
     }
 
-    /// <summary>One mostly; with several, a broker goes on when one fails (KIP-112).</summary>
+    /// <summary>
+    /// Picks the log directories, usually one. With several, a broker survives the failure of one (KIP-112).
+    /// </summary>
     private static IReadOnlyList<string> Disks(Prng random) =>
         random.Chance(1, 3) ? [.. DiskNames[..(int)random.Between(2, DiskNames.Length)]] : [DiskNames[0]];
 }

@@ -6,8 +6,8 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Draws the faults of a plan by its mode. Each fault has a random stream of its own, so that another number
-/// of them leaves the first ones as they are.
+/// Generates the random faults of a plan according to its search mode. Each fault has its own random stream,
+/// so changing the number of faults does not change the first ones.
 /// </summary>
 internal static class FaultSchedule
 {
@@ -15,9 +15,9 @@ internal static class FaultSchedule
     private const long MsPerFault = 900;
     private const long LastingMsMax = 4_000;
     private const int SwarmWeightMax = 16;
-    private const int HeldWeight = 100;    // with late requests about two thirds of all, in the mode edge
+    private const int HeldWeight = 100;    // in edge mode, this and LateWeight give about 60% of the faults
     private const int LateWeight = 50;
-    private const int SuspensionWeight = 12;    // where a group's offsets can grow old by it
+    private const int SuspensionWeight = 12;    // for plans with a group, whose offsets may then expire
 
     public static IEnumerable<Fault> Draw(Plan plan)
     {

@@ -5,7 +5,7 @@ using Testbed.Node.Coordinators;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Draws what operators do to topics while these are used.</summary>
+/// <summary>Generates the random admin clients that change topics while the topics are in use.</summary>
 internal static class OperatorDraw
 {
     private const int Mover = 404;
@@ -13,10 +13,10 @@ internal static class OperatorDraw
     private const int FirstReassigner = 601;
     private const int ReassignersMax = 3;
 
-    /// <param name="seed">Of the plan.</param>
-    /// <param name="topics">Those that last.</param>
-    /// <param name="nodes">Of the cluster.</param>
-    /// <param name="hasGroups">Operators have to do with the topic of offsets, too.</param>
+    /// <param name="seed">The seed of the plan.</param>
+    /// <param name="topics">The topics that are not deleted during the run.</param>
+    /// <param name="nodes">The nodes of the cluster.</param>
+    /// <param name="hasGroups">If true, the clients may also change __consumer_offsets.</param>
     public static IEnumerable<OperatorPlan> Operators(
         ulong seed, IEnumerable<TopicPlan> topics, IReadOnlyList<NodePlan> nodes, bool hasGroups)
     {
@@ -51,7 +51,10 @@ internal static class OperatorDraw
         }
     }
 
-    /// <summary>In a quarter of the runs: one that takes its time, or several in each other's way.</summary>
+    /// <summary>
+    /// Generates clients that reassign partitions, in a quarter of the runs: either one slow client or
+    /// several fast clients that interfere with each other.
+    /// </summary>
     private static IEnumerable<ReassignerPlan> Reassigners(Prng random, List<string> topics)
     {
         var count = !random.Chance(1, 4) ? 0 : random.Chance(1, 3) ? ReassignersMax : 1;

@@ -1,12 +1,12 @@
 namespace Testbed.Sim.Plans;
 
-/// <summary>Which of the drawn plans have an order of events of their own.</summary>
+/// <summary>The share of generated plans that reorder events instead of running them in time order.</summary>
 public enum OrderShare
 {
-    /// <summary>Every second one, on average.</summary>
+    /// <summary>Half of the plans, on average.</summary>
     Half = 0,
 
-    /// <summary>None: all plans keep to the order of time.</summary>
+    /// <summary>All plans run their events in time order.</summary>
     None = 1,
 
     All = 2,

@@ -4,24 +4,26 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Plans;
 
-/// <summary>Draws a plan from a seed. The same seed, mode and duration always give the same plan.</summary>
+/// <summary>Generates a random plan from a seed. The same arguments always give the same plan.</summary>
 public static class PlanDraw
 {
     private const int ShortestMs = 4_000;
     private const int LongestMs = 20_000;
-    private const int CalmOneIn = 6;    // of those with a consumer group
+    private const int CalmOneIn = 6;    // 1 in N plans with a consumer group gets no faults
 
     private static ReadOnlySpan<SearchMode> Portfolio =>
         [SearchMode.Fixed, SearchMode.Swarm, SearchMode.Edge];
 
-    /// <param name="seed">Anything.</param>
-    /// <param name="mode">Null for a third of the seeds each: fixed, swarm, edge.</param>
-    /// <param name="durationMs">How long clients work; drawn when null.</param>
-    /// <param name="replicasMax">
-    /// Topics have up to so many replicas, and with several more runs are clusters; null for one replica in a
-    /// third of the seeds, and up to five in the others.
+    /// <param name="seed">Any number.</param>
+    /// <param name="mode">
+    /// The search mode. Null uses fixed, swarm and edge for a third of the seeds each.
     /// </param>
-    /// <param name="orders">How many plans have an order of events of their own.</param>
+    /// <param name="durationMs">How long the workload runs; random if null.</param>
+    /// <param name="replicasMax">
+    /// The highest replication factor. A value above 1 also makes plans with several nodes more likely. Null
+    /// uses 1 for a third of the seeds and 5 for the others.
+    /// </param>
+    /// <param name="orders">The share of plans that reorder events.</param>
     public static Plan Of(
         ulong seed,
         SearchMode? mode = null,
@@ -54,7 +56,7 @@ public static class PlanDraw
     }
 
     /// <summary>
-    /// Numbers for one purpose and one entity, so that what is drawn for others changes nothing.
+    /// Returns a random stream for one purpose and entity, independent of all other streams.
     /// </summary>
     internal static Prng Stream(ulong seed, string purpose, long entity = 0)
     {
@@ -63,8 +65,8 @@ public static class PlanDraw
     }
 
     /// <summary>
-    /// Nothing disturbs the groups, and their members take as long as they may. So who loses its place in one
-    /// has lost it to a mistake.
+    /// Removes every valid reason to evict a group member, and makes members as slow as allowed. A member
+    /// that still loses its partitions reveals a bug.
     /// </summary>
     private static Plan Calm(Plan plan)
     {

@@ -8,15 +8,15 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Draws the topics of a run: one that keeps everything, and at times one that is compacted and one that
-/// forgets.
+/// Generates the random topics of a plan. One topic always retains all records. Some plans add a compacted
+/// topic, a topic with short retention, or a topic that is repeatedly recreated.
 /// </summary>
 internal static class TopicDraw
 {
     public const string PassingName = "passing";
 
-    /// <param name="seed">Of the plan.</param>
-    /// <param name="replicasMax">Replicas are at most as many.</param>
+    /// <param name="seed">The seed of the plan.</param>
+    /// <param name="replicasMax">The highest replication factor.</param>
     public static IReadOnlyList<TopicPlan> Topics(ulong seed, int replicasMax)
     {
         var random = PlanDraw.Stream(seed, "topics");
@@ -39,8 +39,8 @@ internal static class TopicDraw
     }
 
     /// <summary>
-    /// Some topics are synced by Kafka's settings: before each answer like the others, or with a limit on
-    /// what is unsynced.
+    /// Gives some topics Kafka's flush settings. A synced topic may use flush.messages=1 instead of
+    /// durability=fsync. Other topics may get a limit on unsynced data.
     /// </summary>
     private static TopicPlan Flushed(Prng random, TopicPlan topic, bool isCached)
     {
@@ -66,8 +66,8 @@ internal static class TopicDraw
     }
 
     /// <summary>
-    /// Without a sync before each answer, what is promised bears fewer lossy crashes than
-    /// min.insync.replicas.
+    /// Picks the replication factor and min.insync.replicas. A topic that acknowledges without syncing
+    /// tolerates min.insync.replicas - 1 crashes that lose unsynced data.
     /// </summary>
     private static TopicPlan Replicated(Prng random, TopicPlan topic, int replicasMax, bool isCached)
     {
@@ -82,8 +82,8 @@ internal static class TopicDraw
     }
 
     /// <summary>
-    /// With <paramref name="isCached"/> it keeps what it acknowledges in the page cache, as Kafka does; a
-    /// single replica bears no power cut then.
+    /// A topic that retains all records. With <paramref name="isCached"/> it acknowledges records that are
+    /// only in the page cache, as Kafka does. A single replica then tolerates no power cut.
     /// </summary>
     private static TopicPlan History(Prng random, bool isCached) => new()
     {
@@ -95,7 +95,7 @@ internal static class TopicDraw
         ]),
     };
 
-    /// <summary>Rolled and compacted many times in a run.</summary>
+    /// <summary>A topic that is rolled and compacted many times in a run.</summary>
     private static TopicPlan Latest(Prng random, bool isCached) => new()
     {
         Name = "latest",
@@ -109,7 +109,7 @@ internal static class TopicDraw
         ]),
     };
 
-    /// <summary>Its records are deleted while the run goes on.</summary>
+    /// <summary>A topic whose records are deleted by retention during the run.</summary>
     private static TopicPlan Brief(Prng random, bool isCached) => new()
     {
         Name = "brief",
@@ -122,7 +122,7 @@ internal static class TopicDraw
         ]),
     };
 
-    /// <summary>Deleted and made anew while the run goes on.</summary>
+    /// <summary>A topic that is deleted and recreated during the run.</summary>
     private static TopicPlan Passing(Prng random, bool isCached) => new()
     {
         Name = PassingName,
