@@ -1,3 +1,5 @@
+using System.Collections.Generic;
+
 namespace Testbed.Sim;
 
 /// <summary>An inode: the identity of a simulated file or directory, independent of its name.</summary>
@@ -8,4 +10,13 @@ internal abstract class DiskNode(long id)
 
     /// <summary>The pending operations on this inode, which the disk runs one at a time.</summary>
     public DiskLane Lane { get; } = new();
+}
+
+/// <summary>
+/// The queue of operations on one file or directory. They complete in submission order, and only the first
+/// can be in progress.
+/// </summary>
+internal sealed class DiskLane
+{
+    public Queue<DiskOperation> Waiting { get; } = [];
 }

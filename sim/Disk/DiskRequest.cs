@@ -13,3 +13,41 @@ public readonly record struct DiskRequest(
     /// <summary>Whether the path ends with <paramref name="suffix"/>.</summary>
     public bool Names(string suffix) => Path.EndsWith(suffix, StringComparison.Ordinal);
 }
+
+/// <summary>
+/// The kind of a disk operation. Do not change the numbers, because they enter the trace hash.
+/// </summary>
+public enum DiskRequestKind
+{
+    Open = 0,
+    Write = 1,
+    Read = 2,
+    Sync = 3,
+    Truncate = 4,
+    Rename = 5,
+    Delete = 6,
+    CreateDirectory = 7,
+    SyncDirectory = 8,
+    List = 9,
+
+    /// <summary>A read that goes straight to a connection, like sendfile. It adds no delay.</summary>
+    ReadForSending = 10,
+}
+
+/// <summary>
+/// Trace event: a disk completed an operation. The checksum covers the bytes written or read.
+/// </summary>
+internal readonly record struct DiskDone(DiskRequest Request, IoStatus Status, uint Crc) : ITraceEvent
+{
+    public string Name => ".disk-done";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("operation", (long)Request.Kind);
+        fields.Add("path", Request.Path);
+        fields.Add("offset", Request.Offset);
+        fields.Add("count", Request.Count);
+        fields.Add("status", (long)Status);
+        fields.Add("crc", Crc);
+    }
+}

@@ -179,3 +179,27 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
     private DiskRequest Request(DiskRequestKind kind, string path, long offset = 0, int count = 0) =>
         new(shard.Id.Node, disk.Name, kind, path, offset, count);
 }
+
+/// <summary>
+/// A number stored in a disk's page cache. It survives a process crash, but not a power cut.
+/// </summary>
+internal sealed class SimKeptNumber(SimShard shard, SimDisk disk, string name) : IKeptNumber
+{
+    public long Before { get; } = disk.Kept.GetValueOrDefault(name, -1);
+
+    public void Set(long number)
+    {
+        if (shard.IsAlive)
+        {
+            disk.Kept[name] = number;
+        }
+    }
+
+    public void Forget()
+    {
+        if (shard.IsAlive)
+        {
+            disk.Kept.Remove(name);
+        }
+    }
+}

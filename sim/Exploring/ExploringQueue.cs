@@ -179,3 +179,34 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
         }
     }
 }
+
+/// <summary>Limits how far a strategy may deviate from running events in time order.</summary>
+/// <param name="LateTicksMax">The longest delay of an event, in ticks of 100 ns.</param>
+/// <param name="From">The time at which reordering starts.</param>
+/// <param name="End">
+/// The time at which reordering ends. No node is slowed down afterwards, so a run that still does not finish
+/// really hangs.
+/// </param>
+/// <param name="HasOwnTimes">Whether each node and each connection advances its time separately.</param>
+public readonly record struct OrderBounds(
+    long LateTicksMax, Instant From, Instant End, bool HasOwnTimes = false);
+
+/// <summary>A recorded choice of an event other than the earliest.</summary>
+/// <param name="At">The number of the choice, from 0. Only choices with several candidates count.</param>
+/// <param name="Take">The index of the chosen event; 1 is the second earliest.</param>
+public readonly record struct OrderPick(long At, int Take);
+
+/// <summary>Defines the pairs of events that no exploration strategy may reorder.</summary>
+internal static class EventOrder
+{
+    /// <summary>
+    /// Returns true for two posts of one shard, two timers of one shard, events that share a work object, and
+    /// two actions of the simulator. All other pairs may be swapped: completions on different disks or files,
+    /// arrivals on different connections, or a crash and any of these.
+    /// </summary>
+    public static bool IsKept(in SimEvent one, in SimEvent other) =>
+        ReferenceEquals(one.Work, other.Work)
+        || (one.Kind == other.Kind
+            && one.Kind is SimEventKind.World or SimEventKind.Post or SimEventKind.Timer
+            && ReferenceEquals(one.Shard, other.Shard));
+}

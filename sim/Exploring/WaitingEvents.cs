@@ -81,3 +81,24 @@ internal sealed class WaitingEvents
     /// <summary>Maps a handle to its event's sort key. The version is odd while the slot is in use.</summary>
     private readonly record struct Slot(int Version, Instant Due, long Number);
 }
+
+/// <summary>
+/// Numbers the actors (sources of events) of a run in the order of their first events. A node has one actor
+/// per kind of event. Each connection end, connection direction and handshake is a separate actor.
+/// </summary>
+internal sealed class ActorTable
+{
+    private readonly Dictionary<(int Node, SimEventKind Kind), int> _kinds = [];
+    private readonly Dictionary<IWork, int> _works = [];
+
+    public int ActorOf(in SimEvent happening)
+    {
+        var count = _kinds.Count + _works.Count;
+        if (happening.Kind == SimEventKind.Network)
+        {
+            return _works.TryAdd(happening.Work, count) ? count : _works[happening.Work];
+        }
+        var kind = (happening.Shard?.Id.Node.Value ?? -1, happening.Kind);
+        return _kinds.TryAdd(kind, count) ? count : _kinds[kind];
+    }
+}

@@ -193,3 +193,30 @@ internal sealed class Handshake : IWork
 
     private SimEvent StepOf(long step) => new(null, this, step, SimEventKind.Network);
 }
+
+/// <summary>The tokens of the events that a <see cref="Handshake"/> schedules.</summary>
+internal static class HandshakeStep
+{
+    /// <summary>The SYN arrives at the server.</summary>
+    public const long Knock = 0;
+
+    /// <summary>The SYN-ACK arrives at the client.</summary>
+    public const long Answer = 1;
+
+    /// <summary>The RST arrives at the client.</summary>
+    public const long Refusal = 2;
+
+    public const long Deadline = 3;
+
+    /// <summary>The connecting code receives the result, on its own shard.</summary>
+    public const long Tell = 4;
+}
+
+/// <summary>
+/// Remembers the server incarnation that was listening when a handshake's SYN arrived. That server accepts
+/// the connection when the final ACK arrives, if it is still listening.
+/// </summary>
+internal sealed class Acceptance(ShardNetwork server, int port, NetworkAddress client, NodeId clientNode)
+{
+    public bool TryAccept(Pipe incoming) => server.TryAccept(incoming, port, client, clientNode);
+}

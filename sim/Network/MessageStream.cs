@@ -143,3 +143,9 @@ internal sealed class MessageStream
         new(_world.Network.NextMessageNumber(), _from, _to, api, version, correlationId,
             size + SizeFieldBytes, requestNumber);
 }
+
+/// <summary>
+/// A message in flight whose last byte was sent at <paramref name="LeftAt"/>. It counts as received when the
+/// receiver has read the first <paramref name="End"/> bytes of the stream.
+/// </summary>
+internal readonly record struct MessageOnWay(NetworkMessage Message, long End, Instant LeftAt);

@@ -347,3 +347,30 @@ internal sealed class Pipe : IWork
         }
     }
 }
+
+/// <summary>The tokens of the events that a <see cref="Pipe"/> schedules.</summary>
+internal static class PipeStep
+{
+    public const long Transmit = 0;
+    public const long Arrive = 1;
+}
+
+/// <summary>
+/// A TCP segment in flight, with its arrival time. A data segment carries <paramref name="Count"/> bytes.
+/// </summary>
+internal readonly record struct Segment(SegmentKind Kind, int Count, Instant Due);
+
+/// <summary>The kind of a simulated TCP segment.</summary>
+internal enum SegmentKind
+{
+    /// <summary>The final ACK of the handshake, which establishes the connection on the server.</summary>
+    Open,
+
+    Data,
+
+    /// <summary>FIN: the sender has sent all its bytes and closed.</summary>
+    End,
+
+    /// <summary>RST. It is never retransmitted, so losing it leaves the other side half-open.</summary>
+    Reset,
+}

@@ -338,3 +338,24 @@ internal sealed class SimConnection : IConnection, IWork
     private void Schedule(long step) =>
         Shard.World.Push(Shard.World.Now, new SimEvent(Shard, this, step, SimEventKind.Network));
 }
+
+/// <summary>The state of one side of a connection.</summary>
+internal enum ConnectionState
+{
+    Open,
+
+    /// <summary>The connection has ended, but the sink has not been notified yet.</summary>
+    Closing,
+
+    /// <summary>The sink has been notified, or its node has crashed.</summary>
+    Closed,
+}
+
+/// <summary>The tokens of the events that a <see cref="SimConnection"/> schedules.</summary>
+internal static class ConnectionStep
+{
+    public const long Accept = 0;
+    public const long Deliver = 1;
+    public const long Drained = 2;
+    public const long Closed = 3;
+}

@@ -25,3 +25,53 @@ public abstract record ClientPlan
 
     public required string Topic { get; init; }
 }
+
+/// <summary>A client that keeps consuming all partitions of a topic, starting at the beginning.</summary>
+public sealed record ConsumerPlan : ClientPlan
+{
+    public int PartitionBytesMax { get; init; } = 1024 * 1024;
+
+    public int FetchWaitMs { get; init; } = 200;
+
+    /// <summary>True for isolation.level=read_committed.</summary>
+    public bool ReadsCommitted { get; init; }
+
+    /// <summary>
+    /// The client.rack, or null. The consumer fetches from a replica in its rack if there is one.
+    /// </summary>
+    public string? Rack { get; init; }
+
+    /// <summary>
+    /// After a poll, the consumer requests the latest offset with a chance of 1 in N; 0: never.
+    /// </summary>
+    public int AsksForEndOneIn { get; init; }
+
+    /// <summary>After a poll, the consumer seeks back at random with a chance of 1 in N; 0: never.</summary>
+    public int GoesBackOneIn { get; init; }
+}
+
+/// <summary>A client that repeatedly deletes the oldest records of a topic (DeleteRecords).</summary>
+public sealed record DeleterPlan : ClientPlan
+{
+    /// <summary>Longest pause between two deletions.</summary>
+    public long PauseMsMax { get; init; } = 2_000;
+}
+
+/// <summary>
+/// A client that poses as a partition's leader and sends the controllers ISR changes with an outdated
+/// partition epoch.
+/// </summary>
+public sealed record StaleLeaderPlan : ClientPlan
+{
+    /// <summary>Longest pause between two requests.</summary>
+    public long PauseMsMax { get; init; } = 1_000;
+}
+
+/// <summary>
+/// A client that poses as a controller and requests votes with a wrong cluster id or directory id.
+/// </summary>
+public sealed record StrangerPlan : ClientPlan
+{
+    /// <summary>Longest pause between two requests.</summary>
+    public long PauseMsMax { get; init; } = 1_000;
+}

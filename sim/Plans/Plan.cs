@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json.Serialization;
 using Testbed.Foundation;
 using Testbed.Node.Quorum;
 using Testbed.Sim.Faults;
@@ -99,4 +100,45 @@ public sealed record Plan
             ? told == value
             : Nodes.Where(static node => node.IsBroker)
                 .All(node => node.Settings.GetValueOrDefault(brokerSetting) == value);
+}
+
+/// <summary>Selects the guarantees that a run checks.</summary>
+[JsonConverter(typeof(KebabCase<PromiseScope>))]
+public enum PromiseScope
+{
+    /// <summary>
+    /// No acknowledged record is lost, and the cluster recovers after all faults end. Faults that damage
+    /// disks permanently violate this, which can be used to test the oracles.
+    /// </summary>
+    All,
+
+    /// <summary>
+    /// No client ever receives wrong data. Records may be lost if the plan does more damage than replication
+    /// tolerates.
+    /// </summary>
+    Safety,
+}
+
+/// <summary>
+/// How the faults of a plan are chosen. No mode is best for all bugs, so a sweep uses several.
+/// </summary>
+[JsonConverter(typeof(KebabCase<SearchMode>))]
+public enum SearchMode
+{
+    /// <summary>All kinds of faults, with the same weights in every run.</summary>
+    Fixed,
+
+    /// <summary>
+    /// A random subset of kinds with random weights for each run (Groce et al., "Swarm Testing", 2012).
+    /// </summary>
+    Swarm,
+
+    /// <summary>Favours faults that delay a message and inject a second fault around its delivery.</summary>
+    Edge,
+
+    /// <summary>
+    /// Adds bit rot, misdirected writes, ignored syncs and wiped disks. A replica cannot survive these, so
+    /// only safety is checked.
+    /// </summary>
+    Damage,
 }

@@ -149,3 +149,12 @@ public static class PlanText
         text.Append("\n  ]");
     }
 }
+
+/// <summary>
+/// Converts enum values to and from kebab-case names such as power-cut. Apply it by attribute, not in the
+/// serializer options. Only equal options share cached type metadata, and converter instances make options
+/// unequal.
+/// </summary>
+internal sealed class KebabCase<T>() : JsonStringEnumConverter<T>(
+    JsonNamingPolicy.KebabCaseLower, allowIntegerValues: false)
+    where T : struct, Enum;

@@ -38,3 +38,27 @@ public record ProducerPlan : ClientPlan
         DeliveryTimeoutMs = 60_000,
     };
 }
+
+/// <summary>
+/// A client that writes values and tombstones for its own keys to a compacted topic with one partition.
+/// </summary>
+public sealed record KeyedProducerPlan : ProducerPlan
+{
+    /// <summary>Every N records, the producer stops writing one key and starts a new key; 0: never.</summary>
+    public int RecordsPerKey { get; init; }
+}
+
+/// <summary>
+/// A client that repeatedly creates its own topic, produces to it while adding partitions, reads it back and
+/// deletes it.
+/// </summary>
+public sealed record TopicLifePlan : ProducerPlan
+{
+    /// <summary>The most records produced between creating and deleting the topic.</summary>
+    public int RecordsMax { get; init; } = 100;
+
+    /// <summary>
+    /// The initial partition count. While the client produces, the topic grows to the count in its own plan.
+    /// </summary>
+    public int PartitionsAtFirst { get; init; } = 1;
+}

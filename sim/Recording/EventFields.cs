@@ -67,3 +67,23 @@ internal sealed class EventFields(TextPool texts) : ITraceFields
         return at < 0 ? null : texts.Texts[(int)_values[at]];
     }
 }
+
+/// <summary>Stores each string of a recording once, so that events can refer to it by index.</summary>
+internal sealed class TextPool
+{
+    private readonly Dictionary<string, int> _positions = new(StringComparer.Ordinal);
+    private readonly List<string> _texts = [];
+
+    public IReadOnlyList<string> Texts => _texts;
+
+    public int PositionOf(string text)
+    {
+        if (!_positions.TryGetValue(text, out var position))
+        {
+            position = _texts.Count;
+            _texts.Add(text);
+            _positions.Add(text, position);
+        }
+        return position;
+    }
+}

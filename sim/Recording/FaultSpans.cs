@@ -70,3 +70,9 @@ internal sealed class FaultSpans
         }
     }
 }
+
+/// <summary>
+/// The time span of a fault and the affected nodes. Begin equals End for an instantaneous fault.
+/// </summary>
+public readonly record struct FaultSpan(
+    long Id, string Kind, IReadOnlyList<NodeId> Nodes, Instant Begin, Instant End);

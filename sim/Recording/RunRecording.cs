@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
@@ -22,3 +23,20 @@ public sealed record RunRecording(
     IReadOnlyList<RecordedMessage> Messages,
     IReadOnlyList<ReplicaChange> Changes,
     IReadOnlyList<FaultSpan> Faults);
+
+/// <summary>A broker, controller or client of a recorded run.</summary>
+/// <param name="Id">The node id.</param>
+/// <param name="Host">The host name.</param>
+/// <param name="Role">The roles, such as "broker and controller"; empty for clients.</param>
+public readonly record struct RecordedNode(NodeId Id, string Host, string Role)
+{
+    public bool IsBroker => Role.Length > 0;
+}
+
+/// <summary>A network message with its send and receive times, in simulation time.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="SentAt">When the first bytes were sent.</param>
+/// <param name="LeftAt">When the last byte was sent; null if the message never arrived.</param>
+/// <param name="ReceivedAt">When the receiver got the last byte; null if the message never arrived.</param>
+public readonly record struct RecordedMessage(
+    NetworkMessage Message, Instant SentAt, Instant? LeftAt, Instant? ReceivedAt);

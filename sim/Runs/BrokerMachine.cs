@@ -3,7 +3,9 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Metadata;
 using Testbed.Node.Settings;
+using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
@@ -112,5 +114,23 @@ internal sealed class BrokerMachine : IWork
         var reading = NodeProperties.Read(_cluster.Plan, _own, _properties);
         return reading.Settings
             ?? throw new PlanException($"Settings of node {_own.Id}: {string.Join(" ", reading.Errors)}");
+    }
+}
+
+/// <summary>
+/// Passes a node's metadata image to the oracles whenever the node has applied new records.
+/// </summary>
+internal sealed class MetadataWatcher(ClusterMetadata metadata, NodeId node, OracleSet oracles)
+    : IMetadataWatcher
+{
+    private Offset _seenEnd;
+
+    public void OnChanged(IReadOnlyCollection<Uuid> topics)
+    {
+        if (metadata.Image.AppliedEnd > _seenEnd)
+        {
+            _seenEnd = metadata.Image.AppliedEnd;
+            oracles.OnMetadata(node, metadata.Image);
+        }
     }
 }

@@ -174,3 +174,16 @@ public sealed class PlanRun
         World.Fail(new BrokenPromise(RunPromises.Answers, words), new NodeId(culprit));
     }
 }
+
+/// <summary>The ids of the liveness promises, which say that a cluster recovers from faults.</summary>
+public static class RunPromises
+{
+    /// <summary>Every node can restart from the contents of its disks.</summary>
+    public const string Starts = "V1";
+
+    /// <summary>After all faults end, every client operation completes within a bounded time.</summary>
+    public const string Answers = "V2";
+
+    /// <summary>After all faults end, all replicas get back in sync.</summary>
+    public const string Replicates = "V3";
+}

@@ -161,3 +161,31 @@ public sealed class WorldTrace
         }
     }
 }
+
+/// <summary>The verbosity of trace lines. Each level includes the previous level.</summary>
+public enum TraceDetail
+{
+    /// <summary>The trace events that nodes and the simulator emit.</summary>
+    Facts,
+
+    /// <summary>Adds disk and network operations.</summary>
+    Operations,
+
+    /// <summary>Adds every executed event of the queue, to show the input of the trace hash.</summary>
+    Events,
+}
+
+/// <summary>
+/// Observes a run step by step, to inspect nodes whenever their state may have changed. It must not affect
+/// the run.
+/// </summary>
+public interface IStepWatcher
+{
+    /// <summary>Called when a node hits a mark (the coverage counter of a rare branch).</summary>
+    void OnMark(World world, NodeId node, string name);
+
+    /// <summary>
+    /// Called after each event. <paramref name="node"/> is None if the event did not run on a node.
+    /// </summary>
+    void OnStepDone(World world, NodeId node);
+}

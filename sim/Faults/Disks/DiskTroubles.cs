@@ -26,3 +26,6 @@ internal sealed class DiskTroubles : IDiskFaults
         return all;
     }
 }
+
+/// <summary>Decides how one active fault affects a disk operation.</summary>
+internal delegate DiskFault DiskTrouble(in DiskRequest request);

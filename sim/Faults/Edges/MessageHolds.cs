@@ -78,3 +78,16 @@ internal sealed class MessageHolds(FaultScene scene) : IMessageWatcher, IOracle
         public bool IsNow(in NetworkMessage message) => fault.IsWanted(message) && _seen++ == fault.Skip;
     }
 }
+
+/// <summary>A fault that waits for a particular network message and then delays it.</summary>
+internal interface IMessageHold
+{
+    /// <summary>The number of matching messages that pass first.</summary>
+    int Skip { get; }
+
+    /// <summary>Whether the message is of the kind that the fault waits for.</summary>
+    bool IsWanted(in NetworkMessage message);
+
+    /// <summary>Called once, when the message has left its sender and before any of it arrives.</summary>
+    void Hold(FaultScene scene, in NetworkMessage message);
+}
