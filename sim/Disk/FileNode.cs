@@ -19,7 +19,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
 
     private readonly List<byte[]> _pages = [];                      // the live contents
     private readonly SortedDictionary<int, byte[]> _synced = [];    // saved durable versions of pages
-    private long _cutTo = long.MaxValue;    // lowest unsynced truncation below the durable length
+    private long _truncatedTo = long.MaxValue;    // lowest unsynced truncation below the durable length
 
     public long Length { get; private set; }
 
@@ -40,7 +40,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     public bool IsSyncBroken { get; set; }
 
     /// <summary>True if a power cut now would leave the file unchanged.</summary>
-    public bool IsSynced => DurableLength == Length && _synced.Count == 0 && _cutTo == long.MaxValue;
+    public bool IsSynced => DurableLength == Length && _synced.Count == 0 && _truncatedTo == long.MaxValue;
 
     /// <summary>The memory that the file's pages occupy.</summary>
     public long PagedBytes => (long)(_pages.Count + _synced.Count) * PageBytes;
@@ -74,11 +74,11 @@ internal sealed class FileNode(long id) : DiskNode(id)
     public void Flip(long offset, int bit)
     {
         Invariant.Assert(offset < Length && bit is >= 0 and < 8);
-        var place = (int)(offset % PageBytes);
-        _pages[(int)(offset / PageBytes)][place] ^= (byte)(1 << bit);
+        var position = (int)(offset % PageBytes);
+        _pages[(int)(offset / PageBytes)][position] ^= (byte)(1 << bit);
         if (_synced.TryGetValue((int)(offset / PageBytes), out var synced))
         {
-            synced[place] ^= (byte)(1 << bit);
+            synced[position] ^= (byte)(1 << bit);
         }
     }
 
@@ -96,7 +96,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     {
         Invariant.Assert(length >= 0 && length <= Length);
         IsSyncBroken &= length > 0;    // an emptied file has no pages left from the failed sync
-        _cutTo = length < DurableLength ? Math.Min(_cutTo, length) : _cutTo;
+        _truncatedTo = length < DurableLength ? Math.Min(_truncatedTo, length) : _truncatedTo;
         var firstDropped = (int)((length + PageBytes - 1) / PageBytes);
         var durablePages = (int)((DurableLength + PageBytes - 1) / PageBytes);
         for (var index = firstDropped; index < Math.Min(_pages.Count, durablePages); index++)
@@ -115,7 +115,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     {
         DurableLength = Length;
         _synced.Clear();
-        _cutTo = long.MaxValue;
+        _truncatedTo = long.MaxValue;
     }
 
     /// <summary>
@@ -125,21 +125,21 @@ internal sealed class FileNode(long id) : DiskNode(id)
     /// </summary>
     public void PowerCut(Prng chance, int sectorBytes, bool isTorn = false)
     {
-        var isCut = _cutTo < DurableLength;
-        if (isCut && chance.Chance(1, 2))
+        var isTruncated = _truncatedTo < DurableLength;
+        if (isTruncated && chance.Chance(1, 2))
         {
             UndoTruncation();
             TearPages(DurableLength, new PowerCutSectors(chance), sectorBytes);
         }
         else
         {
-            var solidBytes = Math.Min(_cutTo, DurableLength);
+            var solidBytes = Math.Min(_truncatedTo, DurableLength);
             TearPages(solidBytes, new PowerCutSectors(chance), sectorBytes);
             var length = LengthAfterPowerCut(solidBytes, chance, sectorBytes);
             Truncate(length);
             if (length > solidBytes && (chance.Chance(1, 4) || isTorn))
             {
-                SoilLastSector(Math.Max(solidBytes, (length - 1) / sectorBytes * sectorBytes), chance);
+                CorruptLastSector(Math.Max(solidBytes, (length - 1) / sectorBytes * sectorBytes), chance);
             }
         }
         ExpectedLength = Length;
@@ -182,7 +182,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     /// <summary>Undoes an unsynced truncation, and all later writes beyond the truncation point.</summary>
     private void UndoTruncation()
     {
-        var firstLost = (int)(_cutTo / PageBytes);
+        var firstLost = (int)(_truncatedTo / PageBytes);
         _pages.RemoveRange(firstLost, _pages.Count - firstLost);
         for (var index = firstLost; (long)index * PageBytes < DurableLength; index++)
         {
@@ -240,11 +240,11 @@ internal sealed class FileNode(long id) : DiskNode(id)
     }
 
     /// <summary>Writes garbage into the unsynced part of the sector that the power cut interrupted.</summary>
-    private void SoilLastSector(long firstSoiledMin, Prng chance)
+    private void CorruptLastSector(long firstCorruptMin, Prng chance)
     {
-        var first = chance.Between(firstSoiledMin, Length - 1);
-        Span<byte> dirt = stackalloc byte[(int)(Length - first)];
-        chance.Fill(dirt);
-        Write(first, dirt);
+        var first = chance.Between(firstCorruptMin, Length - 1);
+        Span<byte> garbage = stackalloc byte[(int)(Length - first)];
+        chance.Fill(garbage);
+        Write(first, garbage);
     }
 }

@@ -43,10 +43,10 @@ internal sealed class WriteOperation : PlainOperation
         }
         _file.Node.ModifiedMs = Shard.WallMs;
         var offset = Request.Offset;
-        if (Fault.LandsAtMillionth is { } place)
+        if (Fault.LandsAtMillionth is { } millionth)
         {
             _file.Node.Extend(offset + count);
-            offset = (_file.Node.Length - count) * place / 1_000_000;
+            offset = (_file.Node.Length - count) * millionth / 1_000_000;
         }
         for (var index = 0; index < _pieces.Count && count > 0; index++)
         {

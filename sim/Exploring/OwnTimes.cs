@@ -17,7 +17,7 @@ internal sealed class OwnTimes
     {
         var latest = happening.Event.Kind == SimEventKind.World
             ? _latestOfAll
-            : Instant.Max(_floor, _latest.GetValueOrDefault(PlaceOf(happening.Event)));
+            : Instant.Max(_floor, _latest.GetValueOrDefault(OwnerOf(happening.Event)));
         return Instant.Max(happening.Due, latest);
     }
 
@@ -30,12 +30,12 @@ internal sealed class OwnTimes
         }
         else
         {
-            _latest[PlaceOf(taken.Event)] = at;
+            _latest[OwnerOf(taken.Event)] = at;
         }
     }
 
     /// <summary>
     /// Returns the object whose time applies: the shard, or else the connection or handshake.
     /// </summary>
-    private static object PlaceOf(in SimEvent happening) => (object?)happening.Shard ?? happening.Work;
+    private static object OwnerOf(in SimEvent happening) => (object?)happening.Shard ?? happening.Work;
 }

@@ -7,16 +7,16 @@ namespace Testbed.Sim.Exploring;
 internal sealed class WaitingEvents
 {
     private readonly ActorTable _actors = new();
-    private readonly List<Place> _places = [];
+    private readonly List<Entry> _entries = [];
     private readonly List<Slot> _slots = [];
     private readonly Stack<int> _freeSlots = [];
 
-    public int Count => _places.Count;
+    public int Count => _entries.Count;
 
     /// <summary>The sequence number that the next event gets.</summary>
     public long NextNumber { get; private set; }
 
-    public ReadyEvent this[int index] => _places[index].Event;
+    public ReadyEvent this[int index] => _entries[index].Event;
 
     public HeapHandle Add(Instant due, in SimEvent happening)
     {
@@ -28,7 +28,7 @@ internal sealed class WaitingEvents
         var version = _slots[slot].Version + 1;
         var added = new ReadyEvent(NextNumber++, _actors.ActorOf(in happening), due, happening);
         _slots[slot] = new Slot(version, due, added.Number);
-        _places.Insert(IndexOf(due, added.Number), new Place(added, slot));
+        _entries.Insert(IndexOf(due, added.Number), new Entry(added, slot));
         return new HeapHandle(slot, version);
     }
 
@@ -40,10 +40,10 @@ internal sealed class WaitingEvents
 
     public void RemoveAt(int index)
     {
-        var slot = _places[index].Slot;
+        var slot = _entries[index].Slot;
         _slots[slot] = new Slot(_slots[slot].Version + 1, default, 0);
         _freeSlots.Push(slot);
-        _places.RemoveAt(index);
+        _entries.RemoveAt(index);
     }
 
     /// <summary>
@@ -51,32 +51,32 @@ internal sealed class WaitingEvents
     /// </summary>
     public void Postpone(SimShard shard, Instant until)
     {
-        var moved = _places.FindAll(place =>
-            place.Event.Due < until && ReferenceEquals(place.Event.Event.Shard, shard));
+        var moved = _entries.FindAll(entry =>
+            entry.Event.Due < until && ReferenceEquals(entry.Event.Event.Shard, shard));
         foreach (var (earlier, slot) in moved)
         {
-            _places.RemoveAt(IndexOf(earlier.Due, earlier.Number));
+            _entries.RemoveAt(IndexOf(earlier.Due, earlier.Number));
             var later = earlier with { Due = until, Number = NextNumber++ };
             _slots[slot] = new Slot(_slots[slot].Version, later.Due, later.Number);
-            _places.Insert(IndexOf(later.Due, later.Number), new Place(later, slot));
+            _entries.Insert(IndexOf(later.Due, later.Number), new Entry(later, slot));
         }
     }
 
     /// <summary>Finds the event's index or insertion point by binary search.</summary>
     private int IndexOf(Instant due, long number)
     {
-        var (low, high) = (0, _places.Count);
+        var (low, high) = (0, _entries.Count);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var place = _places[middle].Event;
-            var isBefore = place.Due != due ? place.Due < due : place.Number < number;
+            var entry = _entries[middle].Event;
+            var isBefore = entry.Due != due ? entry.Due < due : entry.Number < number;
             (low, high) = isBefore ? (middle + 1, high) : (low, middle);
         }
         return low;
     }
 
-    private readonly record struct Place(ReadyEvent Event, int Slot);
+    private readonly record struct Entry(ReadyEvent Event, int Slot);
 
     /// <summary>Maps a handle to its event's sort key. The version is odd while the slot is in use.</summary>
     private readonly record struct Slot(int Version, Instant Due, long Number);

@@ -30,7 +30,7 @@ internal sealed class MessageStream
     private readonly MessageStream? _requests;    // null if this stream itself carries the requests
     private readonly byte[] _header;
     private readonly Queue<NetworkMessage> _unanswered = [];
-    private readonly Queue<MessageOnWay> _onWay = [];
+    private readonly Queue<MessageOnWay> _inFlight = [];
     private NetworkMessage _leaving;    // the message being sent; valid while _leftBytes > 0
     private int _headerCount;                                // bytes of the next header collected so far
     private int _leftBytes;                                  // unsent bytes of _leaving
@@ -72,9 +72,9 @@ internal sealed class MessageStream
     public void OnRead(int count)
     {
         _readBytes += count;
-        while (_onWay.TryPeek(out var next) && next.End <= _readBytes)
+        while (_inFlight.TryPeek(out var next) && next.End <= _readBytes)
         {
-            _onWay.Dequeue();
+            _inFlight.Dequeue();
             _world.Trace.MessageReceived(next.Message, next.LeftAt);
         }
     }
@@ -106,7 +106,7 @@ internal sealed class MessageStream
     {
         if (_leftBytes == 0)
         {
-            _onWay.Enqueue(new MessageOnWay(_leaving, _sentBytes, _world.Now));
+            _inFlight.Enqueue(new MessageOnWay(_leaving, _sentBytes, _world.Now));
         }
     }
 

@@ -123,9 +123,9 @@ internal static class PlanCheck
             {
                 yield return $"clients: {client.Id}: compacted topics are for keyed producers only.";
             }
-            if (topic is not null && client is TopicLifePlan life
-                && (life.PartitionsAtFirst < 1 || life.PartitionsAtFirst > topic.Partitions
-                    || life.RecordsMax < 1 || plan.Clients.Count(other => other.Topic == topic.Name) > 1))
+            if (topic is not null && client is TopicLifePlan cycle
+                && (cycle.PartitionsAtFirst < 1 || cycle.PartitionsAtFirst > topic.Partitions
+                    || cycle.RecordsMax < 1 || plan.Clients.Count(other => other.Topic == topic.Name) > 1))
             {
                 yield return $"clients: {client.Id} needs a topic for itself, 1..{topic.Partitions} "
                     + "partitionsAtFirst and a recordsMax.";

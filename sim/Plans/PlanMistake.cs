@@ -10,7 +10,7 @@ namespace Testbed.Sim.Plans;
 /// <summary>Builds the error message for a plan that cannot be parsed, with a 1-based line number.</summary>
 internal static class PlanMistake
 {
-    private static ImmutableArray<string> PlacesOfSerializer { get; } =
+    private static ImmutableArray<string> LocationMarkers { get; } =
         [" Path: ", " LineNumber: "];
 
     /// <param name="text">The plan's text.</param>
@@ -24,13 +24,13 @@ internal static class PlanMistake
             var check = new FieldCheck(options);
             if (check.Find(plan, typeof(Plan)) is { } mistake)
             {
-                return $"line {LineOf(text, check.Steps, options)}: {Place(check.Steps)} {mistake}.";
+                return $"line {LineOf(text, check.Steps, options)}: {JsonPath(check.Steps)} {mistake}.";
             }
         }
         var words = refusal.Message;
-        foreach (var place in PlacesOfSerializer)
+        foreach (var location in LocationMarkers)
         {
-            var end = words.IndexOf(place, StringComparison.Ordinal);
+            var end = words.IndexOf(location, StringComparison.Ordinal);
             words = end < 0 ? words : words[..end];
         }
         return refusal is JsonException { LineNumber: { } line } ? $"line {line + 1}: {words}" : words;
@@ -50,15 +50,15 @@ internal static class PlanMistake
     }
 
     /// <summary>Formats a JSON path, such as clients[0].codec.</summary>
-    private static string Place(IReadOnlyList<string> steps)
+    private static string JsonPath(IReadOnlyList<string> steps)
     {
-        var place = new StringBuilder();
+        var location = new StringBuilder();
         foreach (var step in steps)
         {
             var isPosition = char.IsAsciiDigit(step[0]);
-            place.Append(isPosition ? $"[{step}]" : place.Length == 0 ? step : $".{step}");
+            location.Append(isPosition ? $"[{step}]" : location.Length == 0 ? step : $".{step}");
         }
-        return place.Length == 0 ? "the plan" : place.ToString();
+        return location.Length == 0 ? "the plan" : location.ToString();
     }
 
     /// <summary>Returns the line on which the value at this JSON path starts.</summary>

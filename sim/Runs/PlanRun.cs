@@ -22,7 +22,7 @@ public sealed class PlanRun
     private readonly OracleSet _oracles;
     private readonly Cluster _cluster;
     private readonly FaultScene _faults;
-    private readonly Ghost _ghost;
+    private readonly Ghost _expected;
     private readonly ClientPrograms _programs;
     private readonly ExploringQueue? _queue;    // null unless the plan reorders events
     private Instant _until = Instant.Never;
@@ -48,8 +48,8 @@ public sealed class PlanRun
         });
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.Controllers, plan.UnsyncedLimit);
         _cluster = new Cluster(World, plan, _oracles);
-        _ghost = new Ghost(World, plan, _oracles);
-        _programs = new ClientPrograms(_cluster, _ghost);
+        _expected = new Ghost(World, plan, _oracles);
+        _programs = new ClientPrograms(_cluster, _expected);
         _faults = new FaultScene(_cluster);
         _cluster.Damaged = OnDamaged;
     }
@@ -63,7 +63,7 @@ public sealed class PlanRun
     };
 
     /// <summary>The number of records that were acknowledged and therefore checked.</summary>
-    public long AcknowledgedCount => _ghost.AcknowledgedCount;
+    public long AcknowledgedCount => _expected.AcknowledgedCount;
 
     /// <summary>The newest metadata image of any node.</summary>
     public MetadataImage NewestMetadata => _oracles.NewestMetadata;
@@ -101,7 +101,7 @@ public sealed class PlanRun
     {
         if (_plan.Promises == PromiseScope.Safety)
         {
-            _ghost.IsDamaged = true;
+            _expected.IsDamaged = true;
             World.Damage.Add(disk, World.Now, kind);
         }
     }
@@ -114,10 +114,10 @@ public sealed class PlanRun
     {
         var workers = _plan.Clients.Where(static client => client is ProducerPlan or TunerPlan)
             .Select(static client => client.Id).ToList();
-        Converge(workers, _ghost.Done.Contains, "clients bring to an end what they have begun", deadline);
-        var followers = _plan.Clients.Where(static client => client is ConsumerPlan or GroupMemberPlan)
+        Converge(workers, _expected.Done.Contains, "clients bring to an end what they have begun", deadline);
+        var consumers = _plan.Clients.Where(static client => client is ConsumerPlan or GroupMemberPlan)
             .Select(static client => client.Id).ToList();
-        Converge(followers, IsCaughtUp, "consumers have read all there is", deadline);
+        Converge(consumers, IsCaughtUp, "consumers have read all there is", deadline);
         if (World.Now >= _until)
         {
             return;
@@ -129,12 +129,12 @@ public sealed class PlanRun
             readers.Add(id);
             World.AddNode(new NodeId(id), shard => _programs.StartReader(topic, shard));
         }
-        Converge(readers, _ghost.Done.Contains, "all logs are read back", deadline);
+        Converge(readers, _expected.Done.Contains, "all logs are read back", deadline);
         AwaitReplicas(deadline);
         if (World.Violation is null && World.Now < _until)
         {
             _oracles.OnRest();
-            _ghost.Judge();
+            _expected.Judge();
         }
     }
 
@@ -150,16 +150,16 @@ public sealed class PlanRun
     }
 
     private bool IsCaughtUp(int client) =>
-        _ghost.Followers.TryGetValue(client, out var follower) && follower.HasCaughtUp;
+        _expected.Followers.TryGetValue(client, out var consumer) && consumer.HasCaughtUp;
 
     /// <summary>
     /// Runs until all given clients meet the condition. Missing the deadline is a violation, unless the plan
     /// checks safety alone.
     /// </summary>
-    private void Converge(List<int> clients, Predicate<int> hasCome, string promise, Instant deadline)
+    private void Converge(List<int> clients, Predicate<int> isReady, string promise, Instant deadline)
     {
         var limit = Instant.Min(deadline, _until);
-        var isDone = World.RunWhile(() => !clients.TrueForAll(hasCome), limit);
+        var isDone = World.RunWhile(() => !clients.TrueForAll(isReady), limit);
         if (!isDone && limit == _until)
         {
             World.RunUntil(limit);
@@ -170,7 +170,7 @@ public sealed class PlanRun
             return;
         }
         var words = $"within {_plan.ConvergeMs} ms after the last fault {promise}";
-        var culprit = clients.Find(client => !hasCome(client));
+        var culprit = clients.Find(client => !isReady(client));
         World.Fail(new BrokenPromise(RunPromises.Answers, words), new NodeId(culprit));
     }
 }

@@ -40,11 +40,11 @@ internal sealed class PlanValue
     private readonly string _plan;
     private readonly int _index;
 
-    private PlanValue(string plan, int index, (JsonObject Owner, string Name) place)
+    private PlanValue(string plan, int index, (JsonObject Owner, string Name) member)
     {
         _plan = plan;
         _index = index;
-        Quantity = place.Owner[place.Name] is { } value && IsQuantity(place.Name, value)
+        Quantity = member.Owner[member.Name] is { } value && IsQuantity(member.Name, value)
             ? long.Parse(value.ToJsonString(), CultureInfo.InvariantCulture)
             : null;
     }
@@ -61,14 +61,14 @@ internal sealed class PlanValue
     public static List<PlanValue> Of(Plan plan)
     {
         var text = PlanText.Write(plan);
-        return [.. Places(JsonOf(text)).Select((place, index) => new PlanValue(text, index, place))];
+        return [.. Properties(JsonOf(text)).Select((member, index) => new PlanValue(text, index, member))];
     }
 
     /// <summary>Returns the plan's JSON without this property.</summary>
     public JsonObject Removed()
     {
         var plan = JsonOf(_plan);
-        var (owner, name) = Places(plan)[_index];
+        var (owner, name) = Properties(plan)[_index];
         owner.Remove(name);
         return plan;
     }
@@ -76,7 +76,7 @@ internal sealed class PlanValue
     public JsonObject Replaced(long number)
     {
         var plan = JsonOf(_plan);
-        var (owner, name) = Places(plan)[_index];
+        var (owner, name) = Properties(plan)[_index];
         owner[name] = number;
         return plan;
     }
@@ -88,21 +88,21 @@ internal sealed class PlanValue
 
     private static JsonObject JsonOf(string plan) => JsonNode.Parse(plan)!.AsObject();
 
-    private static List<(JsonObject Owner, string Name)> Places(JsonNode? node)
+    private static List<(JsonObject Owner, string Name)> Properties(JsonNode? node)
     {
-        var places = new List<(JsonObject Owner, string Name)>();
+        var properties = new List<(JsonObject Owner, string Name)>();
         if (node is JsonArray list)
         {
-            return [.. list.SelectMany(Places)];
+            return [.. list.SelectMany(Properties)];
         }
         foreach (var (name, value) in node as JsonObject ?? [])
         {
             if (!Kept.Contains(name))
             {
-                places.Add((node!.AsObject(), name));
+                properties.Add((node!.AsObject(), name));
             }
-            places.AddRange(Places(value));
+            properties.AddRange(Properties(value));
         }
-        return places;
+        return properties;
     }
 }

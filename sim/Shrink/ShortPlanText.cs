@@ -40,11 +40,11 @@ public static class ShortPlanText
         }
         foreach (var (name, value) in new List<KeyValuePair<string, JsonNode?>>(owner))
         {
-            var place = owner.IndexOf(name);
+            var index = owner.IndexOf(name);
             owner.Remove(name);
             if (!PlanText.IsSame(plan, whole))
             {
-                owner.Insert(place, name, value);
+                owner.Insert(index, name, value);
                 LeaveOut(value, plan, whole);
             }
         }

@@ -8,7 +8,7 @@ using Testbed.Sim.Runs;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>Starts the workload that the plan specifies for each client machine.</summary>
-internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
+internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
 {
     public const long RequestTimeoutMs = 5_000;
 
@@ -17,40 +17,40 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
         switch (client)
         {
             case KeyedProducerPlan plan:
-                _ = new KeyedProducerProgram(Seat(shard), ghost.Topic(plan.Topic), plan).Run();
+                _ = new KeyedProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
             case TopicLifePlan plan:
-                _ = new TopicLifeProgram(Seat(shard), ghost.Topic(plan.Topic).Plan, plan).Run();
+                _ = new TopicLifeProgram(Context(shard), expected.Topic(plan.Topic).Plan, plan).Run();
                 break;
             case ProducerPlan plan:
-                _ = new ProducerProgram(Seat(shard), ghost.Topic(plan.Topic), plan).Run();
+                _ = new ProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
             case ConsumerPlan plan:
-                _ = new ConsumerProgram(Seat(shard), ghost.Topic(plan.Topic), plan).Follow();
+                _ = new ConsumerProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow();
                 break;
             case GroupMemberPlan plan:
-                _ = new GroupMemberProgram(Seat(shard), ghost.Topic(plan.Topic), plan).Run();
+                _ = new GroupMemberProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
             case DeleterPlan plan:
-                _ = new DeleterProgram(Seat(shard), ghost.Topic(plan.Topic), plan).Run();
+                _ = new DeleterProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
             case ReassignerPlan plan:
                 _ = new ReassignerProgram(
-                    Seat(shard), Operated(plan), plan, [.. cluster.Brokers]).Run();
+                    Context(shard), Operated(plan), plan, [.. cluster.Brokers]).Run();
                 break;
             case MoverPlan plan:
-                _ = new MoverProgram(Seat(shard), Operated(plan), plan, cluster.Plan.Nodes).Run();
+                _ = new MoverProgram(Context(shard), Operated(plan), plan, cluster.Plan.Nodes).Run();
                 break;
             case TunerPlan plan:
-                _ = new TunerProgram(Seat(shard), Operated(plan), plan).Run();
+                _ = new TunerProgram(Context(shard), Operated(plan), plan).Run();
                 break;
             case StaleLeaderPlan plan:
                 _ = new StaleLeaderProgram(
-                    Seat(shard), ghost.Topic(plan.Topic), plan, cluster.ControllerAddresses).Run();
+                    Context(shard), expected.Topic(plan.Topic), plan, cluster.ControllerAddresses).Run();
                 break;
             case StrangerPlan plan:
                 _ = new StrangerProgram(
-                    Seat(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
+                    Context(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
                 break;
             default:
                 throw new InvariantException($"client {client.Id} has a program");
@@ -64,12 +64,12 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
     {
         if (topic.IsCompacted)
         {
-            _ = new KeyedReader(Seat(shard), ghost.Topic(topic.Name)).Run();
+            _ = new KeyedReader(Context(shard), expected.Topic(topic.Name)).Run();
         }
         else
         {
             var plan = new ConsumerPlan { Id = shard.Id.Node.Value, Topic = topic.Name };
-            _ = new ConsumerProgram(Seat(shard), ghost.Topic(topic.Name), plan).ReadBack();
+            _ = new ConsumerProgram(Context(shard), expected.Topic(topic.Name), plan).ReadBack();
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
     /// Returns the expected state of an admin client's topic. __consumer_offsets gets a placeholder, because
     /// brokers create it themselves and no client reads it.
     /// </summary>
-    private TopicGhost Operated(OperatorPlan plan) => ghost.Find(plan.Topic) ?? new TopicGhost(
+    private TopicGhost Operated(OperatorPlan plan) => expected.Find(plan.Topic) ?? new TopicGhost(
         new TopicPlan
         {
             Name = plan.Topic,
@@ -86,14 +86,14 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost ghost)
         },
         new ClientHistory());
 
-    private ClientSeat Seat(IShard shard) => new(
+    private ClientSeat Context(IShard shard) => new(
         shard,
-        ghost,
+        expected,
         new ClusterClient(shard, new ClusterOptions
         {
             Bootstrap = cluster.Bootstrap,
             RequestTimeoutMs = RequestTimeoutMs,
             AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
         }),
-        ghost.History.AddClient($"client {shard.Id.Node} since {ghost.Now} s"));
+        expected.History.AddClient($"client {shard.Id.Node} since {expected.Now} s"));
 }

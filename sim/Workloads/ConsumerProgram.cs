@@ -15,22 +15,22 @@ namespace Testbed.Sim.Workloads;
 internal sealed class ConsumerProgram : IFollower
 {
     private const long PollMs = 1_000;
-    private const long RestMs = 500;
-    private const int PlacesPerPartition = 12;
+    private const long BackoffMs = 500;
+    private const int SeeksPerPartition = 12;
     private const int SearchedPartitionsMax = 10;    // partitions that get seeks and timestamp lookups
 
-    private readonly ClientSeat _seat;
+    private readonly ClientSeat _client;
     private readonly TopicGhost _topic;
     private readonly ConsumerPlan _plan;
     private readonly PartitionConsumer _consumer;
     private readonly List<long> _next = [];    // next expected offset, by partition
 
-    public ConsumerProgram(ClientSeat seat, TopicGhost topic, ConsumerPlan plan)
+    public ConsumerProgram(ClientSeat client, TopicGhost topic, ConsumerPlan plan)
     {
-        _seat = seat;
+        _client = client;
         _topic = topic;
         _plan = plan;
-        _consumer = new PartitionConsumer(seat.Cluster, new ConsumerOptions
+        _consumer = new PartitionConsumer(client.Cluster, new ConsumerOptions
         {
             Isolation = plan.ReadsCommitted ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted,
             FetchWaitMs = plan.FetchWaitMs,
@@ -40,24 +40,24 @@ internal sealed class ConsumerProgram : IFollower
         });
     }
 
-    public bool HasCaughtUp => _seat.Ghost.IsReadToEnd(_topic, partition => _next[partition]);
+    public bool HasCaughtUp => _client.Ghost.IsReadToEnd(_topic, partition => _next[partition]);
 
     /// <summary>Keeps consuming until the run ends.</summary>
     public async EngineTask Follow()
     {
-        _seat.Ghost.Followers[_seat.Node.Value] = this;
+        _client.Ghost.Followers[_client.Node.Value] = this;
         AssignAll();
-        var random = _seat.Shard.Random("workload");
+        var random = _client.Shard.Random("workload");
         while (true)
         {
             var poll = await _consumer.Poll(PollMs);
             await Take(poll);
             if (_plan.AsksForEndOneIn > 0 && random.Chance(1, _plan.AsksForEndOneIn))
             {
-                await _seat.FindEnd(_topic.Partition(random.Below(_topic.Plan.Partitions)));
+                await _client.FindEnd(_topic.Partition(random.Below(_topic.Plan.Partitions)));
             }
             var goesBack = _plan.GoesBackOneIn > 0 && random.Chance(1, _plan.GoesBackOneIn);
-            if (goesBack && _seat.Ghost.IsWorkTime && poll.Partition is { } partition)
+            if (goesBack && _client.Ghost.IsWorkTime && poll.Partition is { } partition)
             {
                 GoBack(partition.Partition, _next[partition.Partition], random);
             }
@@ -67,9 +67,9 @@ internal sealed class ConsumerProgram : IFollower
     /// <summary>Performs the final read of the topic at the end of the run.</summary>
     public async EngineTask ReadBack()
     {
-        await _seat.Topics.Make(_topic.Plan);
+        await _client.Topics.Make(_topic.Plan);
         await ReadAll();
-        _seat.Ghost.Done.Add(_seat.Node.Value);
+        _client.Ghost.Done.Add(_client.Node.Value);
     }
 
     /// <summary>
@@ -81,22 +81,22 @@ internal sealed class ConsumerProgram : IFollower
         var ends = new List<Offset>();
         for (var i = 0; i < _topic.Plan.Partitions; i++)
         {
-            ends.Add(await _seat.FindEnd(_topic.Partition(i)));
+            ends.Add(await _client.FindEnd(_topic.Partition(i)));
         }
         AssignAll();
         while (!HasReadTo(ends))
         {
             await Take(await _consumer.Poll(PollMs));
         }
-        var lookups = new TimeLookups(_seat, _topic);
+        var lookups = new TimeLookups(_client, _topic);
         var step = (ends.Count + SearchedPartitionsMax - 1) / SearchedPartitionsMax;
         for (var i = 0; i < ends.Count; i++)
         {
-            _topic.Places[i].OnReadBack(_seat.Life, ends[i].Value);
+            _topic.Places[i].OnReadBack(_client.Life, ends[i].Value);
             if (i % step == 0)
             {
                 await lookups.Check(i);
-                await ReadHereAndThere(i);
+                await ReadAtRandomOffsets(i);
             }
         }
     }
@@ -107,11 +107,11 @@ internal sealed class ConsumerProgram : IFollower
     /// Checks promise L7: reads at random offsets, which use the index, return the same records as the
     /// sequential read.
     /// </summary>
-    private async EngineTask ReadHereAndThere(int partition)
+    private async EngineTask ReadAtRandomOffsets(int partition)
     {
-        var random = _seat.Shard.Random("places");
+        var random = _client.Shard.Random("places");
         var end = _next[partition];
-        for (var count = 0; count < PlacesPerPartition; count++)
+        for (var count = 0; count < SeeksPerPartition; count++)
         {
             GoBack(partition, end, random);
             await Take(await _consumer.Poll(PollMs));
@@ -121,14 +121,14 @@ internal sealed class ConsumerProgram : IFollower
     /// <summary>Seeks to a random offset up to <paramref name="end"/>.</summary>
     private void GoBack(int partition, long end, Prng random)
     {
-        var start = _seat.Ghost.StartOf(_topic, partition);
+        var start = _client.Ghost.StartOf(_topic, partition);
         if (start >= end)
         {
             return;
         }
         _next[partition] = random.Between(start, end);
         _consumer.Seek(_topic.Partition(partition), new Offset(_next[partition]));
-        _seat.Life.OnSought(_topic.Places[partition], _next[partition]);
+        _client.Life.OnSought(_topic.Places[partition], _next[partition]);
     }
 
     private void AssignAll()
@@ -137,7 +137,7 @@ internal sealed class ConsumerProgram : IFollower
         {
             _next.Add(0);
             _consumer.Assign(_topic.Partition(i), Offset.Zero);
-            _seat.Life.OnSought(_topic.Places[i], 0);
+            _client.Life.OnSought(_topic.Places[i], 0);
         }
     }
 
@@ -161,19 +161,19 @@ internal sealed class ConsumerProgram : IFollower
         }
         if (poll.Error != ErrorCode.None)
         {
-            await Rest(partition, poll);
+            await OnFetchError(partition, poll);
             return;
         }
-        if (poll.Records.Count > 0 && !_seat.Ghost.IsDamaged)    // the batch CRC does not cover offsets
+        if (poll.Records.Count > 0 && !_client.Ghost.IsDamaged)    // the batch CRC does not cover offsets
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
-        var operation = _seat.Life.Begin();
+        var operation = _client.Life.Begin();
         foreach (var record in poll.Records)
         {
             Take(operation, partition.Partition, record);
         }
-        operation.OnEnded(Outcome.Ok, _seat.Ghost.Now);
+        operation.OnEnded(Outcome.Ok, _client.Ghost.Now);
     }
 
     /// <summary>
@@ -182,11 +182,11 @@ internal sealed class ConsumerProgram : IFollower
     /// </summary>
     private void CheckBound(TopicPartition partition, Offset last, Offset readableEnd)
     {
-        _seat.Ghost.Oracles.OnRead(_seat.LeaderOf(partition), partition, last);
+        _client.Ghost.Oracles.OnRead(_client.LeaderOf(partition), partition, last);
         if (last >= readableEnd)
         {
             var words = $"{partition}: {last} came in an answer that ends what is readable at {readableEnd}";
-            _seat.Check(new BrokenPromise(ReadIsCommitted.PromiseId, words));
+            _client.Check(new BrokenPromise(ReadIsCommitted.PromiseId, words));
         }
     }
 
@@ -194,21 +194,21 @@ internal sealed class ConsumerProgram : IFollower
     /// Handles a fetch error and backs off. Skips deleted records. Any other error is a violation unless data
     /// was damaged, because a partition must recover from a mere disk failure.
     /// </summary>
-    private async EngineTask Rest(TopicPartition partition, ConsumerPoll poll)
+    private async EngineTask OnFetchError(TopicPartition partition, ConsumerPoll poll)
     {
-        var (index, place) = (partition.Partition, _topic.Places[partition.Partition]);
-        if (poll.Error == ErrorCode.OffsetOutOfRange && _next[index] < _seat.Ghost.StartOf(_topic, index))
+        var (index, history) = (partition.Partition, _topic.Places[partition.Partition]);
+        if (poll.Error == ErrorCode.OffsetOutOfRange && _next[index] < _client.Ghost.StartOf(_topic, index))
         {
-            var start = await _seat.Topics.FindStart(partition);
+            var start = await _client.Topics.FindStart(partition);
             _next[index] = start.Value;
-            _seat.Life.OnSought(place, start.Value);
+            _client.Life.OnSought(history, start.Value);
         }
-        else if (!_seat.Ghost.IsDamaged)
+        else if (!_client.Ghost.IsDamaged)
         {
             var words = $"{partition} can be read from {poll.Next}: got {poll.Error}";
-            _seat.Check(new BrokenPromise("F6", words));
+            _client.Check(new BrokenPromise("F6", words));
         }
-        await _seat.Shard.Delay(RestMs);
+        await _client.Shard.Delay(BackoffMs);
         _consumer.Seek(partition, new Offset(_next[index]));
     }
 
@@ -216,21 +216,21 @@ internal sealed class ConsumerProgram : IFollower
     {
         var expected = _next[partition];
         _next[partition] = record.Offset.Value + 1;
-        if (record.Offset.Value != expected && !_seat.Ghost.IsDamaged)    // a damaged log may be truncated
+        if (record.Offset.Value != expected && !_client.Ghost.IsDamaged)    // a damaged log may be truncated
         {
             var words = $"offsets have no gap: {record.Offset} came where {expected} was next";
-            _seat.Check(new BrokenPromise("F3", words));
+            _client.Check(new BrokenPromise("F3", words));
             return;
         }
         if (WorkloadRecord.IdentityOf(record) is not { } identity)
         {
             var words = $"offset {record.Offset} holds a record that was sent";
-            _seat.Check(new BrokenPromise("unsent-read", words));
+            _client.Check(new BrokenPromise("unsent-read", words));
             return;
         }
         _topic.Times[partition].Add(record.Offset.Value, record.TimestampMs);
         operation.OnPolled(_topic.Places[partition], record.Offset.Value, identity);
-        _seat.Check(_seat.Ghost.IsDamaged
+        _client.Check(_client.Ghost.IsDamaged
             ? _topic.CheckContent(partition, record.Offset.Value, identity)
             : _topic.Partitions[partition].OnRead(record.Offset.Value, identity));
     }

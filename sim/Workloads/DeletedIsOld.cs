@@ -11,20 +11,20 @@ namespace Testbed.Sim.Workloads;
 /// Exceptions are records that a client deleted, and logs that still have retention.bytes afterwards. Also
 /// removes deleted records from the expected state.
 /// </summary>
-internal sealed class DeletedIsOld(Ghost ghost) : IOracle
+internal sealed class DeletedIsOld(Ghost expected) : IOracle
 {
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (ghost.IsDamaged)
+        if (expected.IsDamaged)
         {
             return;
         }
         switch (happened)
         {
-            case SegmentsDeleted deleted when PlacesOf(deleted.Partition) is { } topic:
+            case SegmentsDeleted deleted when UncompactedTopicOf(deleted.Partition) is { } topic:
                 OnDeleted(world, node, topic, deleted);
                 break;
-            case LogOpened opened when PlacesOf(opened.Partition) is { } topic:
+            case LogOpened opened when UncompactedTopicOf(opened.Partition) is { } topic:
                 OnOpened(world, node, topic, opened);
                 break;
             default:
@@ -32,8 +32,8 @@ internal sealed class DeletedIsOld(Ghost ghost) : IOracle
         }
     }
 
-    private TopicGhost? PlacesOf(TopicPartition partition) =>
-        ghost.Find(partition.Topic) is { Places.Count: > 0 } topic ? topic : null;
+    private TopicGhost? UncompactedTopicOf(TopicPartition partition) =>
+        expected.Find(partition.Topic) is { Places.Count: > 0 } topic ? topic : null;
 
     private void OnDeleted(World world, NodeId node, TopicGhost topic, in SegmentsDeleted deleted)
     {
@@ -48,7 +48,7 @@ internal sealed class DeletedIsOld(Ghost ghost) : IOracle
         }
         world.Trace.Mark(node, "retention-deleted");
         topic.Places[partition.Partition].OnDeletedBelow(deleted.StartOffset.Value);
-        if (ghost.HasOneCopy(topic.Plan))
+        if (expected.HasOneCopy(topic.Plan))
         {
             topic.OnDeleted(partition.Partition, deleted.StartOffset);    // no other replica has the records
         }

@@ -9,18 +9,18 @@ namespace Testbed.Sim.Workloads;
 /// A workload that sends DeleteRecords for random partitions and offsets. As soon as a request is sent, the
 /// checks allow the records below its offset to be missing.
 /// </summary>
-internal sealed class DeleterProgram(ClientSeat seat, TopicGhost topic, DeleterPlan plan)
+internal sealed class DeleterProgram(ClientSeat client, TopicGhost topic, DeleterPlan plan)
 {
     private const long TimeoutMs = 5_000;
 
-    private readonly Admin _admin = new(seat.Cluster);
+    private readonly Admin _admin = new(client.Cluster);
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             await Delete(random.Below(topic.Plan.Partitions), random);
         }
     }
@@ -34,7 +34,7 @@ internal sealed class DeleterProgram(ClientSeat seat, TopicGhost topic, DeleterP
         {
             return;
         }
-        seat.Ghost.Oracles.OnEndTold(seat.LeaderOf(partition), partition, end.Offset);
+        client.Ghost.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
         var before = random.Between(0, end.Offset.Value);
         topic.Places[index].OnDeletedBelow(before);
         var deleted = await _admin.DeleteRecords(partition, before, TimeoutMs);
@@ -45,9 +45,9 @@ internal sealed class DeleterProgram(ClientSeat seat, TopicGhost topic, DeleterP
         if (deleted.Begin.Value < before)
         {
             var words = $"{partition} begins at {deleted.Begin} after all below {before} was deleted";
-            seat.Check(new("R2", words));
+            client.Check(new("R2", words));
         }
         topic.OnDeleted(index, deleted.Begin);
-        seat.Ghost.Oracles.OnDeleted(seat.LeaderOf(partition), partition, deleted.Begin);
+        client.Ghost.Oracles.OnDeleted(client.LeaderOf(partition), partition, deleted.Begin);
     }
 }

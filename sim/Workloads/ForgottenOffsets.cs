@@ -10,7 +10,7 @@ namespace Testbed.Sim.Workloads;
 /// Removes expired committed offsets (KIP-211) and deleted groups from the expected state when the
 /// coordinator writes their tombstones. A group oracle checks separately that the expiry was allowed.
 /// </summary>
-internal sealed class ForgottenOffsets(Ghost ghost) : IOracle
+internal sealed class ForgottenOffsets(Ghost expected) : IOracle
 {
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -21,7 +21,7 @@ internal sealed class ForgottenOffsets(Ghost ghost) : IOracle
         foreach (var record in written.Records.Where(static one => one.Value is null))
         {
             var id = GroupRecord.GroupOf(record.Key) ?? "";
-            if (ghost.FindGroup(id) is not { } group)
+            if (expected.FindGroup(id) is not { } group)
             {
                 continue;
             }

@@ -18,35 +18,35 @@ namespace Testbed.Sim.Workloads;
 /// their partitions stay unread. To end this, a member fenced after the plan's duration rejoins without an
 /// instance id.
 /// </remarks>
-internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, GroupMemberPlan plan)
+internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, GroupMemberPlan plan)
     : IFollower, IRebalanceListener
 {
     private const long PollMs = 500;
     private const int PollIntervalMaxMs = 4_000;
 
-    private readonly GroupHistory _group = seat.Ghost.Group(plan.Group, topic.Name);
-    private readonly Prng _random = seat.Shard.Random("workload");
+    private readonly GroupHistory _group = client.Ghost.Group(plan.Group, topic.Name);
+    private readonly Prng _random = client.Shard.Random("workload");
     private readonly SortedSet<int> _begun = [];    // partitions read since their assignment
     private readonly SortedDictionary<int, (string Member, int Generation)> _since = [];    // by partition
     private GroupConsumer _consumer = null!;
     private string? _instance = plan.Instance;
 
-    public bool HasCaughtUp => seat.Ghost.IsReadToEnd(topic, _group.ReadEnd);
+    public bool HasCaughtUp => client.Ghost.IsReadToEnd(topic, _group.ReadEnd);
 
     public async EngineTask Run()
     {
-        seat.Ghost.Followers[seat.Node.Value] = this;
+        client.Ghost.Followers[client.Node.Value] = this;
         while (true)
         {
-            _consumer = new GroupConsumer(seat.Cluster, Membership(), new ConsumerOptions
+            _consumer = new GroupConsumer(client.Cluster, Membership(), new ConsumerOptions
             {
                 FetchWaitMs = 200,
                 RequestTimeoutMs = ClientPrograms.RequestTimeoutMs,
             });
             _consumer.Subscribe(plan.Besides is null ? [topic.Name] : [topic.Name, plan.Besides], this);
-            await Read(seat.Shard.Now.PlusMs(_random.Between(1, plan.StayMsMax)));
+            await Read(client.Shard.Now.PlusMs(_random.Between(1, plan.StayMsMax)));
             await _consumer.Close();
-            await seat.Shard.Delay(_random.Between(1, plan.StayMsMax));
+            await client.Shard.Delay(_random.Between(1, plan.StayMsMax));
         }
     }
 
@@ -58,8 +58,8 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
             _begun.Remove(partition.Partition);
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
-            seat.Check(seat.Ghost.IsDamaged ? null : broken);    // a lost group restarts its generations
-            seat.Shard.Trace.Mark("client.partition-assigned");
+            client.Check(client.Ghost.IsDamaged ? null : broken);    // a lost group restarts its generations
+            client.Shard.Trace.Mark("client.partition-assigned");
         }
     }
 
@@ -74,9 +74,9 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
 
     public async EngineTask OnLost(IReadOnlyList<TopicPartition> partitions)
     {
-        seat.Shard.Trace.Mark("client.partition-lost");
-        var keepsLimits = plan.SlowOneIn == 0 && seat.Ghost.IsUndisturbed(plan.Group);
-        seat.Check(keepsLimits
+        client.Shard.Trace.Mark("client.partition-lost");
+        var keepsLimits = plan.SlowOneIn == 0 && client.Ghost.IsUndisturbed(plan.Group);
+        client.Check(keepsLimits
             ? new BrokenPromise("G11", $"a member of group {plan.Group} has lost {partitions[0]} to no fault")
             : null);
     }
@@ -97,12 +97,12 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
 
     private async EngineTask Read(Instant until)
     {
-        while (!seat.Ghost.IsWorkTime || seat.Shard.Now < until)
+        while (!client.Ghost.IsWorkTime || client.Shard.Now < until)
         {
             var poll = await _consumer.Poll(PollMs);
             if (poll.Error == ErrorCode.FencedInstanceId)
             {
-                _instance = seat.Ghost.IsWorkTime ? _instance : null;
+                _instance = client.Ghost.IsWorkTime ? _instance : null;
                 return;
             }
             if (poll is { Records.Count: > 0, Partition: { } partition } && IsJudged(partition))
@@ -110,9 +110,9 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
                 Take(partition.Partition, poll.Records);
                 await Work();
             }
-            if (plan.SlowOneIn > 0 && seat.Ghost.IsWorkTime && _random.Chance(1, plan.SlowOneIn))
+            if (plan.SlowOneIn > 0 && client.Ghost.IsWorkTime && _random.Chance(1, plan.SlowOneIn))
             {
-                await seat.Shard.Delay(_random.Between(PollIntervalMaxMs, 2 * PollIntervalMaxMs));
+                await client.Shard.Delay(_random.Between(PollIntervalMaxMs, 2 * PollIntervalMaxMs));
             }
             if (_random.Chance(1, plan.CommitsOneIn))
             {
@@ -124,23 +124,23 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
     /// <summary>Simulates processing time, short enough to stay within the poll interval.</summary>
     private async EngineTask Work()
     {
-        if (plan.BusyMsMax > 0 && seat.Ghost.IsWorkTime && _random.Chance(1, 2))
+        if (plan.BusyMsMax > 0 && client.Ghost.IsWorkTime && _random.Chance(1, 2))
         {
-            seat.Shard.Trace.Mark("client.member-busy");
-            await seat.Shard.Delay(_random.Between(1, plan.BusyMsMax));
+            client.Shard.Trace.Mark("client.member-busy");
+            await client.Shard.Delay(_random.Between(1, plan.BusyMsMax));
         }
     }
 
     private void Take(int partition, IReadOnlyList<ConsumedRecord> records)
     {
-        if (!seat.Ghost.IsDamaged)
+        if (!client.Ghost.IsDamaged)
         {
-            seat.Check(_group.OnRead(
+            client.Check(_group.OnRead(
                 partition,
                 records[0].Offset.Value,
                 records[^1].Offset.Value + 1,
                 isBeginning: _begun.Add(partition),
-                seat.Ghost.StartOf(topic, partition)));
+                client.Ghost.StartOf(topic, partition)));
         }
     }
 
@@ -160,13 +160,13 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
         {
             // The coordinator treats a commit without a generation as one from a consumer with manual
             // assignment.
-            seat.Check(new BrokenPromise("G4", $"who is out of group {plan.Group} has committed for it"));
+            client.Check(new BrokenPromise("G4", $"who is out of group {plan.Group} has committed for it"));
         }
         foreach (var (partition, next) in offsets)
         {
             if (result.IsOk || IsRefusedElsewhere(result))
             {
-                seat.Check(taken.Contains(partition) ? HeldTwice(partition) : null);
+                client.Check(taken.Contains(partition) ? HeldTwice(partition) : null);
                 _group.OnCommitted(partition, next, generation);
             }
             else if (!result.MayBeStored)
@@ -176,12 +176,12 @@ internal sealed class GroupMemberProgram(ClientSeat seat, TopicGhost topic, Grou
         }
         if (result.Error is ErrorCode.IllegalGeneration or ErrorCode.UnknownMemberId)
         {
-            seat.Shard.Trace.Mark("client.stale-commit-refused");
+            client.Shard.Trace.Mark("client.stale-commit-refused");
         }
     }
 
     private bool HasNewerOwner(int partition) =>
-        !seat.Ghost.IsDamaged
+        !client.Ghost.IsDamaged
         && _since.TryGetValue(partition, out var since)
         && _group.HasNewerOwner(since.Member, since.Generation, partition);
 

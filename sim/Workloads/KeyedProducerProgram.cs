@@ -15,7 +15,7 @@ internal sealed class KeyedProducerProgram : IProduceListener
     private const int KeysAtOnce = 8;
     private const long KeysPerStart = 1_000_000;
 
-    private readonly ClientSeat _seat;
+    private readonly ClientSeat _client;
     private readonly TopicGhost _topic;
     private readonly KeyedProducerPlan _plan;
     private readonly Prng _random;
@@ -23,21 +23,21 @@ internal sealed class KeyedProducerProgram : IProduceListener
     private readonly List<(long Key, long Number)> _sent = [];    // by token
     private readonly long _firstKey;
 
-    public KeyedProducerProgram(ClientSeat seat, TopicGhost topic, KeyedProducerPlan plan)
+    public KeyedProducerProgram(ClientSeat client, TopicGhost topic, KeyedProducerPlan plan)
     {
-        _seat = seat;
+        _client = client;
         _topic = topic;
         _plan = plan;
-        _firstKey = seat.Ghost.ProducersStarted++ * KeysPerStart;
-        _random = seat.Shard.Random("workload");
-        _producer = new Producer(seat.Cluster, plan.Options());
+        _firstKey = client.Ghost.ProducersStarted++ * KeysPerStart;
+        _random = client.Shard.Random("workload");
+        _producer = new Producer(client.Cluster, plan.Options());
     }
 
     public async EngineTask Run()
     {
-        await _seat.Topics.Make(_topic.Plan);
-        await new ProducerLoop(_seat, _producer, _plan, _random).Run(Send);
-        _seat.Ghost.Done.Add(_seat.Node.Value);
+        await _client.Topics.Make(_topic.Plan);
+        await new ProducerLoop(_client, _producer, _plan, _random).Run(Send);
+        _client.Ghost.Done.Add(_client.Node.Value);
     }
 
     public void OnProduced(long token, in ProduceResult result)
@@ -45,13 +45,13 @@ internal sealed class KeyedProducerProgram : IProduceListener
         if (result.IsStored)
         {
             var (key, number) = _sent[(int)token];
-            _seat.Ghost.CountAcknowledged();
+            _client.Ghost.CountAcknowledged();
             _topic.Latest.OnAcknowledged(key, number);
             if (result.Offset != Offset.None)
             {
                 _topic.Values.OnAcknowledged(key, number, result.Offset);
                 var partition = _topic.Partition(0);
-                _seat.Ghost.Oracles.OnAcknowledged(_seat.LeaderOf(partition), partition, result.Offset);
+                _client.Ghost.Oracles.OnAcknowledged(_client.LeaderOf(partition), partition, result.Offset);
             }
         }
     }
@@ -65,7 +65,7 @@ internal sealed class KeyedProducerProgram : IProduceListener
         _sent.Add((key, number));
         _topic.Latest.OnSent(key, number, isDeletion);
         var record = KeyedRecord.Make(
-            _topic.Name, key, number, isDeletion, _plan.ValueBytesMax, _random, _seat.Shard.WallMs);
+            _topic.Name, key, number, isDeletion, _plan.ValueBytesMax, _random, _client.Shard.WallMs);
         _topic.Values.OnSent(key, number, record);
         _producer.Send(record, this, number - 1);
     }

@@ -6,16 +6,16 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>Reads a compacted topic of one partition from its beginning to its end, once.</summary>
-internal sealed class KeyedReader(ClientSeat seat, TopicGhost topic)
+internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
 {
     private const long PollMs = 1_000;
 
     public async EngineTask Run()
     {
-        await seat.Topics.Make(topic.Plan);
+        await client.Topics.Make(topic.Plan);
         var partition = topic.Partition(0);
-        var end = await seat.FindEnd(partition);
-        var consumer = new PartitionConsumer(seat.Cluster, new ConsumerOptions
+        var end = await client.FindEnd(partition);
+        var consumer = new PartitionConsumer(client.Cluster, new ConsumerOptions
         {
             FetchWaitMs = 200,
             RequestTimeoutMs = ClientPrograms.RequestTimeoutMs,
@@ -25,8 +25,8 @@ internal sealed class KeyedReader(ClientSeat seat, TopicGhost topic)
         {
             Take(await consumer.Poll(PollMs));
         }
-        seat.Check(seat.Ghost.IsDamaged ? null : topic.Latest.OnComplete());
-        seat.Ghost.Done.Add(seat.Node.Value);
+        client.Check(client.Ghost.IsDamaged ? null : topic.Latest.OnComplete());
+        client.Ghost.Done.Add(client.Node.Value);
     }
 
     private void Take(ConsumerPoll poll)
@@ -35,15 +35,15 @@ internal sealed class KeyedReader(ClientSeat seat, TopicGhost topic)
         {
             return;
         }
-        if (poll.Error != ErrorCode.None && !seat.Ghost.IsDamaged)
+        if (poll.Error != ErrorCode.None && !client.Ghost.IsDamaged)
         {
             var words = $"{poll.Partition} can be read from {poll.Next}: got {poll.Error}";
-            seat.Check(new BrokenPromise("F6", words));
+            client.Check(new BrokenPromise("F6", words));
             return;
         }
         foreach (var record in poll.Records)
         {
-            seat.Check(KeyedRecord.Read(record) is { } read
+            client.Check(KeyedRecord.Read(record) is { } read
                 ? topic.Latest.OnRead(read.Key, read.Number)
                     ?? topic.Values.OnRead(read.Key, read.Number, record)
                 : new BrokenPromise("unsent-read", $"offset {record.Offset} holds a record that was sent"));

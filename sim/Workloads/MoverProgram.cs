@@ -12,19 +12,19 @@ namespace Testbed.Sim.Workloads;
 /// in use. The target may be the current directory, and an earlier move may still be in progress.
 /// </summary>
 internal sealed class MoverProgram(
-    ClientSeat seat, TopicGhost topic, MoverPlan plan, IReadOnlyList<NodePlan> brokers)
+    ClientSeat client, TopicGhost topic, MoverPlan plan, IReadOnlyList<NodePlan> brokers)
 {
     private const int TimeoutMs = 2_000;
     private const int RepeatsOneIn = 4;
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             var partition = random.Below(topic.Plan.Partitions);
-            var replicas = seat.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions
+            var replicas = client.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions
                 .ElementAtOrDefault(partition)?.Replicas ?? [];
             if (replicas.Count > 0)
             {
@@ -36,21 +36,21 @@ internal sealed class MoverProgram(
 
     private async EngineTask Move(NodePlan broker, int partition, Prng random)
     {
-        var place = new AlterReplicaLogDirsRequestAlterReplicaLogDir
+        var directory = new AlterReplicaLogDirsRequestAlterReplicaLogDir
         {
             Path = broker.Disks[random.Below(broker.Disks.Count)],
             Topics = [new() { Name = topic.Name, Partitions = [partition] }],
         };
-        _ = await seat.Cluster.FindBrokers(seat.Shard.Now.PlusMs(TimeoutMs));
+        _ = await client.Cluster.FindBrokers(client.Shard.Now.PlusMs(TimeoutMs));
         if (random.Chance(1, RepeatsOneIn))
         {
             _ = Send();    // a duplicate, like a retry after a timeout
         }
         await Send();
 
-        async EngineTask Send() => _ = await seat.Cluster.Send<AlterReplicaLogDirsResponse>(
+        async EngineTask Send() => _ = await client.Cluster.Send<AlterReplicaLogDirsResponse>(
             new NodeId(broker.Id),
-            new AlterReplicaLogDirsRequest { Dirs = [place] },
+            new AlterReplicaLogDirsRequest { Dirs = [directory] },
             new RequestTerms(TimeoutMs));
     }
 }

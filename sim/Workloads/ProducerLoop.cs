@@ -9,7 +9,7 @@ namespace Testbed.Sim.Workloads;
 /// The send loop of all producer workloads. It sends at random intervals, with occasional bursts that put
 /// several batches in flight. Finally it waits for the result of every record.
 /// </summary>
-internal sealed class ProducerLoop(ClientSeat seat, Producer producer, ProducerPlan plan, Prng random)
+internal sealed class ProducerLoop(ClientSeat client, Producer producer, ProducerPlan plan, Prng random)
 {
     private const long FlushMs = 60_000;
     private const int BurstOneIn = 20;
@@ -20,16 +20,16 @@ internal sealed class ProducerLoop(ClientSeat seat, Producer producer, ProducerP
     public async EngineTask Run(Action send, long countMax = long.MaxValue)
     {
         var inRow = 0;
-        for (var count = 0L; count < countMax && seat.Ghost.IsWorkTime; count++)
+        for (var count = 0L; count < countMax && client.Ghost.IsWorkTime; count++)
         {
             if (producer.HasRoom)
             {
                 send();
             }
             inRow = inRow > 0 ? inRow - 1 : BeginsBurst() ? plan.BurstRecords : 0;
-            await seat.Shard.Delay(inRow > 0 ? 1 : random.Between(1, plan.PauseMsMax));
+            await client.Shard.Delay(inRow > 0 ? 1 : random.Between(1, plan.PauseMsMax));
         }
-        while (!await producer.Flush(seat.Shard.Now.PlusMs(FlushMs)))
+        while (!await producer.Flush(client.Shard.Now.PlusMs(FlushMs)))
         {
         }
     }

@@ -16,7 +16,7 @@ internal sealed class ProducerProgram : IProduceListener
 {
     private const long AgreementMs = 20;
 
-    private readonly ClientSeat _seat;
+    private readonly ClientSeat _client;
     private readonly TopicGhost _topic;
     private readonly ProducerPlan _plan;
     private readonly Prng _random;
@@ -25,29 +25,29 @@ internal sealed class ProducerProgram : IProduceListener
     private readonly long _number;
     private bool _hasGivenUp;    // a send failed, so later batches may be rejected for a sequence gap
 
-    public ProducerProgram(ClientSeat seat, TopicGhost topic, ProducerPlan plan)
+    public ProducerProgram(ClientSeat client, TopicGhost topic, ProducerPlan plan)
     {
-        _seat = seat;
+        _client = client;
         _topic = topic;
         _plan = plan;
-        _number = seat.Ghost.ProducersStarted++;
-        _random = seat.Shard.Random("workload");
-        _producer = new Producer(seat.Cluster, plan.Options());
+        _number = client.Ghost.ProducersStarted++;
+        _random = client.Shard.Random("workload");
+        _producer = new Producer(client.Cluster, plan.Options());
     }
 
     public async EngineTask Run()
     {
-        await _seat.Topics.Make(_topic.Plan);
+        await _client.Topics.Make(_topic.Plan);
         await Send();
         await Probe();
-        _seat.Ghost.Done.Add(_seat.Node.Value);
+        _client.Ghost.Done.Add(_client.Node.Value);
     }
 
     /// <summary>
     /// Sends up to the given number of records within the plan's duration, and awaits all results.
     /// </summary>
     public EngineTask Send(long countMax = long.MaxValue) =>
-        new ProducerLoop(_seat, _producer, _plan, _random).Run(
+        new ProducerLoop(_client, _producer, _plan, _random).Run(
             () =>
             {
                 var record = Next(_random.Below(_topic.Plan.Partitions));
@@ -63,7 +63,7 @@ internal sealed class ProducerProgram : IProduceListener
         var offset = result.Offset == Offset.None ? (long?)null : result.Offset.Value;
         if (result.IsStored)
         {
-            _seat.Ghost.CountAcknowledged();
+            _client.Ghost.CountAcknowledged();
             OnStored(sent, offset);
         }
         else if (result.MayBeStored)
@@ -79,20 +79,20 @@ internal sealed class ProducerProgram : IProduceListener
     private void OnStored(SentRecord sent, long? offset)
     {
         var history = _topic.Partitions[sent.Partition];
-        if (offset is { } place)
+        if (offset is { } target)
         {
             var partition = _topic.Partition(sent.Partition);
-            _seat.Ghost.Oracles.OnAcknowledged(_seat.LeaderOf(partition), partition, new Offset(place));
-            sent.Operation.OnStored(sent.Record, place);
-            _topic.Times[sent.Partition].Add(place, sent.TimestampMs);
-            _seat.Check(_seat.Ghost.IsDamaged ? null : history.OnAcknowledged(place, sent.Record));
+            _client.Ghost.Oracles.OnAcknowledged(_client.LeaderOf(partition), partition, new Offset(target));
+            sent.Operation.OnStored(sent.Record, target);
+            _topic.Times[sent.Partition].Add(target, sent.TimestampMs);
+            _client.Check(_client.Ghost.IsDamaged ? null : history.OnAcknowledged(target, sent.Record));
         }
-        else if (!_seat.Ghost.IsDamaged)
+        else if (!_client.Ghost.IsDamaged)
         {
             var words = $"a batch that is sent again gets the offset it has: {sent.Record} got none";
-            _seat.Check(new BrokenPromise("T1", words));
+            _client.Check(new BrokenPromise("T1", words));
         }
-        sent.Operation.OnEnded(Outcome.Ok, _seat.Ghost.Now);
+        sent.Operation.OnEnded(Outcome.Ok, _client.Ghost.Now);
     }
 
     /// <summary>
@@ -101,11 +101,11 @@ internal sealed class ProducerProgram : IProduceListener
     /// </summary>
     private void OnUnknown(SentRecord sent, in ProduceResult result)
     {
-        sent.Operation.OnEnded(Outcome.Unknown, _seat.Ghost.Now);
-        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_seat.Ghost.IsDamaged)
+        sent.Operation.OnEnded(Outcome.Unknown, _client.Ghost.Now);
+        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_client.Ghost.IsDamaged)
         {
             var words = $"a batch that is sent again is known again: {sent.Record} is out of order";
-            _seat.Check(new BrokenPromise("T1", words));
+            _client.Check(new BrokenPromise("T1", words));
         }
         _hasGivenUp = true;
     }
@@ -114,12 +114,12 @@ internal sealed class ProducerProgram : IProduceListener
     private void OnFailed(SentRecord sent, in ProduceResult result)
     {
         _hasGivenUp = true;
-        sent.Operation.OnEnded(Outcome.Failed, _seat.Ghost.Now);
-        _seat.Check(_topic.Partitions[sent.Partition].OnFailed(sent.Record));
+        sent.Operation.OnEnded(Outcome.Failed, _client.Ghost.Now);
+        _client.Check(_topic.Partitions[sent.Partition].OnFailed(sent.Record));
         if (result.Status == ProduceStatus.Refused && !IsExcused(result))
         {
             var why = $"{sent.Record} got {result.Error} {result.Message}";
-            _seat.Check(new BrokenPromise("refused", $"an idempotent producer is not refused: {why}"));
+            _client.Check(new BrokenPromise("refused", $"an idempotent producer is not refused: {why}"));
         }
     }
 
@@ -129,13 +129,13 @@ internal sealed class ProducerProgram : IProduceListener
     /// </summary>
     private async EngineTask Probe()
     {
-        while (!_seat.Ghost.IsAgreed && !_seat.Ghost.IsDamaged)
+        while (!_client.Ghost.IsAgreed && !_client.Ghost.IsDamaged)
         {
-            await _seat.Shard.Delay(AgreementMs);
+            await _client.Shard.Delay(AgreementMs);
         }
         for (var i = 0; i < _topic.Plan.Partitions; i++)
         {
-            var sentAt = _seat.Ghost.Now;
+            var sentAt = _client.Ghost.Now;
             var patienceMs = PatienceMs();
             var result = await _producer.Send(Next(i));
             OnProduced(_sent.Count - 1, result);
@@ -144,8 +144,8 @@ internal sealed class ProducerProgram : IProduceListener
                 var got = $"{result.Status} {result.Error}";
                 FailToAnswer($"records are stored once all faults are over: got {got}");
             }
-            var tookMs = _seat.Ghost.Now.MsSince(sentAt);
-            if (tookMs >= patienceMs && !_seat.Ghost.IsDamaged)
+            var tookMs = _client.Ghost.Now.MsSince(sentAt);
+            if (tookMs >= patienceMs && !_client.Ghost.IsDamaged)
             {
                 FailToAnswer("what is sent is acknowledged at once when nothing is wrong");
             }
@@ -161,11 +161,11 @@ internal sealed class ProducerProgram : IProduceListener
     /// have to wait until an unanswered request times out.
     /// </summary>
     private long PatienceMs() => ClientPrograms.RequestTimeoutMs
-        + (_seat.Ghost.HasHalfOpen(_seat.Node) ? _seat.Cluster.Options.MetadataTimeoutMs : 0);
+        + (_client.Ghost.HasHalfOpen(_client.Node) ? _client.Cluster.Options.MetadataTimeoutMs : 0);
 
     private async EngineTask ProbeWaiting(Offset end)
     {
-        var reader = new WaitingReader(_seat, _topic.Partition(0), end);
+        var reader = new WaitingReader(_client, _topic.Partition(0), end);
         await reader.Begin();
         var result = await _producer.Send(Next(0));
         OnProduced(_sent.Count - 1, result);
@@ -173,21 +173,21 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>Whether the failure is legal: disks are damaged, or the timestamp is too far ahead.</summary>
-    private bool IsExcused(in ProduceResult result) => _seat.Ghost.IsDamaged
-        || (result.Error == ErrorCode.InvalidTimestamp && _seat.Ghost.IsAheadOfBrokers(_seat.Node));
+    private bool IsExcused(in ProduceResult result) => _client.Ghost.IsDamaged
+        || (result.Error == ErrorCode.InvalidTimestamp && _client.Ghost.IsAheadOfBrokers(_client.Node));
 
     private void FailToAnswer(string promise) =>
-        _seat.Check(new BrokenPromise(RunPromises.Answers, promise));
+        _client.Check(new BrokenPromise(RunPromises.Answers, promise));
 
     private ProducerRecord Next(int partition)
     {
-        var place = _topic.Partition(partition);
+        var target = _topic.Partition(partition);
         var record = WorkloadRecord.Make(
-            place, _number, _sent.Count, _plan.ValueBytesMax, _random, _seat.Shard.WallMs);
+            target, _number, _sent.Count, _plan.ValueBytesMax, _random, _client.Shard.WallMs);
         var identity = WorkloadRecord.IdentityOf(record);
-        var operation = _seat.Life.Begin();
+        var operation = _client.Life.Begin();
         operation.OnSent(_topic.Places[partition], identity);
-        _seat.Check(_topic.Partitions[partition].OnSent(identity));
+        _client.Check(_topic.Partitions[partition].OnSent(identity));
         _sent.Add(new SentRecord(partition, identity, operation, record.TimestampMs!.Value));
         return record;
     }

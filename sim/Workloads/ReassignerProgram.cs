@@ -14,22 +14,22 @@ namespace Testbed.Sim.Workloads;
 /// after all faults end.
 /// </summary>
 internal sealed class ReassignerProgram(
-    ClientSeat seat, TopicGhost topic, ReassignerPlan plan, IReadOnlyList<int> brokers)
+    ClientSeat client, TopicGhost topic, ReassignerPlan plan, IReadOnlyList<int> brokers)
 {
     private const int TimeoutMs = 2_000;
     private const int CancelsOneIn = 3;
-    private const int RegretsOneIn = 3;
-    private const int RegretMsMax = 10;
+    private const int RevertsOneIn = 3;
+    private const int RevertMsMax = 10;
 
     private readonly SortedDictionary<int, Move> _moves = [];    // last requested move, by partition
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
-            var partitions = seat.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions ?? [];
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            var partitions = client.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions ?? [];
             if (partitions.ElementAtOrDefault(random.Below(topic.Plan.Partitions)) is { } partition)
             {
                 Look(partition);
@@ -44,7 +44,7 @@ internal sealed class ReassignerProgram(
             && _moves.Remove(partition.Index, out var move)
             && partition.Replicas.SequenceEqual(move.Replicas))
         {
-            seat.Shard.Trace.Mark(move.IsBack ? "client.reassignment-cancelled" : "client.reassigned");
+            client.Shard.Trace.Mark(move.IsBack ? "client.reassignment-cancelled" : "client.reassigned");
         }
     }
 
@@ -65,16 +65,16 @@ internal sealed class ReassignerProgram(
         }
         _moves[partition.Index] = new Move(replicas, isBack);
         await Send(partition.Index, isBack ? null : replicas);
-        if (!isBack && random.Chance(1, RegretsOneIn))
+        if (!isBack && random.Chance(1, RevertsOneIn))
         {
-            await seat.Shard.Delay(random.Between(0, RegretMsMax));
+            await client.Shard.Delay(random.Between(0, RevertMsMax));
             await Send(partition.Index, [.. Reassignment.Original(partition)]);
         }
     }
 
     private async EngineTask Send(int partition, List<int>? replicas)
     {
-        var wish = new AlterPartitionReassignmentsRequestReassignablePartition
+        var reassignment = new AlterPartitionReassignmentsRequestReassignablePartition
         {
             PartitionIndex = partition,
             Replicas = replicas,
@@ -82,9 +82,9 @@ internal sealed class ReassignerProgram(
         var request = new AlterPartitionReassignmentsRequest
         {
             TimeoutMs = TimeoutMs,
-            Topics = [new() { Name = topic.Name, Partitions = [wish] }],
+            Topics = [new() { Name = topic.Name, Partitions = [reassignment] }],
         };
-        _ = await seat.Cluster.SendToController<AlterPartitionReassignmentsResponse>(
+        _ = await client.Cluster.SendToController<AlterPartitionReassignmentsResponse>(
             request, new RequestTerms(TimeoutMs));
     }
 

@@ -10,7 +10,7 @@ namespace Testbed.Sim.Workloads;
 /// Checks promise F4: a fetch is rejected if it has a wrong leader epoch, or the id of a deleted topic whose
 /// name was reused. This also holds in a fetch session that was valid when it was opened.
 /// </summary>
-internal sealed class StaleFetches(ClientSeat seat, string topic)
+internal sealed class StaleFetches(ClientSeat client, string topic)
 {
     private const int TimeoutMs = 5_000;
     private const short VersionMin = 13;    // the first with topic ids
@@ -19,7 +19,7 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
 
     private readonly TopicPartition _partition = new(topic, 0);
     private readonly FetchSession _session = new();
-    private FetchWish? _wish;
+    private FetchWish? _fetch;
     private NodeId _broker;
 
     /// <summary>
@@ -27,24 +27,24 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
     /// </summary>
     public async EngineTask Begin(Uuid id)
     {
-        if (seat.Cluster.KnownLeader(_partition) is not { IsFound: true, Leader: var leader })
+        if (client.Cluster.KnownLeader(_partition) is not { IsFound: true, Leader: var leader })
         {
             return;
         }
         _broker = leader.Node;
-        var wish = new FetchWish(
+        var fetch = new FetchWish(
             _partition, id, Offset.Zero, leader.Epoch, LeaderEpoch.None, Offset.None, BytesMax);
-        if (ErrorIn(await Ask(wish, _session)) != ErrorCode.None)
+        if (ErrorIn(await Fetch(fetch, _session)) != ErrorCode.None)
         {
             return;    // the broker may not know this epoch yet, and would rightly accept the previous one
         }
-        _wish = wish;
+        _fetch = fetch;
         foreach (var epoch in new[] { leader.Epoch.Value - 1, leader.Epoch.Value + EpochsAhead })
         {
             if (epoch >= 0)
             {
-                var wrong = wish with { LeaderEpoch = new LeaderEpoch(epoch) };
-                Judge(await Ask(wrong, new FetchSession()), $"leader epoch {epoch}, not {leader.Epoch},");
+                var wrong = fetch with { LeaderEpoch = new LeaderEpoch(epoch) };
+                Judge(await Fetch(wrong, new FetchSession()), $"leader epoch {epoch}, not {leader.Epoch},");
             }
         }
     }
@@ -54,24 +54,24 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
     /// </summary>
     public async EngineTask Check()
     {
-        if (_wish is not { } wish)
+        if (_fetch is not { } fetch)
         {
             return;
         }
-        _wish = null;
+        _fetch = null;
         for (var i = 0; i < 2; i++)    // in the old session, then in a new one if the old one was evicted
         {
-            Judge(await Ask(wish, _session), $"id {wish.TopicId} of a topic that was deleted");
+            Judge(await Fetch(fetch, _session), $"id {fetch.TopicId} of a topic that was deleted");
         }
     }
 
     /// <summary>Fetches the partition. Returns null if no response arrives.</summary>
-    private async EngineTask<FetchResponse?> Ask(FetchWish wish, FetchSession session)
+    private async EngineTask<FetchResponse?> Fetch(FetchWish fetch, FetchSession session)
     {
         var request = new FetchRequest { MaxBytes = BytesMax };
-        session.Fill(request, [wish]);
+        session.Fill(request, [fetch]);
         var terms = new RequestTerms(TimeoutMs, VersionMin);
-        var outcome = await seat.Cluster.Send<FetchResponse>(_broker, request, terms);
+        var outcome = await client.Cluster.Send<FetchResponse>(_broker, request, terms);
         session.OnAnswered(outcome.Response);
         return outcome.Response;
     }
@@ -84,17 +84,17 @@ internal sealed class StaleFetches(ClientSeat seat, string topic)
 
     private void Judge(FetchResponse? response, string asked)
     {
-        if (seat.Ghost.IsDamaged || response is null || response.ErrorCode != ErrorCode.None)
+        if (client.Ghost.IsDamaged || response is null || response.ErrorCode != ErrorCode.None)
         {
             return;
         }
         if (ErrorIn(response) is not (null or ErrorCode.None))
         {
-            seat.Shard.Trace.Mark("client.stale-fetch-refused");
+            client.Shard.Trace.Mark("client.stale-fetch-refused");
         }
         else
         {
-            seat.Check(new BrokenPromise("F4", $"{_partition}: a fetch with {asked} is refused"));
+            client.Check(new BrokenPromise("F4", $"{_partition}: a fetch with {asked} is refused"));
         }
     }
 }

@@ -15,7 +15,7 @@ namespace Testbed.Sim.Workloads;
 /// reject.
 /// </summary>
 internal sealed class StaleLeaderProgram(
-    ClientSeat seat, TopicGhost topic, StaleLeaderPlan plan, IReadOnlyList<NetworkAddress> controllers)
+    ClientSeat client, TopicGhost topic, StaleLeaderPlan plan, IReadOnlyList<NetworkAddress> controllers)
 {
     private const int TimeoutMs = 2_000;
     private const int FrameSizeBytes = 4;
@@ -23,18 +23,18 @@ internal sealed class StaleLeaderProgram(
     private readonly List<BrokerConnection> _controllers =
     [
         .. controllers.Select(address =>
-            new BrokerConnection(seat.Shard, address, new ConnectionOptions())),
+            new BrokerConnection(client.Shard, address, new ConnectionOptions())),
     ];
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
-            if (Wish(random.Below(topic.Plan.Partitions)) is { } wish)
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            if (StaleRequest(random.Below(topic.Plan.Partitions)) is { } change)
             {
-                await Ask(_controllers[random.Below(_controllers.Count)], wish);
+                await Ask(_controllers[random.Below(_controllers.Count)], change);
             }
         }
         _controllers.ForEach(static connection => connection.Close());
@@ -44,9 +44,9 @@ internal sealed class StaleLeaderProgram(
     /// Builds a request with the previous partition epoch that shrinks the ISR to the leader. Returns null if
     /// the partition has no leader or no previous epoch.
     /// </summary>
-    private AlterPartitionRequest? Wish(int index)
+    private AlterPartitionRequest? StaleRequest(int index)
     {
-        var image = seat.Ghost.Oracles.NewestMetadata;
+        var image = client.Ghost.Oracles.NewestMetadata;
         if (image.Topic(topic.Name) is not { } known
             || known.Partitions.ElementAtOrDefault(index) is not { PartitionEpoch: > 0 } partition
             || image.Broker(partition.Leader) is not { } leader)
@@ -55,7 +55,7 @@ internal sealed class StaleLeaderProgram(
         }
         var member =
             new AlterPartitionRequestBrokerState { BrokerId = leader.Id.Value, BrokerEpoch = leader.Epoch };
-        var wish = new AlterPartitionRequestPartitionData
+        var change = new AlterPartitionRequestPartitionData
         {
             PartitionIndex = index,
             LeaderEpoch = partition.LeaderEpoch.Value,
@@ -66,39 +66,39 @@ internal sealed class StaleLeaderProgram(
         {
             BrokerId = leader.Id.Value,
             BrokerEpoch = leader.Epoch,
-            Topics = [new AlterPartitionRequestTopicData { TopicId = known.Id, Partitions = [wish] }],
+            Topics = [new AlterPartitionRequestTopicData { TopicId = known.Id, Partitions = [change] }],
         };
     }
 
-    private async EngineTask Ask(BrokerConnection controller, AlterPartitionRequest wish)
+    private async EngineTask Ask(BrokerConnection controller, AlterPartitionRequest change)
     {
         var version = ApiCatalogue.Of(ApiKey.AlterPartition).HighestStableVersion;
-        var writer = new WireWriter(seat.Shard.Buffers);
-        RequestFrame.Write(writer, new RequestHeader(), wish, version);
+        var writer = new WireWriter(client.Shard.Buffers);
+        RequestFrame.Write(writer, new RequestHeader(), change, version);
         var envelope = new EnvelopeRequest { RequestData = writer.Written[FrameSizeBytes..].ToArray() };
         writer.Release();
         var outcome = await controller.Send<EnvelopeResponse>(envelope, new RequestTerms(TimeoutMs));
-        if (outcome.TryResponse(out var answer)
-            && answer.ErrorCode == ErrorCode.None
-            && !seat.Ghost.IsDamaged)
+        if (outcome.TryResponse(out var response)
+            && response.ErrorCode == ErrorCode.None
+            && !client.Ghost.IsDamaged)
         {
-            var reader = new WireReader(answer.ResponseData.GetValueOrDefault());
+            var reader = new WireReader(response.ResponseData.GetValueOrDefault());
             ResponseFrame.ReadHeader(ref reader, ApiKey.AlterPartition, version);
             Judge((AlterPartitionResponse)ApiCatalogue.ReadResponse(
                 ApiKey.AlterPartition, ref reader, version));
         }
     }
 
-    private void Judge(AlterPartitionResponse answer)
+    private void Judge(AlterPartitionResponse response)
     {
-        foreach (var partition in answer.Topics.SelectMany(static one => one.Partitions))
+        foreach (var partition in response.Topics.SelectMany(static one => one.Partitions))
         {
-            seat.Shard.Trace.Mark("stale-leader-refused");
+            client.Shard.Trace.Mark("stale-leader-refused");
             if (partition.ErrorCode == ErrorCode.None)
             {
                 var words = $"{topic.Partition(partition.PartitionIndex)}: who is in sync changes only from "
                     + "the state that the leader knew: a change reckoned from an earlier one was made";
-                seat.Check(new BrokenPromise("I7", words));
+                client.Check(new BrokenPromise("I7", words));
             }
         }
     }

@@ -15,7 +15,7 @@ namespace Testbed.Sim.Workloads;
 /// sends Vote requests with a far higher epoch and either a wrong cluster id or a wrong voter directory id.
 /// </summary>
 internal sealed class StrangerProgram(
-    ClientSeat seat,
+    ClientSeat client,
     StrangerPlan plan,
     IReadOnlyList<NodeId> controllers,
     IReadOnlyList<NetworkAddress> addresses)
@@ -29,22 +29,22 @@ internal sealed class StrangerProgram(
     private readonly List<BrokerConnection> _connections =
     [
         .. addresses.Select(address =>
-            new BrokerConnection(seat.Shard, address, new ConnectionOptions())),
+            new BrokerConnection(client.Shard, address, new ConnectionOptions())),
     ];
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             var index = random.Below(controllers.Count);
-            await Ask(_connections[index], Question(controllers[index], random.Chance(1, 2)));
+            await Ask(_connections[index], NewRequest(controllers[index], random.Chance(1, 2)));
         }
         _connections.ForEach(static connection => connection.Close());
     }
 
-    private static VoteRequest Question(NodeId voter, bool isOfCluster) => new()
+    private static VoteRequest NewRequest(NodeId voter, bool isOfCluster) => new()
     {
         ClusterId = isOfCluster ? NodeProperties.ClusterId : "of-another-cluster",
         VoterId = voter.Value,
@@ -69,18 +69,18 @@ internal sealed class StrangerProgram(
         ],
     };
 
-    private async EngineTask Ask(BrokerConnection connection, VoteRequest question)
+    private async EngineTask Ask(BrokerConnection connection, VoteRequest request)
     {
-        var outcome = await connection.Send<VoteResponse>(question, new RequestTerms(TimeoutMs));
-        if (outcome.TryResponse(out var answer) && !seat.Ghost.IsDamaged)
+        var outcome = await connection.Send<VoteResponse>(request, new RequestTerms(TimeoutMs));
+        if (outcome.TryResponse(out var response) && !client.Ghost.IsDamaged)
         {
-            seat.Shard.Trace.Mark("stranger-refused");
-            if (answer.ErrorCode == ErrorCode.None
-                && answer.Topics.SelectMany(static topic => topic.Partitions)
+            client.Shard.Trace.Mark("stranger-refused");
+            if (response.ErrorCode == ErrorCode.None
+                && response.Topics.SelectMany(static topic => topic.Partitions)
                     .Any(static partition => partition.ErrorCode == ErrorCode.None))
             {
                 const string Words = "a controller looks into what a stranger to its cluster asks";
-                seat.Check(new BrokenPromise("K13", Words));
+                client.Check(new BrokenPromise("K13", Words));
             }
         }
     }

@@ -11,33 +11,34 @@ namespace Testbed.Sim.Workloads;
 /// Checks promises F8 and L7: ListOffsets returns the first record with the requested or a later timestamp.
 /// The expected result comes from a full read of the partition.
 /// </summary>
-internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
+internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
 {
-    private const int QuestionsPerPartition = 4;
+    private const int LookupsPerPartition = 4;
     private const long TimeoutMs = 10_000;
     private const long SpreadMs = 50;
 
-    private readonly Admin _admin = new(seat.Cluster);
+    private readonly Admin _admin = new(client.Cluster);
 
     /// <summary>
     /// Checks one partition. Its producers must have finished, and its records must have been read.
     /// </summary>
     public async EngineTask Check(int index)
     {
-        var records = topic.Times[index].Between(seat.Ghost.StartOf(topic, index), long.MaxValue).ToList();
+        var records = topic.Times[index].Between(client.Ghost.StartOf(topic, index), long.MaxValue).ToList();
         if (records.Count == 0)
         {
             return;
         }
-        var random = seat.Shard.Random("lookups");
-        for (var count = 0; count < QuestionsPerPartition; count++)
+        var random = client.Shard.Random("lookups");
+        for (var count = 0; count < LookupsPerPartition; count++)
         {
             var near = records[random.Below(records.Count)].TimestampMs;
             var wantedMs = near + random.Between(-SpreadMs, SpreadMs);
             if (await Ask(index, wantedMs) is { } told)
             {
                 // Records may have been deleted between the request and the response.
-                JudgeFirst(index, wantedMs, told, First(records, seat.Ghost.StartOf(topic, index), wantedMs));
+                var start = client.Ghost.StartOf(topic, index);
+                JudgeFirst(index, wantedMs, told, First(records, start, wantedMs));
             }
         }
         if (await Ask(index, OffsetFinder.MaxTimestamp) is { } latest)
@@ -55,7 +56,7 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
         var deletedBelow = topic.DeletedBelow.GetValueOrDefault(index);
         var answer = await _admin.ListOffset(
             topic.Partition(index), timestampMs, IsolationLevel.ReadUncommitted, TimeoutMs);
-        if (answer.Error != ErrorCode.None || seat.Ghost.IsDamaged)
+        if (answer.Error != ErrorCode.None || client.Ghost.IsDamaged)
         {
             return null;
         }
@@ -86,7 +87,7 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
     /// </summary>
     private void JudgeLatest(int index, long told, List<StoredTime> records)
     {
-        var start = seat.Ghost.StartOf(topic, index);
+        var start = client.Ghost.StartOf(topic, index);
         var owedMs = records.Where(record => record.Offset >= start)
             .Select(static record => record.TimestampMs).DefaultIfEmpty(long.MinValue).Max();
         if ((topic.Times[index].Find(told) ?? long.MinValue) < owedMs)
@@ -96,7 +97,7 @@ internal sealed class TimeLookups(ClientSeat seat, TopicGhost topic)
     }
 
     private void Fail(int index, string problem) =>
-        seat.Check(new BrokenPromise("F8", $"{topic.Partition(index)}: {problem}"));
+        client.Check(new BrokenPromise("F8", $"{topic.Partition(index)}: {problem}"));
 
     /// <summary>Returns the first offset with at least the wanted timestamp, or long.MaxValue.</summary>
     private static long First(IReadOnlyList<StoredTime> records, long from, long wantedMs)

@@ -14,7 +14,7 @@ namespace Testbed.Sim.Workloads;
 /// append and the end of the previous compaction on that node. The earliest bound of all replicas counts,
 /// because replicas copy the delete horizon with the batch.
 /// </remarks>
-internal sealed class TombstonesStay(Ghost ghost) : IOracle
+internal sealed class TombstonesStay(Ghost expected) : IOracle
 {
     private const long DefaultRetentionMs = 86_400_000;
 
@@ -30,7 +30,7 @@ internal sealed class TombstonesStay(Ghost ghost) : IOracle
             case LogCleaned log when IsCompacted(log.Partition):
                 Of(log.Partition, node).Cleanings.Add((log.CleanedEnd, time));
                 break;
-            case TombstoneRemoved tombstone when IsCompacted(tombstone.Partition) && !ghost.IsDamaged:
+            case TombstoneRemoved tombstone when IsCompacted(tombstone.Partition) && !expected.IsDamaged:
                 Check(world, world.Node(node), tombstone);
                 break;
             default:
@@ -40,12 +40,12 @@ internal sealed class TombstonesStay(Ghost ghost) : IOracle
 
     private void Check(World world, SimNode node, in TombstoneRemoved tombstone)
     {
-        var topic = ghost.Topic(tombstone.Partition.Topic).Plan;
+        var topic = expected.Topic(tombstone.Partition.Topic).Plan;
         var retentionMs = topic.Number("delete.retention.ms") ?? DefaultRetentionMs;
         var passedAfter = world.Now;
-        foreach (var (place, log) in _logs)
+        foreach (var (replica, log) in _logs)
         {
-            if (place.Partition == tombstone.Partition && log.PassedAfter(tombstone.Offset) is { } after)
+            if (replica.Partition == tombstone.Partition && log.PassedAfter(tombstone.Offset) is { } after)
             {
                 passedAfter = Instant.Min(passedAfter, after);
             }
@@ -62,7 +62,7 @@ internal sealed class TombstonesStay(Ghost ghost) : IOracle
     }
 
     private bool IsCompacted(TopicPartition partition) =>
-        ghost.Find(partition.Topic) is { Plan.IsCompacted: true };
+        expected.Find(partition.Topic) is { Plan.IsCompacted: true };
 
     private Log Of(TopicPartition partition, NodeId node)
     {

@@ -21,13 +21,13 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
     /// </summary>
     public async EngineTask<bool> Make(TopicPlan plan)
     {
-        var wish = new NewTopic(plan.Name, plan.Partitions, (short)plan.Replicas)
+        var topic = new NewTopic(plan.Name, plan.Partitions, (short)plan.Replicas)
         {
             Configs = [.. plan.Configs],
         };
         while (true)
         {
-            var made = await _admin.CreateTopics([wish], TimeoutMs);
+            var made = await _admin.CreateTopics([topic], TimeoutMs);
             if (made.IsOk && made.Value[0].Error is ErrorCode.None or ErrorCode.TopicAlreadyExists)
             {
                 return made.Value[0].Error == ErrorCode.None;
@@ -86,12 +86,12 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
 
     public EngineTask<Offset> FindStart(TopicPartition partition) => Find(partition, OffsetFinder.Earliest);
 
-    private async EngineTask<Offset> Find(TopicPartition partition, long place)
+    private async EngineTask<Offset> Find(TopicPartition partition, long timestamp)
     {
         while (true)
         {
             var end = await _admin.ListOffset(
-                partition, place, IsolationLevel.ReadUncommitted, LookupTimeoutMs);
+                partition, timestamp, IsolationLevel.ReadUncommitted, LookupTimeoutMs);
             if (end.Error == ErrorCode.None)
             {
                 return end.Offset;

@@ -9,7 +9,7 @@ namespace Testbed.Sim.Workloads;
 internal sealed class TopicGhost
 {
     private readonly List<PartitionHistory> _partitions = [];
-    private readonly List<HistoryPartition> _places = [];
+    private readonly List<HistoryPartition> _histories = [];
     private readonly List<StoredTimes> _times = [];
 
     private readonly TopicGhost? _earlier;
@@ -28,7 +28,7 @@ internal sealed class TopicGhost
             _partitions.Add(new PartitionHistory($"{plan.Name}-{i}"));
             if (!plan.IsCompacted)
             {
-                _places.Add(history.AddPartition($"{plan.Name}-{i}"));
+                _histories.Add(history.AddPartition($"{plan.Name}-{i}"));
                 _times.Add(new StoredTimes());
             }
         }
@@ -45,7 +45,7 @@ internal sealed class TopicGhost
     /// The partition histories that are checked after the run. Empty for compacted topics, which need not
     /// keep every record.
     /// </summary>
-    public IReadOnlyList<HistoryPartition> Places => _places;
+    public IReadOnlyList<HistoryPartition> Places => _histories;
 
     /// <summary>The producers' record timestamps, by partition.</summary>
     public IReadOnlyList<StoredTimes> Times => _times;

@@ -9,32 +9,33 @@ namespace Testbed.Sim.Workloads;
 /// A workload that repeatedly creates, fills, reads and deletes a topic with the same name. Each incarnation
 /// of the topic has its own history, so a record of an earlier incarnation is a violation.
 /// </summary>
-internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLifePlan plan)
+internal sealed class TopicLifeProgram(ClientSeat client, TopicPlan topic, TopicLifePlan plan)
 {
     private const long LookAgainMs = 100;
 
-    private readonly StaleFetches _stale = new(seat, topic.Name);
+    private readonly StaleFetches _stale = new(client, topic.Name);
 
     public async EngineTask Run()
     {
-        while (seat.Ghost.IsWorkTime)
+        while (client.Ghost.IsWorkTime)
         {
-            await Delete(await Live());
+            await Delete(await UseOnce());
         }
-        seat.Ghost.Done.Add(seat.Node.Value);
+        client.Ghost.Done.Add(client.Node.Value);
     }
 
     /// <summary>Creates, fills and reads one incarnation of the topic. Returns its topic id.</summary>
-    private async EngineTask<Uuid> Live()
+    private async EngineTask<Uuid> UseOnce()
     {
         var id = await Make();
-        var life = seat.Ghost.BeginAnew(topic.Name);
+        var state = client.Ghost.BeginAnew(topic.Name);
         var growing = Grow();
-        var producer = new ProducerProgram(seat, life, plan);
+        var producer = new ProducerProgram(client, state, plan);
         await producer.Send(plan.RecordsMax);
         producer.Close();
         await growing;
-        var reader = new ConsumerProgram(seat, life, new ConsumerPlan { Id = plan.Id, Topic = topic.Name });
+        var reader = new ConsumerProgram(
+            client, state, new ConsumerPlan { Id = plan.Id, Topic = topic.Name });
         await reader.ReadAll();
         reader.Close();
         await _stale.Check();
@@ -48,11 +49,11 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     /// </summary>
     private async EngineTask<Uuid> Make()
     {
-        if (await seat.Topics.FindId(topic.Name) is { } old)
+        if (await client.Topics.FindId(topic.Name) is { } old)
         {
             await Delete(old);
         }
-        while (!await seat.Topics.Make(topic with { Partitions = plan.PartitionsAtFirst }))
+        while (!await client.Topics.Make(topic with { Partitions = plan.PartitionsAtFirst }))
         {
             var left = await Find(static id => id is not null, "is there again once it was made");
             await Delete(left.GetValueOrDefault());
@@ -65,7 +66,7 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     {
         if (topic.Partitions > plan.PartitionsAtFirst)
         {
-            await seat.Topics.Grow(topic.Name, topic.Partitions);
+            await client.Topics.Grow(topic.Name, topic.Partitions);
         }
     }
 
@@ -75,11 +76,11 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     /// </summary>
     private async EngineTask Delete(Uuid id)
     {
-        await seat.Topics.Delete(id);
+        await client.Topics.Delete(id);
         _ = await Find(found => found != id, $"with id {id} is gone once it was deleted");
-        while (seat.Ghost.IsKnown(id))
+        while (client.Ghost.IsKnown(id))
         {
-            await seat.Shard.Delay(LookAgainMs);
+            await client.Shard.Delay(LookAgainMs);
         }
     }
 
@@ -89,15 +90,15 @@ internal sealed class TopicLifeProgram(ClientSeat seat, TopicPlan topic, TopicLi
     /// </summary>
     private async EngineTask<Uuid?> Find(Predicate<Uuid?> isRight, string promise)
     {
-        var found = await seat.Topics.FindId(topic.Name);
+        var found = await client.Topics.FindId(topic.Name);
         while (!isRight(found))
         {
-            if (seat.Ghost.IsNodeAlone)
+            if (client.Ghost.IsNodeAlone)
             {
-                seat.Check(new BrokenPromise("deleted-topic", $"{topic.Name} {promise}"));
+                client.Check(new BrokenPromise("deleted-topic", $"{topic.Name} {promise}"));
             }
-            await seat.Shard.Delay(LookAgainMs);
-            found = await seat.Topics.FindId(topic.Name);
+            await client.Shard.Delay(LookAgainMs);
+            found = await client.Topics.FindId(topic.Name);
         }
         return found;
     }

@@ -14,7 +14,7 @@ namespace Testbed.Sim.Workloads;
 /// min.insync.replicas, forces batches to be recompressed or split, varies segment.ms, and turns compaction
 /// off for a while.
 /// </summary>
-internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan plan)
+internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPlan plan)
 {
     private const int TimeoutMs = 2_000;
     private const long RetryMs = 200;
@@ -28,7 +28,7 @@ internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan 
 
     private static ImmutableArray<string> Policies { get; } = ["compact", "compact,delete", "delete"];
 
-    private readonly Admin _admin = new(seat.Cluster);
+    private readonly Admin _admin = new(client.Cluster);
 
     private readonly List<string> _names =
     [
@@ -39,20 +39,20 @@ internal sealed class TunerProgram(ClientSeat seat, TopicGhost topic, TunerPlan 
 
     public async EngineTask Run()
     {
-        var random = seat.Shard.Random("workload");
-        while (seat.Ghost.IsWorkTime)
+        var random = client.Shard.Random("workload");
+        while (client.Ghost.IsWorkTime)
         {
-            await seat.Shard.Delay(random.Between(1, plan.PauseMsMax));
+            await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             if (await Alter(Choose(random)))
             {
-                seat.Shard.Trace.Mark("client.topic-tuned");
+                client.Shard.Trace.Mark("client.topic-tuned");
             }
         }
         while (!await Alter(_names.ConvertAll(AsPlanned)))
         {
-            await seat.Shard.Delay(RetryMs);
+            await client.Shard.Delay(RetryMs);
         }
-        seat.Ghost.Done.Add(seat.Node.Value);
+        client.Ghost.Done.Add(client.Node.Value);
     }
 
     /// <summary>

@@ -14,19 +14,19 @@ internal sealed class WaitingReader
     private const long SettleMs = 300;     // time for the fetch to reach the broker
     private const long AnswerMsMax = 2_000;
 
-    private readonly ClientSeat _seat;
+    private readonly ClientSeat _client;
     private readonly TopicPartition _partition;
     private readonly PartitionConsumer _consumer;
     private Instant? _wokenAt;
 
-    /// <param name="seat">The context of the client that runs the check.</param>
+    /// <param name="client">The context of the client that runs the check.</param>
     /// <param name="partition">A readable partition.</param>
     /// <param name="end">The offset after the partition's newest record.</param>
-    public WaitingReader(ClientSeat seat, TopicPartition partition, Offset end)
+    public WaitingReader(ClientSeat client, TopicPartition partition, Offset end)
     {
-        _seat = seat;
+        _client = client;
         _partition = partition;
-        _consumer = new PartitionConsumer(seat.Cluster, new ConsumerOptions
+        _consumer = new PartitionConsumer(client.Cluster, new ConsumerOptions
         {
             FetchWaitMs = WaitMs,
             RequestTimeoutMs = ClientPrograms.RequestTimeoutMs + WaitMs,
@@ -38,7 +38,7 @@ internal sealed class WaitingReader
     public async EngineTask Begin()
     {
         _ = Wait();
-        await _seat.Shard.Delay(SettleMs);
+        await _client.Shard.Delay(SettleMs);
     }
 
     /// <summary>
@@ -46,17 +46,17 @@ internal sealed class WaitingReader
     /// </summary>
     public async EngineTask Check()
     {
-        var storedAt = _seat.Ghost.Now;
-        while (_wokenAt is null && _seat.Ghost.Now.MsSince(storedAt) < AnswerMsMax)
+        var storedAt = _client.Ghost.Now;
+        while (_wokenAt is null && _client.Ghost.Now.MsSince(storedAt) < AnswerMsMax)
         {
-            await _seat.Shard.Delay(1);
+            await _client.Shard.Delay(1);
         }
         _consumer.Close();
-        if (_wokenAt is null && !_seat.Ghost.IsDamaged)
+        if (_wokenAt is null && !_client.Ghost.IsDamaged)
         {
             var words = $"{_partition}: a consumer that waits hears of a new record at once: it has not "
                 + $"after {AnswerMsMax} ms";
-            _seat.Check(new BrokenPromise("V2", words));
+            _client.Check(new BrokenPromise("V2", words));
         }
     }
 
@@ -65,7 +65,7 @@ internal sealed class WaitingReader
         // An error counts too, because retention may already have deleted the offset.
         if (await _consumer.Poll(WaitMs + ClientPrograms.RequestTimeoutMs) is { Partition: not null })
         {
-            _wokenAt = _seat.Ghost.Now;
+            _wokenAt = _client.Ghost.Now;
         }
     }
 }

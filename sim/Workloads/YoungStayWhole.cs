@@ -8,13 +8,13 @@ namespace Testbed.Sim.Workloads;
 /// <summary>
 /// Checks promise P3: compaction skips records younger than min.compaction.lag.ms (KIP-58).
 /// </summary>
-internal sealed class YoungStayWhole(Ghost ghost) : IOracle
+internal sealed class YoungStayWhole(Ghost expected) : IOracle
 {
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not LogCleaned cleaned
-            || ghost.IsDamaged
-            || ghost.Find(cleaned.Partition.Topic) is not { Plan.IsCompacted: true } topic
+            || expected.IsDamaged
+            || expected.Find(cleaned.Partition.Topic) is not { Plan.IsCompacted: true } topic
             || topic.Plan.Number("min.compaction.lag.ms") is not (> 0 and var lagMs))
         {
             return;
