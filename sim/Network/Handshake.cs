@@ -80,7 +80,7 @@ internal sealed class Handshake : IWork
         switch (token)
         {
             case HandshakeStep.Knock:
-                Knock();
+                OnSyn();
                 break;
             case HandshakeStep.Answer when !TryAgain(_back):
                 Conclude(null, 0);
@@ -103,7 +103,7 @@ internal sealed class Handshake : IWork
         World.Remove(_deadline);
     }
 
-    private void Knock()
+    private void OnSyn()
     {
         if (TryAgain(_there))
         {
