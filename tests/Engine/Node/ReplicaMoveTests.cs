@@ -133,6 +133,29 @@ public sealed class ReplicaMoveTests
         Assert.InRange(slowestMs, 0, 200);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Nothing_acknowledged_is_lost_whichever_disk_operation_fails(bool isOnSource)
+    {
+        for (var (failing, begun) = (1, 1); failing <= begun; failing++)
+        {
+            var bench = Bench(out var client);
+            var (from, to) = PlacesOf(bench);
+            var acknowledged = ProduceSome(bench, client, 5);
+            var disk = Disk(bench, isOnSource ? from : to);
+            begun = 0;
+            disk.Faults = new RefusedRequests(
+                IoStatus.Failed, request => request.Path.StartsWith("t-0") && ++begun == failing);
+            Move(bench, client, to);
+            bench.RunForMs(1_000);
+            disk.Faults = null;
+
+            bench.Crash(CrashKind.PowerCut);
+            Assert.Equal(acknowledged, bench.Fetched(bench.Connect(), "t"));
+        }
+    }
+
     [Fact]
     public void A_full_disk_takes_no_copy_and_works_on()
     {
