@@ -4,24 +4,24 @@ using System.Buffers.Binary;
 namespace Testbed.Compression;
 
 /// <summary>
-/// The bits of a deflate stream, lowest bit of each byte first (RFC 1951 section 3.1.1). Reading past the
-/// end gives zero bits and shows as <see cref="IsPastEnd"/>; the reader never faults.
+/// Reads a deflate stream, least significant bit first (RFC 1951 section 3.1.1). Reading past the end never
+/// throws; it returns zero bits and sets <see cref="IsPastEnd"/>.
 /// </summary>
 internal ref struct BitReader(ReadOnlySpan<byte> bytes)
 {
     private readonly ReadOnlySpan<byte> _bytes = bytes;
-    private int _position;      // of the next byte that is not counted in _bits
-    private int _bitCount;      // bits taken in and not used; negative after the end was passed
+    private int _position;      // index of the next byte to load into Bits
+    private int _bitCount;      // bits loaded but not consumed; negative past the end
 
     /// <summary>
-    /// The next bits, next bit lowest; at least 56 of them after <see cref="Refill"/>, unless the input
-    /// ends. Bits above the counted ones are zero or a preview of what the next refill brings.
+    /// The bit buffer, with the next bit lowest. After <see cref="Refill"/> at least 56 bits are valid,
+    /// unless the input ends. The higher bits are zero or equal to those that the next refill loads.
     /// </summary>
     public ulong Bits { get; private set; }
 
     public readonly bool IsPastEnd => _bitCount < 0;
 
-    /// <summary>Whole bytes that are not used, a byte used in part counting as used.</summary>
+    /// <summary>The unread bytes, excluding a partly read byte.</summary>
     public readonly ReadOnlySpan<byte> Rest => _bytes[(_position - (_bitCount >> 3))..];
 
     public void Refill()
@@ -40,14 +40,14 @@ internal ref struct BitReader(ReadOnlySpan<byte> bytes)
         }
     }
 
-    /// <summary>Uses <paramref name="count"/> bits, at most 32.</summary>
+    /// <summary>Consumes <paramref name="count"/> bits, at most 32.</summary>
     public void Skip(int count)
     {
         Bits >>= count;
         _bitCount -= count;
     }
 
-    /// <summary>Uses <paramref name="count"/> bits, at most 32, and returns them.</summary>
+    /// <summary>Consumes and returns <paramref name="count"/> bits, at most 32.</summary>
     public uint Take(int count)
     {
         var taken = (uint)(Bits & ((1UL << count) - 1));
@@ -55,9 +55,7 @@ internal ref struct BitReader(ReadOnlySpan<byte> bytes)
         return taken;
     }
 
-    /// <summary>
-    /// Uses what remains of a byte that is used in part, and then <paramref name="count"/> bytes.
-    /// </summary>
+    /// <summary>Skips to the next byte boundary, then consumes <paramref name="count"/> bytes.</summary>
     public ReadOnlySpan<byte> TakeBytes(int count)
     {
         var rest = IsPastEnd ? default : Rest;

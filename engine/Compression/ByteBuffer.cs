@@ -3,13 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Compression;
 
-/// <summary>
-/// Bytes that are appended to, in one leased buffer that doubles when it is full.
-/// </summary>
+/// <summary>A growable byte buffer backed by pooled memory. Its capacity doubles when it is full.</summary>
 /// <remarks>
-/// The buffer owns at most one lease. <see cref="Clear"/> keeps it for the next use, <see cref="Release"/>
-/// gives it back, <see cref="Detach"/> hands it to the caller. Spans taken from the buffer are good until
-/// the next append.
+/// The buffer owns at most one lease. <see cref="Clear"/> keeps the lease, <see cref="Release"/> returns it
+/// to the pool, and <see cref="Detach"/> transfers it to the caller. Spans of the buffer are valid until the
+/// next append.
 /// </remarks>
 public sealed class ByteBuffer(IBuffers buffers)
 {
@@ -20,15 +18,15 @@ public sealed class ByteBuffer(IBuffers buffers)
 
     public ReadOnlySpan<byte> Written => _lease is null ? default : _lease.Span[..Length];
 
-    /// <summary>What is written, to be patched in place.</summary>
+    /// <summary>The written bytes as a writable span.</summary>
     public Span<byte> Patchable => _lease is null ? default : _lease.Span[..Length];
 
-    /// <summary>Room for at least <paramref name="count"/> more bytes, behind what is written.</summary>
+    /// <summary>
+    /// Returns free space of at least <paramref name="count"/> bytes after the written bytes.
+    /// </summary>
     public Span<byte> Reserve(int count) => WithRoom(count)[Length..];
 
-    /// <summary>
-    /// What is written and room for at least <paramref name="count"/> more bytes, in one span.
-    /// </summary>
+    /// <summary>Returns the written bytes followed by at least <paramref name="count"/> free bytes.</summary>
     public Span<byte> WithRoom(int count)
     {
         Invariant.Assert(count >= 0);
@@ -43,7 +41,7 @@ public sealed class ByteBuffer(IBuffers buffers)
         return _lease.Span;
     }
 
-    /// <summary>Counts <paramref name="count"/> bytes of the room as written.</summary>
+    /// <summary>Marks <paramref name="count"/> bytes of the reserved space as written.</summary>
     public void Advance(int count)
     {
         Invariant.Assert(count >= 0);
@@ -63,16 +61,14 @@ public sealed class ByteBuffer(IBuffers buffers)
         Advance(1);
     }
 
-    /// <summary>Forgets everything behind the first <paramref name="length"/> bytes.</summary>
+    /// <summary>Keeps only the first <paramref name="length"/> bytes.</summary>
     public void Truncate(int length)
     {
         Invariant.Assert(length >= 0 && length <= Length);
         Length = length;
     }
 
-    /// <summary>
-    /// Forgets the first <paramref name="count"/> bytes; the others move to the beginning.
-    /// </summary>
+    /// <summary>Discards the first <paramref name="count"/> bytes and moves the rest to the start.</summary>
     public void DropFirst(int count)
     {
         Invariant.Assert(count >= 0 && count <= Length);
@@ -80,11 +76,11 @@ public sealed class ByteBuffer(IBuffers buffers)
         Length -= count;
     }
 
-    /// <summary>Forgets the bytes and keeps the lease.</summary>
+    /// <summary>Empties the buffer and keeps the lease.</summary>
     public void Clear() => Length = 0;
 
     /// <summary>
-    /// Hands the lease and what is written in it to the caller; the buffer is empty afterwards.
+    /// Transfers the lease with the written bytes to the caller, and leaves the buffer empty.
     /// </summary>
     public LeasedBytes Detach()
     {
@@ -94,7 +90,7 @@ public sealed class ByteBuffer(IBuffers buffers)
         return detached;
     }
 
-    /// <summary>Forgets the bytes and gives the lease back. The buffer can be used again.</summary>
+    /// <summary>Empties the buffer and releases the lease. The buffer can be used again.</summary>
     public void Release()
     {
         _lease?.Release();

@@ -4,9 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Compression;
 
-/// <summary>
-/// Lets the framework's compressor write into a <see cref="ByteBuffer"/>. Can be written to, no more.
-/// </summary>
+/// <summary>A write-only stream that lets GZipStream write into a <see cref="ByteBuffer"/>.</summary>
 internal sealed class ByteBufferStream(ByteBuffer output) : Stream
 {
     public override bool CanRead => false;

@@ -4,18 +4,18 @@ using Testbed.Foundation;
 namespace Testbed.Compression;
 
 /// <summary>
-/// The codecs of record batches. Pure functions from bytes to bytes: equal input gives equal output with the
-/// same build on any machine. Bad input ends as a status, never as an exception.
+/// Compresses and decompresses the records of a batch. The same input and build give the same output on any
+/// machine. Bad input is reported as a status, never as an exception.
 /// </summary>
 public static class Codecs
 {
     /// <summary>
-    /// Unpacks the whole of <paramref name="input"/> and appends it to <paramref name="output"/>: at most
-    /// <paramref name="maxBytes"/> bytes. The output is as it was unless the status is Ok.
+    /// Decompresses all of <paramref name="input"/> and appends at most <paramref name="maxBytes"/> bytes to
+    /// <paramref name="output"/>. On failure the output is unchanged.
     /// </summary>
     /// <remarks>
-    /// Streams that follow one another are accepted where Kafka's readers deliver them all: gzip members,
-    /// xerial snappy streams and zstd frames, but only a single lz4 frame.
+    /// Like Kafka's clients, accepts concatenated gzip members, xerial snappy streams and zstd frames, but
+    /// only a single lz4 frame.
     /// </remarks>
     public static DecompressStatus Decompress(
         CompressionCodec codec, ReadOnlySpan<byte> input, ByteBuffer output, int maxBytes)
@@ -33,8 +33,8 @@ public static class Codecs
     }
 
     /// <summary>
-    /// Packs <paramref name="input"/> and appends it to <paramref name="output"/>. A null level is the
-    /// codec's default; others must be valid by <see cref="CompressionLevels.IsValid"/>.
+    /// Compresses <paramref name="input"/> and appends the result to <paramref name="output"/>. The level
+    /// must pass <see cref="CompressionLevels.IsValid"/>; null selects the codec's default.
     /// </summary>
     public static void Compress(
         CompressionCodec codec, int? level, ReadOnlySpan<byte> input, ByteBuffer output)

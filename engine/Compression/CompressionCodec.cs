@@ -1,8 +1,8 @@
 namespace Testbed.Compression;
 
 /// <summary>
-/// How the records of a batch are packed. The values are Kafka's, as they stand in the three lowest bits of a
-/// batch's attributes; 5 to 7 are not assigned.
+/// The compression type of a record batch, as stored in the three lowest bits of its attributes. The values 5
+/// to 7 are unassigned.
 /// </summary>
 public enum CompressionCodec
 {

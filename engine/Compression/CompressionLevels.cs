@@ -3,16 +3,17 @@ using Testbed.Foundation;
 namespace Testbed.Compression;
 
 /// <summary>
-/// Levels of the codecs as the settings compression.gzip.level, compression.lz4.level and
-/// compression.zstd.level have them (KIP-390). Codecs without a level (none, snappy) take none.
+/// The ranges and defaults of compression.gzip.level, compression.lz4.level and compression.zstd.level
+/// (KIP-390). The codecs `none` and `snappy` have no level.
 /// </summary>
 public static class CompressionLevels
 {
-    /// <summary>gzip's own word for "whatever zlib thinks best".</summary>
+    /// <summary>Selects zlib's default level.</summary>
     public const int GzipDefault = -1;
 
     /// <summary>
-    /// Kafka's default for lz4. It selects the fast compressor; every other level selects the thorough one.
+    /// Kafka's default for lz4, which selects the fast compressor. All other levels select high compression
+    /// (LZ4 HC).
     /// </summary>
     public const int Lz4Default = 9;
 
@@ -25,7 +26,7 @@ public static class CompressionLevels
     public const int ZstdMin = -131_072;
     public const int ZstdMax = 22;
 
-    /// <summary>Whether a level may be set for the codec; null, the codec's default, always may.</summary>
+    /// <summary>True if the codec accepts the level. Null means the default and is always valid.</summary>
     public static bool IsValid(CompressionCodec codec, int? level) => level is not { } value || codec switch
     {
         CompressionCodec.Gzip => value is GzipDefault or (>= GzipMin and <= GzipMax),

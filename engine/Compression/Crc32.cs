@@ -17,9 +17,9 @@ internal static class Crc32
     private static readonly ImmutableArray<uint> Slices =
         ImmutableCollectionsMarshal.AsImmutableArray(NewSlices());
 
-    /// <summary>The checksum of <paramref name="bytes"/>; of "123456789" it is 0xCBF43926.</summary>
-    /// <param name="bytes">The bytes, or the next of them.</param>
-    /// <param name="before">The checksum of the bytes before; 0 when there are none.</param>
+    /// <summary>Computes the checksum. The result for "123456789" is 0xCBF43926.</summary>
+    /// <param name="bytes">The input, or its next chunk.</param>
+    /// <param name="before">The checksum of the preceding chunks; 0 for the first chunk.</param>
     public static uint Of(ReadOnlySpan<byte> bytes, uint before = 0)
     {
         var state = ~before;
@@ -41,7 +41,9 @@ internal static class Crc32
         return ~state;
     }
 
-    /// <summary>Row n holds what a byte does to the state when n zero bytes follow it.</summary>
+    /// <summary>
+    /// Builds the slicing-by-8 tables. Row n has the CRC state of each byte followed by n zeros.
+    /// </summary>
     private static uint[] NewSlices()
     {
         var table = new uint[SliceCount * 256];

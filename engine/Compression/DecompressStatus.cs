@@ -1,16 +1,16 @@
 namespace Testbed.Compression;
 
-/// <summary>What became of bytes that a peer says are compressed.</summary>
+/// <summary>The result of decompressing untrusted input.</summary>
 public enum DecompressStatus
 {
     Ok = 0,
 
-    /// <summary>Not a whole stream of the codec: damaged, cut short, or followed by other bytes.</summary>
+    /// <summary>The stream is damaged, truncated, or followed by extra bytes.</summary>
     Corrupt,
 
-    /// <summary>The stream unpacks to more than the caller allows.</summary>
+    /// <summary>The decompressed size exceeds the caller's limit.</summary>
     TooLarge,
 
-    /// <summary>The peer names a codec that does not exist.</summary>
+    /// <summary>The codec id is unknown.</summary>
     Unavailable,
 }

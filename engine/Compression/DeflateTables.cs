@@ -5,7 +5,7 @@ namespace Testbed.Compression;
 /// <summary>The constants of RFC 1951 sections 3.2.5 and 3.2.7.</summary>
 internal static class DeflateTables
 {
-    /// <summary>The order in which the lengths of the code of code lengths stand.</summary>
+    /// <summary>The order in which a dynamic block lists the lengths for the code length alphabet.</summary>
     public static ReadOnlySpan<byte> CodeLengthOrder =>
         [16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15];
 

@@ -4,12 +4,14 @@ using System.IO.Compression;
 
 namespace Testbed.Compression;
 
-/// <summary>gzip (RFC 1952): packed by the framework, unpacked by <see cref="Inflater"/>.</summary>
+/// <summary>
+/// The gzip codec (RFC 1952). Compresses with GZipStream and decompresses with <see cref="Inflater"/>.
+/// </summary>
 /// <remarks>
 /// <code>
 /// member: 1F 8B 08 flags(1) time(4) extra-flags(1) system(1)
 ///         [bit 2: size(2) extra] [bit 3: name 00] [bit 4: comment 00] [bit 1: crc16 of the header]
-///         deflate stream, crc32(4), size modulo 2^32 (4); numbers lowest byte first
+///         deflate stream, crc32(4), size modulo 2^32 (4); numbers are little-endian
 /// </code>
 /// A stream is one or more members and nothing else.
 /// </remarks>
@@ -23,7 +25,7 @@ internal static class GzipCodec
     private const byte FlagComment = 16;
     private const byte FlagsReserved = 0xE0;
 
-    /// <summary>A fixed block that ends at once; the system is "unknown".</summary>
+    /// <summary>A gzip member with one empty fixed-Huffman block, and the OS field set to unknown.</summary>
     private static ReadOnlySpan<byte> EmptyMember =>
         [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 0xFF, 0x03, 0x00, 0, 0, 0, 0, 0, 0, 0, 0];
 
@@ -44,7 +46,7 @@ internal static class GzipCodec
     {
         if (input.IsEmpty)
         {
-            output.Append(EmptyMember);    // the framework writes nothing at all for no input
+            output.Append(EmptyMember);    // GZipStream writes nothing for empty input
             return;
         }
         using var gzip = new GZipStream(
@@ -77,7 +79,9 @@ internal static class GzipCodec
         return DecompressStatus.Ok;
     }
 
-    /// <summary>False when checksum or size are not those of the unpacked bytes.</summary>
+    /// <summary>
+    /// Consumes a member's trailer. Returns false if it is missing or its CRC or size is wrong.
+    /// </summary>
     public static bool TrySkipTrailer(ref ReadOnlySpan<byte> input, uint crc, long sizeBytes)
     {
         if (input.Length < TrailerBytes

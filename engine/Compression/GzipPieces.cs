@@ -2,15 +2,15 @@ using System;
 
 namespace Testbed.Compression;
 
-/// <summary>Unpacks a gzip stream piece by piece; see <see cref="StreamDecompressor"/>.</summary>
+/// <summary>Decompresses a gzip stream incrementally for <see cref="StreamDecompressor"/>.</summary>
 internal ref struct GzipPieces(ReadOnlySpan<byte> input, ByteBuffer output, int pieceBytes)
 {
     private readonly Span<ushort> _scratch = new ushort[Inflater.ScratchSize];
-    private ReadOnlySpan<byte> _input = input;    // from the current member on
+    private ReadOnlySpan<byte> _input = input;    // starts at the current gzip member
     private Inflater _inflater;
     private bool _isInMember;
-    private uint _crc;           // of the current member's bytes so far
-    private long _sizeBytes;     // the same
+    private uint _crc;           // CRC of the member's output so far
+    private long _sizeBytes;     // size of the member's output so far
 
     public DecompressStatus? Step()
     {

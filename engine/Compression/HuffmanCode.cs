@@ -3,8 +3,9 @@ using System;
 namespace Testbed.Compression;
 
 /// <summary>
-/// A canonical prefix code of deflate (RFC 1951 section 3.2.2), made from the code lengths of its symbols.
-/// Codes of up to <see cref="FastBits"/> bits are found in one look-up, longer ones bit by bit.
+/// Decodes a canonical Huffman code of deflate (RFC 1951 section 3.2.2), built from the code lengths of its
+/// symbols. Codes of up to <see cref="FastBits"/> bits take one table lookup; longer codes are decoded bit by
+/// bit.
 /// </summary>
 /// <remarks>
 /// An entry of the fast table is symbol * 16 + length; length 0 means "longer, or no such code".
@@ -19,11 +20,11 @@ internal readonly ref struct HuffmanCode
     private const int FastSize = 1 << FastBits;
     private const int LengthMax = 15;
 
-    private readonly Span<ushort> _fast;       // FastSize entries, by the next bits of the input
-    private readonly Span<ushort> _symbols;    // by length, then by symbol: the order of canonical codes
-    private readonly Span<ushort> _counts;     // LengthMax + 1 entries: codes of each length
+    private readonly Span<ushort> _fast;       // FastSize entries, indexed by the next input bits
+    private readonly Span<ushort> _symbols;    // in canonical order: by code length, then symbol
+    private readonly Span<ushort> _counts;     // the number of codes of each length, 0 to LengthMax
 
-    /// <summary>The scratch is the memory that the code lives in; its contents do not matter.</summary>
+    /// <summary>Stores the tables in <paramref name="scratch"/>, which need not be initialized.</summary>
     public HuffmanCode(Span<ushort> scratch)
     {
         _fast = scratch[..FastSize];
@@ -32,9 +33,8 @@ internal readonly ref struct HuffmanCode
     }
 
     /// <summary>
-    /// Makes the code. False when the lengths claim more codes than there are, or leave some unassigned; a
-    /// single code of one bit may stand alone where <paramref name="mayBeSingle"/>, and no code at all
-    /// likewise.
+    /// Builds the tables. Returns false if the code is over-subscribed or incomplete. With
+    /// <paramref name="mayBeSingle"/>, also accepts a single one-bit code or no codes at all.
     /// </summary>
     public bool TryBuild(ReadOnlySpan<byte> lengths, bool mayBeSingle)
     {
@@ -69,8 +69,8 @@ internal readonly ref struct HuffmanCode
     }
 
     /// <summary>
-    /// The symbol whose code begins <paramref name="bits"/> (next bit lowest) and the length of its code, or
-    /// <see cref="NoSymbol"/>.
+    /// Decodes the symbol in the lowest bits of <paramref name="bits"/>, and outputs its code length. Returns
+    /// <see cref="NoSymbol"/> for an invalid code.
     /// </summary>
     public int Decode(ulong bits, out int length)
     {

@@ -3,12 +3,12 @@ using System;
 namespace Testbed.Compression;
 
 /// <summary>
-/// Unpacks one deflate stream (RFC 1951) and says where it ends. The framework's DeflateStream neither tells
-/// the end of the stream from bytes behind it nor a whole stream from a cut one, and a broker has to.
+/// Decompresses one deflate stream (RFC 1951) and reports where it ends. A broker must reject truncated
+/// streams and trailing bytes, and .NET's DeflateStream detects neither.
 /// </summary>
 /// <remarks>
 /// <code>
-/// block:  last(1) kind(2)   kind 0: to byte border, length(16), ~length(16), bytes
+/// block:  last(1) kind(2)   kind 0: pad to a byte boundary, length(16), ~length(16), bytes
 ///                           kind 1: symbols in the fixed code
 ///                           kind 2: hlit(5) hdist(5) hclen(4), the codes, symbols in these codes
 /// symbol: 0-255 a byte, 256 end of block, 257-285 a length of 3-258, followed by a distance of 1-32768
@@ -25,14 +25,18 @@ internal ref struct Inflater
 
     private BitReader _input;
     private readonly ByteBuffer _output;
-    private readonly HuffmanCode _literals;     // and lengths; while a block begins, the code of the codes
-    private readonly HuffmanCode _distances;
-    private readonly int _lengthMax;            // of the output
-    private int _start;                         // nothing before it may be copied from
-    private bool _isInSymbols;                  // the last step has stopped within a block
-    private bool _isLast;                       // no block follows
 
-    /// <summary>The scratch is memory for the codes; its contents do not matter.</summary>
+    // The literal/length code. Holds the code length code while a block header is being read.
+    private readonly HuffmanCode _literals;
+    private readonly HuffmanCode _distances;
+    private readonly int _lengthMax;            // maximum length of the output
+    private int _start;                         // matches must not refer to output before this index
+    private bool _isInSymbols;                  // the last step stopped inside a block
+    private bool _isLast;                       // the current block is the final one
+
+    /// <summary>
+    /// Stores the Huffman tables in <paramref name="scratch"/>, which need not be initialized.
+    /// </summary>
     public Inflater(ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax, Span<ushort> scratch)
     {
         _input = new BitReader(input);
@@ -43,7 +47,7 @@ internal ref struct Inflater
         _lengthMax = lengthMax;
     }
 
-    /// <summary>The input behind the stream, once <see cref="Run"/> has returned Ok.</summary>
+    /// <summary>The input that follows the stream; valid after <see cref="Run"/> has returned Ok.</summary>
     public readonly ReadOnlySpan<byte> Rest => _input.Rest;
 
     public DecompressStatus Run()
@@ -58,8 +62,9 @@ internal ref struct Inflater
     }
 
     /// <summary>
-    /// Unpacks at least <paramref name="sizeBytes"/> more, or to the end of the stream. Null while there is
-    /// more. Between two steps the start of the output may be dropped, see <see cref="OnDropped"/>.
+    /// Decompresses at least <paramref name="sizeBytes"/> more bytes, or to the end of the stream. Returns
+    /// null if more remain. Between steps the caller may drop the start of the output (see
+    /// <see cref="OnDropped"/>).
     /// </summary>
     public DecompressStatus? Step(int sizeBytes)
     {
@@ -77,8 +82,8 @@ internal ref struct Inflater
     }
 
     /// <summary>
-    /// The first <paramref name="count"/> bytes of the output are dropped. The last 32 KiB must stay, because
-    /// the stream may copy from them.
+    /// Called after the first <paramref name="count"/> bytes of the output were dropped. The last 32 KiB must
+    /// be kept, because later matches may refer to them.
     /// </summary>
     public void OnDropped(int count) => _start = Math.Max(0, _start - count);
 
@@ -115,7 +120,10 @@ internal ref struct Inflater
         return DecompressStatus.Ok;
     }
 
-    /// <summary>Null when the block goes on after <paramref name="until"/>.</summary>
+    /// <summary>
+    /// Decodes a block's symbols. Returns null if it stops early because the output length has reached
+    /// <paramref name="until"/>.
+    /// </summary>
     private DecompressStatus? Symbols(long until)
     {
         _isInSymbols = false;
@@ -138,7 +146,7 @@ internal ref struct Inflater
     }
 
     /// <summary>
-    /// Decodes until the block ends, or until the window may be too full for one match: null.
+    /// Decodes to the end of the block. Returns null early if the next match might not fit in the window.
     /// </summary>
     private DecompressStatus? SymbolsInto(scoped Span<byte> window, out int length)
     {

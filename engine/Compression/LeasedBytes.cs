@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Compression;
 
 /// <summary>
-/// The first <paramref name="SizeBytes"/> bytes of a lease. Whoever holds this value owns one hold on the
-/// lease and releases it once.
+/// The first <paramref name="SizeBytes"/> bytes of a pooled buffer. The owner of this value has one reference
+/// to the lease and must release it once.
 /// </summary>
 public readonly record struct LeasedBytes(Lease Lease, int SizeBytes)
 {

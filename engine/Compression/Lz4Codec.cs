@@ -5,17 +5,19 @@ using K4os.Compression.LZ4;
 namespace Testbed.Compression;
 
 /// <summary>
-/// lz4 frames of 64 KiB blocks that do not depend on one another, as Kafka's clients write them and demand
-/// them. <see cref="Lz4Frame"/> has the layout.
+/// The lz4 codec. Writes frames of 64 KiB blocks, like Kafka's clients, which also require the blocks to be
+/// independent. See <see cref="Lz4Frame"/> for the layout.
 /// </summary>
 internal static class Lz4Codec
 {
     private const int BlockBytes = 64 * 1024;
-    private const int ThoroughLevelMin = 3;     // below it the package takes the fast compressor
-    private const int ThoroughLevelMax = 12;    // above it there is nothing more thorough
+    private const int ThoroughLevelMin = 3;     // K4os uses the fast compressor below this
+    private const int ThoroughLevelMax = 12;    // the highest LZ4 HC level
     private const uint IsStored = 1u << 31;
 
-    /// <summary>Independent blocks of 64 KiB, no sizes, no checksums but that of the header.</summary>
+    /// <summary>
+    /// The frame header: independent 64 KiB blocks, no content size, only a header checksum.
+    /// </summary>
     private static ReadOnlySpan<byte> Header => [0x04, 0x22, 0x4D, 0x18, 0x60, 0x40, 0x82];
 
     public static DecompressStatus Decompress(ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax)
@@ -48,7 +50,7 @@ internal static class Lz4Codec
         AppendNumber(output, 0);
     }
 
-    /// <summary>A block that does not shrink is stored as it is.</summary>
+    /// <summary>Appends one block, uncompressed if compression would not make it smaller.</summary>
     private static void AppendBlock(ReadOnlySpan<byte> block, LZ4Level effort, ByteBuffer output)
     {
         var room = output.Reserve(sizeof(uint) + block.Length);

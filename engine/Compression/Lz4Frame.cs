@@ -5,8 +5,8 @@ using K4os.Compression.LZ4;
 namespace Testbed.Compression;
 
 /// <summary>
-/// Reads one lz4 frame, a block at a time. Takes only frames that Kafka's reader takes: blocks do not depend
-/// on one another, and there is no dictionary.
+/// Reads one lz4 frame, block by block. Like Kafka, accepts only frames with independent blocks and no
+/// dictionary.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -14,11 +14,11 @@ namespace Testbed.Compression;
 ///        { block size(4) block [checksum(4)] }, 00000000, [checksum(4)]
 /// FLG:   bits 7-6 version 01, 5 independent blocks, 4 block checksums, 3 content size, 2 content checksum,
 ///        1 always 0, 0 dictionary
-/// BD:    bits 6-4 largest block: 4 is 64 KiB, each one more four times that
-/// HC:    second byte of the checksum of all from FLG on
-/// block size: bit 31 for a block that is stored as it is
+/// BD:    bits 6-4 maximum block size: 4 is 64 KiB, 5 is 256 KiB, 6 is 1 MiB, 7 is 4 MiB
+/// HC:    second byte of the checksum of the header bytes from FLG on
+/// block size: bit 31 marks an uncompressed block
 /// </code>
-/// Numbers stand lowest byte first.
+/// Numbers are little-endian.
 /// </remarks>
 internal struct Lz4Frame
 {
@@ -34,11 +34,11 @@ internal struct Lz4Frame
 
     private byte _flags;
     private int _blockBytesMax;
-    private ulong _contentBytes;    // as the header says, if it does
+    private ulong _contentBytes;    // content size from the header, if present
     private ulong _unpackedBytes;
-    private XxHash32 _hash;         // of the content
+    private XxHash32 _hash;         // checksum of the decompressed bytes
 
-    /// <summary>Reads the header. False when no frame begins there that Kafka would read.</summary>
+    /// <summary>Reads the frame header. Returns false if it is invalid or Kafka would reject it.</summary>
     public static bool TryBegin(ref ReadOnlySpan<byte> input, out Lz4Frame frame)
     {
         frame = default;
@@ -71,8 +71,8 @@ internal struct Lz4Frame
     }
 
     /// <summary>
-    /// Unpacks the next block, as long as the output does not grow beyond <paramref name="lengthMax"/>. Null
-    /// while there is more; Ok at the end of the frame, which must be that of the input.
+    /// Decompresses the next block, limiting the output length to <paramref name="lengthMax"/>. Returns null
+    /// if more remains, and Ok at the end of the frame. No input may follow the frame.
     /// </summary>
     public DecompressStatus? Step(ref ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax)
     {
@@ -118,7 +118,7 @@ internal struct Lz4Frame
             output.Append(block);
             return null;
         }
-        // One byte more than is allowed, so that "full" and "too large" are told apart.
+        // Allow one extra byte, to distinguish output that exactly fits from output that is too large.
         var capacity = (int)Math.Min(_blockBytesMax, allowed + 1L);
         var room = output.Reserve(capacity)[..capacity];
         var unpacked = capacity == _blockBytesMax

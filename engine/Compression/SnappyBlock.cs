@@ -4,23 +4,23 @@ using System.Buffers.Binary;
 namespace Testbed.Compression;
 
 /// <summary>
-/// Unpacks one raw snappy block, straight into the output. (Snappier packs them; unpacking with it would
-/// mean an array for each block and an exception for each bad one.)
+/// Decompresses one raw snappy block directly into the output. The Snappier package is used only to compress,
+/// because its decompressor would allocate an array per block and throw on bad input.
 /// </summary>
 /// <remarks>
 /// <code>
-/// block:   unpacked size (varint, 32 bits), elements
+/// block:   decompressed size (varint, 32 bits), elements
 /// element: tag, its two lowest bits are the kind
 ///   00  literal: size - 1 in the tag's high six bits, or 60..63: in the next 1..4 bytes; then the bytes
 ///   01  copy: size - 4 in bits 2-4, offset of 11 bits: bits 5-7 of the tag and the next byte
 ///   10  copy: size - 1 in bits 2-7, offset in the next two bytes
 ///   11  copy: size - 1 in bits 2-7, offset in the next four bytes
 /// </code>
-/// Numbers stand lowest byte first.
+/// Numbers are little-endian.
 /// </remarks>
 internal static class SnappyBlock
 {
-    // The densest element is a copy of 64 bytes in 3. Sizes that cannot be true never become buffers.
+    // The densest element encodes 64 bytes in 3. A larger claimed size is rejected before allocating.
     private const int UnpackedBytesPerByteMax = 22;
 
     public static DecompressStatus Decompress(ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax)

@@ -5,15 +5,15 @@ using Snappier;
 namespace Testbed.Compression;
 
 /// <summary>
-/// snappy as Kafka's clients write it: blocks of 32 KiB in the framing of xerial's snappy-java. Some clients
-/// write one raw block instead; both are read.
+/// The snappy codec. Writes 32 KiB blocks in the framing of xerial's snappy-java, like Kafka's clients. Also
+/// reads a single raw block, which some clients write instead.
 /// </summary>
 /// <remarks>
 /// <code>
 /// stream: 82 'S' 'N' 'A' 'P' 'P' 'Y' 00, version (int32) 1, oldest reader's version (int32) 1,
-///         { size of block (int32), raw snappy block }; numbers highest byte first
+///         { size of block (int32), raw snappy block }; numbers are big-endian
 /// </code>
-/// Where a size should stand another stream may begin: sizes are positive, the magic is not.
+/// Another stream may start in place of a block size. Its magic is negative as an int32, unlike any size.
 /// </remarks>
 internal static class SnappyCodec
 {
@@ -38,10 +38,10 @@ internal static class SnappyCodec
         }
     }
 
-    /// <summary>False for a single raw block.</summary>
+    /// <summary>True for xerial framing, false for a single raw block.</summary>
     public static bool IsFramed(ReadOnlySpan<byte> input) => input.StartsWith(Magic);
 
-    /// <summary>Unpacks the next block of a framed stream. Null while there are more.</summary>
+    /// <summary>Decompresses the next block of a framed stream. Returns null if more blocks remain.</summary>
     public static DecompressStatus? Step(ref ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax)
     {
         while (TrySkipHeader(ref input))

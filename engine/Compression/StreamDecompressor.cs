@@ -5,15 +5,14 @@ using ZstdSharp.Unsafe;
 namespace Testbed.Compression;
 
 /// <summary>
-/// Unpacks a stream piece by piece, for contents that are too large to be in memory as a whole. Accepts the
-/// same streams as <see cref="Codecs.Decompress"/>. Holds unmanaged memory until it is disposed; use it
-/// within one unit of work.
+/// Decompresses a stream incrementally, for contents too large to keep in memory. Accepts the same streams as
+/// <see cref="Codecs.Decompress"/>. Holds unmanaged memory, so dispose it before returning to the shard's
+/// event loop.
 /// </summary>
 /// <remarks>
-/// The caller drops what it has read from the start of the output, except for the last
-/// <see cref="HistoryBytes"/> before the end: later pieces of a gzip stream copy from them. Beyond that,
-/// memory is bounded by the largest block of the codec: 128 MiB for zstd's window, and 22 times the input for
-/// a raw snappy block.
+/// The caller drops consumed bytes from the start of the output, but keeps the last
+/// <see cref="HistoryBytes"/> for gzip's back-references. Other memory use depends on the codec's largest
+/// block: up to 128 MiB for a zstd window, and 22 times the input for a raw snappy block.
 /// </remarks>
 public unsafe ref struct StreamDecompressor
 {
@@ -24,11 +23,11 @@ public unsafe ref struct StreamDecompressor
 
     private readonly CompressionCodec _codec;
     private readonly ByteBuffer _output;
-    private readonly bool _isFramed;       // snappy
-    private readonly ZSTD_DCtx_s* _context;    // null for the other codecs
+    private readonly bool _isFramed;       // snappy: the input has xerial framing
+    private readonly ZSTD_DCtx_s* _context;    // null unless the codec is zstd
     private ReadOnlySpan<byte> _input;     // zstd: the frames after the current one
-    private ReadOnlySpan<byte> _frame;     // zstd
-    private bool _isInFrame;               // zstd; lz4: the header was right
+    private ReadOnlySpan<byte> _frame;     // zstd: the rest of the current frame
+    private bool _isInFrame;               // zstd: inside a frame; lz4: the header was valid
     private Lz4Frame _lz4;
     private GzipPieces _gzip;
 
@@ -46,7 +45,7 @@ public unsafe ref struct StreamDecompressor
     }
 
     /// <summary>
-    /// Appends the next piece to the output. Null while there is more; Ok when that was the end.
+    /// Appends the next chunk to the output. Returns null if more remains, and Ok at the end.
     /// </summary>
     public DecompressStatus? Step() => _codec switch
     {

@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 
 namespace Testbed.Compression;
 
-/// <summary>The checksum of lz4 frames: XXH32 with seed 0, over bytes that come in pieces.</summary>
+/// <summary>Computes the checksum of lz4 frames incrementally: XXH32 with seed 0.</summary>
 internal struct XxHash32()
 {
     private const uint Prime1 = 0x9E3779B1;
@@ -18,7 +18,7 @@ internal struct XxHash32()
     private uint _second = Prime2;
     private uint _third;
     private uint _fourth = unchecked(0 - Prime1);
-    private long _length;     // of all pieces
+    private long _length;     // total bytes added
     private Stripe _rest;     // the last _length % 16 bytes
 
     public static uint Of(ReadOnlySpan<byte> bytes)

@@ -6,8 +6,8 @@ using ZstdSharp.Unsafe;
 namespace Testbed.Compression;
 
 /// <summary>
-/// zstd frames (RFC 8878) a frame at a time and straight into the output, so
-/// that the decoder needs no window of its own.
+/// The zstd codec (RFC 8878). <see cref="Decompress"/> writes each frame directly into the output, so that
+/// the decoder needs no separate window buffer.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -15,19 +15,19 @@ namespace Testbed.Compression;
 /// descriptor: content size flag(2) single segment(1) unused(1) reserved(1) checksum(1) dictionary flag(2)
 /// window:     exponent(5) mantissa(3): 2^(10 + exponent) * (8 + mantissa) / 8; absent in a single segment
 /// </code>
-/// Numbers stand lowest byte first.
+/// Numbers are little-endian.
 /// </remarks>
 internal static unsafe class ZstdCodec
 {
     private const uint Magic = 0xFD2FB528;
-    private const uint SkippableMagic = 0x184D2A50;    // and the fifteen values behind it
+    private const uint SkippableMagic = 0x184D2A50;    // the first of 16 consecutive values
     private const int HeaderBytesMin = 6;
     private const int SingleSegmentBit = 0x20;
 
-    // What a streaming decoder, and so every Java consumer, takes by default (ZSTD_WINDOWLOG_LIMIT_DEFAULT).
+    // The default limit of streaming decoders, and thus of Java consumers (ZSTD_WINDOWLOG_LIMIT_DEFAULT).
     private const long WindowBytesMax = 1L << 27;
 
-    // Of ZSTD_getFrameContentSize.
+    // Special return values of ZSTD_getFrameContentSize.
     private const ulong ContentSizeUnknown = ulong.MaxValue;
     private const ulong ContentSizeError = ulong.MaxValue - 1;
 
@@ -62,7 +62,7 @@ internal static unsafe class ZstdCodec
     }
 
     /// <summary>
-    /// Unpacks about <paramref name="sizeBytes"/> more of a frame. Null while there is more.
+    /// Decompresses about <paramref name="sizeBytes"/> more bytes of a frame. Returns null if more remain.
     /// </summary>
     public static DecompressStatus? Step(
         ZSTD_DCtx_s* context, ref ReadOnlySpan<byte> frame, ByteBuffer output, int sizeBytes)
@@ -84,12 +84,12 @@ internal static unsafe class ZstdCodec
             {
                 return frame.IsEmpty ? DecompressStatus.Ok : DecompressStatus.Corrupt;
             }
-            // Nothing more to give and nothing held back: the frame is cut short.
+            // If the input is used up and the decoder has no pending output, the frame is truncated.
             return frame.IsEmpty && given.pos < given.size ? DecompressStatus.Corrupt : null;
         }
     }
 
-    /// <summary>Takes the next frame off the input. False when none begins there.</summary>
+    /// <summary>Consumes the next frame of the input. Returns false if no valid frame starts there.</summary>
     public static bool TryTakeFrame(
         scoped ref ReadOnlySpan<byte> input, out ReadOnlySpan<byte> frame)
     {
@@ -112,7 +112,7 @@ internal static unsafe class ZstdCodec
         return true;
     }
 
-    /// <summary>False for frames of zstd's first releases, and for windows that readers refuse.</summary>
+    /// <summary>False for legacy zstd frames, and for windows larger than Java consumers accept.</summary>
     private static bool IsFrameForEverybody(ReadOnlySpan<byte> input)
     {
         var magic = BinaryPrimitives.ReadUInt32LittleEndian(input);
@@ -122,7 +122,7 @@ internal static unsafe class ZstdCodec
         }
         if ((input[4] & SingleSegmentBit) != 0)
         {
-            return true;    // the window is the content, which has its own limit
+            return true;    // the window size is the content size, which is limited separately
         }
         var window = (1L << (10 + (input[5] >> 3))) * (8 + (input[5] & 7)) / 8;
         return window <= WindowBytesMax;
@@ -151,7 +151,8 @@ internal static unsafe class ZstdCodec
     }
 
     /// <summary>
-    /// Unpacks into room for <paramref name="guess"/> bytes, and again into more while that is too little.
+    /// Decompresses into a buffer of <paramref name="guess"/> bytes, and retries with larger buffers until
+    /// the output fits or reaches the limit.
     /// </summary>
     private static DecompressStatus Unpack(
         ReadOnlySpan<byte> frame, ByteBuffer output, int guess, int allowed)

@@ -6,14 +6,16 @@ using System.Runtime.InteropServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// CRC-32C (Castagnoli, RFC 3720 appendix B.4), the checksum of record batches and snapshots. Uses the
-/// processor's instruction where there is one. Not the CRC-32 of zip files.
+/// CRC-32C (Castagnoli, RFC 3720 appendix B.4), the checksum of record batches and snapshots. Uses the CPU
+/// instruction if available. This is not the CRC-32 of zip files.
 /// </summary>
 /// <remarks>
-/// The instruction takes three cycles and a new one can start in each, so long inputs run as three lanes
-/// side by side. A checksum is linear: the state after lane A followed by lane B is the state of A moved
-/// over as many zero bytes as B has, xor the state of B begun at zero. Moving a state over a fixed number of
-/// zero bytes is a table.
+/// The instruction takes three cycles, but a new one can start every cycle. Long inputs are therefore
+/// processed as three adjacent blocks (lanes) at once. The results can be combined because a CRC is linear:
+/// <code>
+/// state(A followed by B) = (state(A) advanced over length(B) zero bytes) xor (state(B) started from zero)
+/// </code>
+/// Lookup tables advance a state over a fixed number of zero bytes.
 /// </remarks>
 public static class Crc32C
 {
@@ -24,12 +26,10 @@ public static class Crc32C
     private static readonly ImmutableArray<uint> OverLongLane = TableOverZeros(LongLaneBytes);
     private static readonly ImmutableArray<uint> OverShortLane = TableOverZeros(ShortLaneBytes);
 
-    /// <summary>The checksum of <paramref name="bytes"/>; of "123456789" it is 0xE3069283.</summary>
+    /// <summary>Computes the checksum. The result for "123456789" is 0xE3069283.</summary>
     public static uint Of(ReadOnlySpan<byte> bytes) => Append(0, bytes);
 
-    /// <summary>
-    /// The checksum of what <paramref name="crc"/> covers followed by <paramref name="bytes"/>.
-    /// </summary>
+    /// <summary>Extends the checksum <paramref name="crc"/> with more bytes.</summary>
     public static uint Append(uint crc, ReadOnlySpan<byte> bytes)
     {
         var state = ~crc;
@@ -48,7 +48,7 @@ public static class Crc32C
     }
 
     /// <summary>
-    /// Takes as many strides of three lanes as there are off the front of <paramref name="words"/>.
+    /// Consumes all complete groups of three lanes at the start of <paramref name="words"/>.
     /// </summary>
     private static uint ThreeLanes(
         uint state, ref ReadOnlySpan<ulong> words, int laneWords, ReadOnlySpan<uint> overLane)
@@ -76,7 +76,8 @@ public static class Crc32C
         ^ table[(int)(512 + ((state >> 16) & 0xFF))] ^ table[(int)(768 + (state >> 24))];
 
     /// <summary>
-    /// For each of the four bytes of a state, what its 256 values become over that many zero bytes.
+    /// Builds the table that advances a state over <paramref name="zeroBytes"/> zero bytes. It has 256
+    /// entries for each of the state's four bytes.
     /// </summary>
     private static ImmutableArray<uint> TableOverZeros(int zeroBytes)
     {

@@ -1,8 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Every bound that is not a setting. A queue, a batch, a loop or a length that has no row here or in the
-/// settings is a defect.
+/// All limits that are not configurable. Every queue, batch, loop and length must be bounded either here or
+/// by a setting.
 /// </summary>
 public static class Limits
 {
@@ -19,107 +19,107 @@ public static class Limits
     public const int VarLongMaxBytes = 10;
 
     /// <summary>
-    /// Most bytes of unpacked records that are in memory together. Larger batches are read piece by piece.
+    /// The maximum size of decompressed records held in memory at once. Larger batches are decompressed
+    /// incrementally.
     /// </summary>
     public const int UncompressedMaxBytes = 64 * 1024 * 1024;
 
     /// <summary>
-    /// Most bytes that the records of a compressed batch may unpack to. Large batches are unpacked piece by
-    /// piece, so that this limit bounds time and not memory: one request must not keep a node busy for so
-    /// long that it misses its heartbeats. Kafka has no such limit.
+    /// The maximum decompressed size of a batch. Large batches are decompressed incrementally, so this limits
+    /// time rather than memory. One request must not keep a node so busy that it misses heartbeats. Kafka has
+    /// no such limit.
     /// </summary>
     public const int StreamedMaxBytes = 1024 * 1024 * 1024;
 
-    /// <summary>Records of one batch that an answer names as refused, one by one.</summary>
+    /// <summary>The maximum number of record errors that a response lists for one batch.</summary>
     public const int RecordErrorsMax = 1000;
 
-    /// <summary>Requests of one connection that may be read ahead of their answers.</summary>
+    /// <summary>The maximum number of requests per connection that are read but not yet answered.</summary>
     public const int RequestsInFlightPerConnection = 128;
 
     /// <summary>
-    /// Requests of one connection that start in one unit of work; the others have their turn then.
+    /// The maximum number of requests that a connection starts before it yields to other work.
     /// </summary>
     public const int RequestsPerTurn = 64;
 
-    /// <summary>
-    /// Answer bytes waiting on one connection above which no more of its requests are read.
-    /// </summary>
+    /// <summary>A connection stops reading requests while more response bytes than this are unsent.</summary>
     public const long UnsentMaxBytes = 4 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of a shard's produce requests that wait for the disk above which no other one starts.
+    /// A shard starts no Produce request while more produced bytes than this wait for the disk.
     /// </summary>
     public const long UnwrittenProduceMaxBytes = 64 * 1024 * 1024;
 
-    /// <summary>Bytes of requests read ahead on one connection above which no more are read.</summary>
+    /// <summary>A connection stops reading while more request bytes than this have been read ahead.</summary>
     public const long ReadAheadMaxBytes = 4 * 1024 * 1024;
 
     /// <summary>
-    /// Characters of an error message for a client, which may quote what the client sent: far below
-    /// <see cref="StringMaxBytes"/>, whatever the letters.
+    /// The maximum number of characters in an error message, which may quote client input. Its UTF-8 encoding
+    /// always stays far below <see cref="StringMaxBytes"/>.
     /// </summary>
     public const int ErrorMessageMaxLength = 1000;
 
     /// <summary>
-    /// Characters of a client's name in the ids of its members: those fit in <see cref="StringMaxBytes"/>,
-    /// whatever the letters.
+    /// The maximum number of characters of the client's name at the start of a member id. The encoded member
+    /// id then always fits in <see cref="StringMaxBytes"/>.
     /// </summary>
     public const int MemberNameMaxLength = 10_000;
 
     /// <summary>
-    /// Offsets of a group that are written or forgotten together. Each names its group: with the longest name
-    /// many would make a batch that no replica can fetch.
+    /// The maximum number of group offsets written or deleted in one batch. Each record repeats the group id,
+    /// so a very long id could otherwise make a batch too large to replicate.
     /// </summary>
     public const int OffsetsPerWrite = 500;
 
     /// <summary>
-    /// Settings that one response describes, those of topics aside; the resources after that are refused.
+    /// The maximum number of settings in a DescribeConfigs response, not counting the first description of
+    /// each topic. Further resources are rejected.
     /// </summary>
     public const int ConfigEntriesPerAnswer = 500_000;
 
     /// <summary>
-    /// Topics that wait to be made because a client asked for their metadata; others are to ask again.
+    /// The maximum number of topics waiting for auto-creation. Clients must retry for any others.
     /// </summary>
     public const int AutoCreationsWaiting = 1000;
 
-    /// <summary>Most partitions that one request may make, over all its topics (Kafka's limit too).</summary>
+    /// <summary>The maximum total number of partitions that one request may create, as in Kafka.</summary>
     public const int PartitionsPerRequest = 10_000;
 
-    /// <summary>
-    /// Partitions that one step of leader balancing moves; the next step has its turn then.
-    /// </summary>
+    /// <summary>The maximum number of leader changes in one step of leader balancing.</summary>
     public const int ElectionsPerStep = 1000;
 
-    /// <summary>Longest name of a file or directory, in bytes: that of the usual file systems.</summary>
+    /// <summary>The maximum length of a file or directory name in bytes, as on common file systems.</summary>
     public const int FileNameMaxBytes = 255;
 
     /// <summary>
-    /// Idempotent producers that a partition remembers; beyond that the longest idle are forgotten.
+    /// The maximum number of producer states per partition. Beyond it, the producers idle the longest are
+    /// evicted.
     /// </summary>
     public const int ProducersPerPartition = 10_000;
 
     /// <summary>
-    /// Bytes of what looks like batches that are checked behind a damaged one, to tell whether a log may be
-    /// cut.
+    /// The maximum number of bytes of candidate batches to verify after a damaged batch, when deciding
+    /// whether the log may be truncated there.
     /// </summary>
     public const long DamageScanMaxBytes = 4L * 1024 * 1024 * 1024;
 
     /// <summary>
-    /// No batch in a log is larger: buffers are not, and a batch is in one before it is stored.
+    /// An upper bound on the size of a stored batch. Every batch passes through a pooled buffer, and no
+    /// buffer is larger.
     /// </summary>
     public const long StoredBatchMaxBytes = 1024 * 1024 * 1024;
 
     /// <summary>
-    /// Segments of one log directory that stay open though nobody reads them, beside the one of each log that
-    /// is written to.
+    /// The maximum number of unused segments kept open per log directory, not counting active segments.
     /// </summary>
     public const int IdleSegments = 1_000;
 
-    /// <summary>Bytes of indexes that those may hold in memory.</summary>
+    /// <summary>The maximum memory for the indexes of those unused segments.</summary>
     public const long IdleIndexMaxBytes = 64 * 1024 * 1024;
 
     /// <summary>
-    /// Bytes of a log that syncs every group which recovery may have to examine again, about.
+    /// The approximate number of bytes between recovery checkpoints in a log that syncs every write. It
+    /// limits how much recovery must scan.
     /// </summary>
     public const long RecoveredTailBytes = 64 * 1024 * 1024;
 
@@ -129,7 +129,7 @@ public static class Limits
     public const int TopicNameMaxLength = 249;
 
     /// <summary>
-    /// Replicas of the metadata log, voters and observers, that its leader keeps account of.
+    /// The maximum number of voters and observers that the metadata quorum's leader tracks.
     /// </summary>
     public const int QuorumReplicas = 10_000;
 }

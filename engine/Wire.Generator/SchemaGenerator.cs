@@ -10,8 +10,8 @@ using Testbed.Wire.Generator.Schema;
 namespace Testbed.Wire.Generator;
 
 /// <summary>
-/// Turns the schema files (additional files in a folder `Schemas`) into message classes, one source per file,
-/// and lists them in the catalogue. A file that breaks the notation is an error at its line.
+/// The source generator for Kafka's messages. Generates one source per schema file (the AdditionalFiles in a
+/// `Schemas` folder), plus a catalogue of all messages. An invalid schema is a compile error at its line.
 /// </summary>
 [Generator]
 public sealed class SchemaGenerator : IIncrementalGenerator
@@ -53,7 +53,7 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         }
     }
 
-    /// <summary>Null when the file is malformed, which is reported elsewhere.</summary>
+    /// <summary>Returns null for a malformed file; <see cref="EmitMessage"/> reports the error.</summary>
     private static MessageHeading? HeadingOf(string path, string text)
     {
         try

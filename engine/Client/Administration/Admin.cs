@@ -7,14 +7,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Creates, deletes, lists and describes what a cluster has. Questions go from broker to broker until one
-/// answers; changes are sent once: when their answer is lost, nobody knows whether they happened. Timeouts
-/// are in milliseconds.
+/// The admin client: manages topics, settings, quotas and groups, and describes the cluster. Read requests
+/// are retried on other brokers until one responds. In general, a change is not sent again after its response
+/// is lost, so its outcome is then unknown. Timeouts are in milliseconds.
 /// </summary>
 public sealed class Admin(ClusterClient cluster)
 {
-    private const short CreateVersionMin = 4;        // the first with the cluster's defaults
-    private const short DeleteVersionMax = 5;        // later versions have another form
+    private const short CreateVersionMin = 4;        // first to accept -1 for cluster defaults
+    private const short DeleteVersionMax = 5;        // last version with the TopicNames field
     private readonly TopicChanges _changes = new(cluster);
     private readonly TopicDescriber _describer = new(cluster);
     private readonly OffsetFinder _offsets = new(cluster);
@@ -25,7 +25,7 @@ public sealed class Admin(ClusterClient cluster)
     private readonly GroupDescriber _describedGroups = new(cluster);
 
     /// <summary>
-    /// Creates topics. Those that exceed the quota of topic changes are requested again until the timeout.
+    /// Creates topics. Topics rejected by the controller mutation quota are retried until the timeout.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicOutcome>>> CreateTopics(
         IReadOnlyList<NewTopic> topics, long timeoutMs, bool validateOnly = false) =>
@@ -41,7 +41,7 @@ public sealed class Admin(ClusterClient cluster)
                 static it => new TopicOutcome(it.Name, it.ErrorCode, it.ErrorMessage)),
             new RequestTerms(timeoutMs, CreateVersionMin));
 
-    /// <summary>Deletes topics; within a quota as <see cref="CreateTopics"/> does.</summary>
+    /// <summary>Deletes topics. Retries throttled deletions as <see cref="CreateTopics"/> does.</summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicOutcome>>> DeleteTopics(
         IReadOnlyList<string> names, long timeoutMs) =>
         _changes.Make<DeleteTopicsResponse>(
@@ -53,8 +53,8 @@ public sealed class Admin(ClusterClient cluster)
             new RequestTerms(timeoutMs, VersionMax: DeleteVersionMax));
 
     /// <summary>
-    /// Deletes the topic with this id and no other, however late the request arrives (KIP-516). Brokers
-    /// before 2.8 know topics by name only.
+    /// Deletes a topic by id (KIP-516), so that a delayed request cannot delete a newer topic of the same
+    /// name. Requires Kafka 2.8 or later.
     /// </summary>
     public async EngineTask<AdminResult<TopicOutcome>> DeleteTopic(Uuid id, long timeoutMs)
     {
@@ -72,8 +72,8 @@ public sealed class Admin(ClusterClient cluster)
     }
 
     /// <summary>
-    /// Gives the topic more partitions: <paramref name="partitionCount"/> in all. The assignment has the
-    /// brokers of each new one, preferred leader first; without it the cluster chooses.
+    /// Grows the topic to a total of <paramref name="partitionCount"/> partitions. The assignment lists the
+    /// brokers of each new partition, preferred leader first. If it is null, the cluster chooses.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicOutcome>>> CreatePartitions(
         string topic,
@@ -97,95 +97,96 @@ public sealed class Admin(ClusterClient cluster)
             new RequestTerms(timeoutMs));
     }
 
-    /// <summary>All topics, in ordinal order.</summary>
+    /// <summary>Lists all topics, sorted by name (ordinal).</summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> ListTopics(long timeoutMs) =>
         _describer.List(timeoutMs);
 
-    /// <summary>These topics, in ordinal order; one that does not exist has an error.</summary>
+    /// <summary>Describes the topics, sorted by name (ordinal). A missing topic has an error code.</summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> DescribeTopics(
         IReadOnlyList<string> names, long timeoutMs) => _describer.Describe(names, timeoutMs);
 
     /// <summary>
-    /// The settings of all that is named, in this order. A missing topic has an error; a group or client
-    /// metrics that nobody has heard of have the defaults.
+    /// Describes the settings of the named resources, in the order of the names. A missing topic has an error
+    /// code. An unknown group or client metrics resource has the default settings.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> DescribeConfigs(
         ConfigResource kind, IReadOnlyList<string> names, long timeoutMs) =>
         _configs.Describe(kind, names, timeoutMs);
 
-    /// <summary>
-    /// Changes settings of one topic, broker or whatever has some: all that is asked for, or nothing.
-    /// </summary>
+    /// <summary>Changes settings of one resource atomically: all changes are applied, or none.</summary>
     public EngineTask<AdminResult<ConfigOutcome>> AlterConfigs(
         ConfigResource kind, string name, IReadOnlyList<ConfigChange> changes, long timeoutMs) =>
         _configs.Alter(kind, name, changes, timeoutMs);
 
-    /// <summary>The names of all of one kind that were given settings, in ordinal order.</summary>
+    /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
     public EngineTask<AdminResult<IReadOnlyList<string>>> ListConfigResources(
         ConfigResource kind, long timeoutMs) => _configs.ListResources(kind, timeoutMs);
 
-    /// <summary>The quotas of all that have these parts, and no other.</summary>
+    /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
     public EngineTask<AdminResult<IReadOnlyList<QuotaDescription>>> DescribeQuotas(
         IReadOnlyList<QuotaPart> entity, long timeoutMs) => _quotas.Describe(entity, timeoutMs);
 
     /// <summary>
-    /// Changes quotas of a user, a client id, both together, or an address: all that is asked for, or
-    /// nothing.
+    /// Atomically changes the quotas of a user, a client id, a pair of both, or an IP address.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<QuotaPart>>> AlterQuotas(
         IReadOnlyList<QuotaPart> entity, IReadOnlyList<QuotaChange> changes, long timeoutMs) =>
         _quotas.Alter(entity, changes, timeoutMs);
 
-    /// <summary>The same topics, with the replicas that come and go by reassignments.</summary>
+    /// <summary>
+    /// Returns the given topics with the replicas that ongoing reassignments add and remove.
+    /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
         IReadOnlyList<TopicDescription> topics, long timeoutMs) =>
         _cluster.AddReassignments(topics, timeoutMs);
 
-    /// <summary>All groups, in ordinal order of their ids.</summary>
+    /// <summary>Lists all groups, sorted by group id (ordinal).</summary>
     public EngineTask<AdminResult<IReadOnlyList<GroupListing>>> ListGroups(long timeoutMs) =>
         _groups.List(timeoutMs);
 
-    /// <summary>GROUP_ID_NOT_FOUND when there is no such group.</summary>
+    /// <summary>Describes a group. Fails with GROUP_ID_NOT_FOUND if it does not exist.</summary>
     public EngineTask<AdminResult<GroupDescription>> DescribeGroup(string groupId, long timeoutMs) =>
         _describedGroups.Describe(groupId, timeoutMs);
 
-    /// <summary>Deletes a group without members, with its offsets.</summary>
+    /// <summary>Deletes an empty group and its committed offsets.</summary>
     public EngineTask<GroupOutcome> DeleteGroup(string groupId, long timeoutMs) =>
         _groups.Delete(groupId, timeoutMs);
 
-    /// <summary>What the group has committed, of these partitions or of all.</summary>
+    /// <summary>Returns the group's committed offsets for the given partitions, or for all if null.</summary>
     public EngineTask<CommittedOffsets> ListGroupOffsets(
         string groupId, long timeoutMs, IReadOnlyList<TopicPartition>? partitions = null) =>
         _groups.Offsets(groupId, partitions, timeoutMs);
 
     /// <summary>
-    /// Sets offsets of a group that has no members; UNKNOWN_MEMBER_ID when it has. One that does not exist
-    /// comes into being.
+    /// Commits offsets for an empty group, and creates the group if it does not exist. Fails with
+    /// UNKNOWN_MEMBER_ID if the group has members.
     /// </summary>
     public EngineTask<CommitResult> AlterGroupOffsets(
         string groupId, SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) =>
         _groups.AlterOffsets(groupId, offsets, timeoutMs);
 
     /// <summary>
-    /// Forgets what the group has committed of these partitions, as far as no member reads their topics.
+    /// Deletes the group's committed offsets for these partitions, except for topics that a member subscribes
+    /// to.
     /// </summary>
     public EngineTask<CommitResult> DeleteGroupOffsets(
         string groupId, IReadOnlyList<TopicPartition> partitions, long timeoutMs) =>
         _groups.DeleteOffsets(groupId, partitions, timeoutMs);
 
     /// <summary>
-    /// The cluster's id and its brokers; fenced ones only when asked for, which brokers before 4.0 refuse.
+    /// Returns the cluster id and the brokers. <paramref name="withFenced"/> includes fenced brokers and
+    /// requires Kafka 4.0 or later.
     /// </summary>
     public EngineTask<AdminResult<ClusterDescription>> DescribeCluster(
         long timeoutMs, bool withFenced = false) => _cluster.Describe(timeoutMs, withFenced);
 
-    /// <summary>Who leads the metadata quorum, and how far its replicas are.</summary>
+    /// <summary>Returns the leader of the metadata quorum and the progress of its replicas.</summary>
     public EngineTask<AdminResult<QuorumDescription>> DescribeQuorum(long timeoutMs) =>
         _cluster.DescribeQuorum(timeoutMs);
 
     /// <summary>
-    /// Deletes the records of a partition before an offset; <see cref="OffsetFinder.Latest"/> stands for its
-    /// end.
+    /// Deletes the records of a partition below an offset. <see cref="OffsetFinder.Latest"/> means the end of
+    /// the partition.
     /// </summary>
     public async EngineTask<DeletedRecords> DeleteRecords(
         TopicPartition partition, long beforeOffset, long timeoutMs)
@@ -218,12 +219,15 @@ public sealed class Admin(ClusterClient cluster)
             : new DeletedRecords(partition, answer.ErrorCode, new Offset(answer.LowWatermark));
     }
 
-    /// <summary>See <see cref="OffsetFinder.Find"/>.</summary>
+    /// <summary>Looks up an offset by timestamp; see <see cref="OffsetFinder.Find"/>.</summary>
     public EngineTask<OffsetAnswer> ListOffset(
         TopicPartition partition, long timestampMs, IsolationLevel isolation, long timeoutMs) =>
         _offsets.Find(partition, timestampMs, isolation, cluster.Shard.Now.PlusMs(timeoutMs));
 
-    /// <summary>A little less than is waited here, so that its answer comes in time.</summary>
+    /// <summary>
+    /// Returns the timeout to put in a request. It is 10% below the client's timeout, so that the broker's
+    /// response arrives in time.
+    /// </summary>
     private static int OfBroker(long timeoutMs) => (int)(timeoutMs - timeoutMs / 10);
 
     private static CreateTopicsRequestCreatableTopic Write(NewTopic topic)

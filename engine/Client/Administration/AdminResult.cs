@@ -6,8 +6,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// What came of asking the cluster for something. An error here means that there is no answer, or that all of
-/// it was refused; what the answer says of single topics is in the value.
+/// The result of an admin call. An error here means that no response arrived or that the whole request was
+/// rejected. Errors of individual topics are in the value.
 /// </summary>
 public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T? Value)
     where T : class
@@ -15,10 +15,10 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
     [MemberNotNullWhen(true, nameof(Value))]
     public bool IsOk => Error == ErrorCode.None && Value is not null;
 
-    /// <summary>Whether a broker has said the error; else the way to it failed.</summary>
+    /// <summary>True if a broker returned the error; false if no response arrived.</summary>
     public bool IsRefused { get; private init; }
 
-    /// <summary>The same result with a part of the value, or the same error.</summary>
+    /// <summary>Maps the value with <paramref name="part"/> and keeps any error.</summary>
     internal AdminResult<TPart> With<TPart>(Func<T, TPart> part)
         where TPart : class =>
         new(Error, Message, Value is null ? null : part(Value)) { IsRefused = IsRefused };
@@ -32,7 +32,7 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         new(error, message, null) { IsRefused = true };
 
     /// <summary>
-    /// The failure of a request that has no answer. A change that was asked for may have happened.
+    /// Builds the result of a request that got no response. A requested change may still have been applied.
     /// </summary>
     internal static AdminResult<T> NoAnswer<TResponse>(in RequestOutcome<TResponse> outcome)
         where TResponse : class, IResponse<TResponse>

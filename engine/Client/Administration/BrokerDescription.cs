@@ -2,9 +2,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>A broker as the cluster describes it.</summary>
-/// <param name="Id">Its node id.</param>
-/// <param name="Address">Where clients reach it, on the listener that was asked.</param>
-/// <param name="Rack">Where it stands; null when it has not said.</param>
-/// <param name="IsFenced">It is registered but leads nothing now, as it is down or still starts.</param>
+/// <summary>A broker in a DescribeCluster response.</summary>
+/// <param name="Id">The broker's node id.</param>
+/// <param name="Address">The broker's address for clients, on the listener that received the request.</param>
+/// <param name="Rack">The broker's rack, or null if it has none.</param>
+/// <param name="IsFenced">
+/// True if the broker is registered but leads no partitions, because it is down or still starting.
+/// </param>
 public sealed record BrokerDescription(NodeId Id, NetworkAddress Address, string? Rack, bool IsFenced);

@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>Describes the cluster as a whole: its brokers, its metadata quorum.</summary>
+/// <summary>Describes the cluster's brokers, metadata quorum and ongoing reassignments.</summary>
 internal sealed class ClusterDescriber(ClusterClient cluster)
 {
     private const short FencedVersionMin = 2;
@@ -59,7 +59,8 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
         IReadOnlyList<TopicDescription> topics, long timeoutMs)
     {
-        // The broker asks the controllers, and is to say so when they do not answer.
+        // The broker forwards the request to the controller. It gets half of the time, so that it can report
+        // a controller timeout before the client times out.
         var request = new ListPartitionReassignmentsRequest { TimeoutMs = (int)(timeoutMs / 2) };
         var outcome = await cluster.SendToAny<ListPartitionReassignmentsResponse>(
             request, new RequestTerms(timeoutMs), isRepeatable: true);

@@ -8,15 +8,15 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Reads and changes settings. What one broker has of its own is that broker's to tell and to take; for
-/// everything else any broker will do.
+/// Reads and changes settings. Requests about the settings of one broker go to that broker. All other
+/// requests go to any broker.
 /// </summary>
 internal sealed class ConfigAdmin(ClusterClient cluster)
 {
     private const sbyte Set = 0;
     private const sbyte Delete = 1;
 
-    /// <summary>In the order of the names.</summary>
+    /// <summary>Describes the settings of the resources, in the order of the names.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> Describe(
         ConfigResource kind, IReadOnlyList<string> names, long timeoutMs)
     {
@@ -38,7 +38,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         return AdminResult<IReadOnlyList<ConfigDescription>>.Ok(described);
     }
 
-    /// <summary>All of the changes are made, or none (KIP-339).</summary>
+    /// <summary>Applies all of the changes, or none (KIP-339).</summary>
     public async EngineTask<AdminResult<ConfigOutcome>> Alter(
         ConfigResource kind, string name, IReadOnlyList<ConfigChange> changes, long timeoutMs)
     {
@@ -67,11 +67,11 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         return AdminResult<ConfigOutcome>.Ok(new ConfigOutcome(name, told.ErrorCode, told.ErrorMessage));
     }
 
-    /// <summary>The names of all of this kind that were given settings, in ordinal order.</summary>
+    /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<string>>> ListResources(
         ConfigResource kind, long timeoutMs)
     {
-        // Version 0 has no kinds: it lists client metrics (KIP-1142).
+        // Version 0 has no ResourceTypes field and always lists client metrics (KIP-1142).
         var hasKinds = kind != ConfigResource.ClientMetrics;
         var request = new ListConfigResourcesRequest { ResourceTypes = hasKinds ? [(sbyte)kind] : [] };
         var terms = new RequestTerms(
@@ -91,7 +91,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         return AdminResult<IReadOnlyList<string>>.Ok(names);
     }
 
-    /// <summary>One request for all names; when they are brokers', there is one.</summary>
+    /// <summary>Describes all names in one request. For broker resources, pass only one name.</summary>
     private async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> DescribeTogether(
         ConfigResource kind, IReadOnlyList<string> names, long timeoutMs)
     {
@@ -113,7 +113,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
             : NoAnswer<IReadOnlyList<ConfigDescription>, DescribeConfigsResponse>(broker, outcome);
     }
 
-    /// <summary>To this broker, once it is known where it is; or to any.</summary>
+    /// <summary>Sends to the given broker after finding its address, or to any broker if null.</summary>
     private async EngineTask<RequestOutcome<TResponse>> Send<TResponse>(
         NodeId? broker, IRequest request, RequestTerms terms, bool isRepeatable)
         where TResponse : class, IResponse<TResponse>
@@ -131,7 +131,10 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         return await cluster.Send<TResponse>(node, request, terms with { TimeoutMs = LeftMs(deadline) });
     }
 
-    /// <summary>A broker that the cluster does not name is another failure than one that is silent.</summary>
+    /// <summary>
+    /// Builds the result of a request that got no response. A broker that is missing from the metadata is
+    /// reported as BROKER_NOT_AVAILABLE.
+    /// </summary>
     private AdminResult<T> NoAnswer<T, TResponse>(NodeId? broker, in RequestOutcome<TResponse> outcome)
         where T : class
         where TResponse : class, IResponse<TResponse>
@@ -144,7 +147,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     private long LeftMs(Instant deadline) => Math.Max(1, deadline.MsSince(cluster.Shard.Now));
 
-    /// <summary>The one broker that has to be asked; null when any will do.</summary>
+    /// <summary>Returns the broker that must receive the request, or null if any broker can.</summary>
     private static NodeId? BrokerOf(ConfigResource kind, string name) =>
         kind == ConfigResource.Broker
             && int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)

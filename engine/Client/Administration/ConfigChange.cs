@@ -1,4 +1,4 @@
 namespace Testbed.Client;
 
-/// <summary>Sets a setting to a value; without a value, takes back what was set.</summary>
+/// <summary>A change to one setting. A null value deletes the override.</summary>
 public readonly record struct ConfigChange(string Name, string? Value);

@@ -3,8 +3,6 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>
-/// The settings of one topic, broker or whatever has some, in the order in which the broker tells them.
-/// </summary>
+/// <summary>The settings of one resource, such as a topic or broker, in response order.</summary>
 public sealed record ConfigDescription(
     string Name, ErrorCode Error, string? Message, IReadOnlyList<ConfigEntry> Entries);

@@ -2,18 +2,17 @@ using System.Collections.Generic;
 
 namespace Testbed.Client;
 
-/// <summary>One setting of a topic, a broker or whatever has some.</summary>
-/// <param name="Name">Kafka's name of it.</param>
-/// <param name="Value">Its value; null when it has none or it must not be told.</param>
+/// <summary>One setting of a resource, such as a topic or broker.</summary>
+/// <param name="Name">The setting's name in Kafka.</param>
+/// <param name="Value">The value, or null if it is unset or sensitive.</param>
 /// <param name="Source">Where the value comes from.</param>
-/// <param name="IsReadOnly">It cannot be changed.</param>
-/// <param name="IsSensitive">Its value is not told.</param>
+/// <param name="IsReadOnly">True if the setting cannot be changed.</param>
+/// <param name="IsSensitive">True if the broker withholds the value.</param>
 public sealed record ConfigEntry(
     string Name, string? Value, ConfigSource Source, bool IsReadOnly, bool IsSensitive)
 {
     /// <summary>
-    /// Every place that gives it a value, the one that counts first; what is left when that is taken away
-    /// comes next.
+    /// The values from all sources, highest precedence first. If the first is deleted, the second applies.
     /// </summary>
     public IReadOnlyList<ConfigSynonym> Synonyms { get; init; } = [];
 

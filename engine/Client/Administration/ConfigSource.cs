@@ -1,8 +1,8 @@
 namespace Testbed.Client;
 
 /// <summary>
-/// Where the value of a setting comes from. Dynamic ones were set at run time, static ones are in the
-/// broker's file. The values are Kafka's.
+/// The source of a setting's value. Dynamic values were set at run time; static values come from the broker's
+/// configuration file. The numbers are Kafka's.
 /// </summary>
 public enum ConfigSource : sbyte
 {

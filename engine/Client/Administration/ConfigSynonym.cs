@@ -1,4 +1,4 @@
 namespace Testbed.Client;
 
-/// <summary>A value that one place gives a setting, by the name that the setting has there.</summary>
+/// <summary>The value of a setting from one source, with the setting's name in that source.</summary>
 public readonly record struct ConfigSynonym(string Name, string? Value, ConfigSource Source);

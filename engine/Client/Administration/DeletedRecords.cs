@@ -3,7 +3,5 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>
-/// Where a partition begins after records before an offset were deleted, or why they were not.
-/// </summary>
+/// <summary>The result of DeleteRecords: the partition's new log start offset, or an error.</summary>
 public sealed record DeletedRecords(TopicPartition Partition, ErrorCode Error, Offset Begin);

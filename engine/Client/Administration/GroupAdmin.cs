@@ -7,13 +7,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Lists and deletes groups, and changes their offsets. What a coordinator refuses because it is one no more,
-/// or not yet, is asked again until the time is up.
+/// Lists and deletes groups, and changes their offsets. Retries until the timeout while the coordinator is
+/// moving or loading.
 /// </summary>
 internal sealed class GroupAdmin(ClusterClient cluster)
 {
     /// <summary>
-    /// All groups, in ordinal order of their ids: each broker knows those that it coordinates.
+    /// Lists all groups, sorted by id (ordinal). Queries every broker, because each knows only the groups
+    /// that it coordinates.
     /// </summary>
     public async EngineTask<AdminResult<IReadOnlyList<GroupListing>>> List(long timeoutMs)
     {
@@ -43,7 +44,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         return AdminResult<IReadOnlyList<GroupListing>>.Ok([.. groups.Values]);
     }
 
-    /// <summary>Deletes a group without members, with its offsets.</summary>
+    /// <summary>Deletes an empty group and its committed offsets.</summary>
     public async EngineTask<GroupOutcome> Delete(string groupId, long timeoutMs)
     {
         var coordinator = new CoordinatorLink(cluster, groupId);
@@ -57,7 +58,10 @@ internal sealed class GroupAdmin(ClusterClient cluster)
             var told = answer.Response?.Results.Find(one => one.GroupId == groupId);
             var error = told?.ErrorCode ?? answer.Error;
             coordinator.OnAnswered(error);
-            var isUnknown = told is null && answer.WasSent;    // it may be gone: that is no NOT_FOUND
+
+            // Do not retry after a lost response. If the group was deleted, the retry would report
+            // GROUP_ID_NOT_FOUND.
+            var isUnknown = told is null && answer.WasSent;
             if (isUnknown || !await cluster.PauseToRetry(error, backoff, deadline))
             {
                 return new GroupOutcome(groupId, error, told?.ErrorMessage);
@@ -65,24 +69,19 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         }
     }
 
-    /// <summary>What the group has committed, of these partitions or of all.</summary>
+    /// <summary>Returns the group's committed offsets for the given partitions, or for all if null.</summary>
     public EngineTask<CommittedOffsets> Offsets(
         string groupId, IReadOnlyList<TopicPartition>? partitions, long timeoutMs) =>
         new GroupOffsets(cluster, new CoordinatorLink(cluster, groupId))
             .Fetch(partitions, cluster.Shard.Now.PlusMs(timeoutMs));
 
-    /// <summary>
-    /// Sets offsets of a group that has no members; UNKNOWN_MEMBER_ID when it has. One that does not exist
-    /// comes into being.
-    /// </summary>
+    /// <summary>Commits offsets as a non-member; see <see cref="Admin.AlterGroupOffsets"/>.</summary>
     public EngineTask<CommitResult> AlterOffsets(
         string groupId, SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) =>
         new GroupOffsets(cluster, new CoordinatorLink(cluster, groupId))
             .Commit(GroupMember.Nobody, offsets, cluster.Shard.Now.PlusMs(timeoutMs));
 
-    /// <summary>
-    /// Forgets what is committed of these partitions, as far as no member reads their topics.
-    /// </summary>
+    /// <summary>Deletes committed offsets, except for topics that a member subscribes to.</summary>
     public async EngineTask<CommitResult> DeleteOffsets(
         string groupId, IReadOnlyList<TopicPartition> partitions, long timeoutMs)
     {
@@ -115,7 +114,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         }
     }
 
-    /// <summary>What one broker coordinates, once it has loaded all of it.</summary>
+    /// <summary>Lists the groups that one broker coordinates. Retries while it is loading them.</summary>
     private async EngineTask<RequestOutcome<ListGroupsResponse>> List(NodeId broker, Instant deadline)
     {
         var backoff = cluster.NewBackoff("client.group-retry");

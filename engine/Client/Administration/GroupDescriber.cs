@@ -6,14 +6,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Describes one group at a time: by the protocol of KIP-848 where broker and group know it, or else by the
-/// classic one.
+/// Describes a group. Tries ConsumerGroupDescribe (KIP-848) first, and falls back to DescribeGroups for
+/// classic groups and older brokers.
 /// </summary>
 internal sealed class GroupDescriber(ClusterClient cluster)
 {
-    private const string Dead = "Dead";    // how brokers before 4.0 say that there is no such group
+    private const string Dead = "Dead";    // the state of a missing group before Kafka 4.0
 
-    /// <summary>GROUP_ID_NOT_FOUND when there is no such group.</summary>
+    /// <summary>Fails with GROUP_ID_NOT_FOUND if the group does not exist.</summary>
     public async EngineTask<AdminResult<GroupDescription>> Describe(string groupId, long timeoutMs)
     {
         var coordinator = new CoordinatorLink(cluster, groupId);
@@ -23,7 +23,7 @@ internal sealed class GroupDescriber(ClusterClient cluster)
         {
             var found = await DescribeModern(coordinator, deadline);
             if (found.Error is ErrorCode.GroupIdNotFound or ErrorCode.UnsupportedVersion
-                or ErrorCode.InvalidGroupId)    // only a classic group may be without a name
+                or ErrorCode.InvalidGroupId)    // only a classic group may have an empty id
             {
                 found = await DescribeClassic(coordinator, deadline);
             }

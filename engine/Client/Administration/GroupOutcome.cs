@@ -2,5 +2,5 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What came of a change of one group.</summary>
+/// <summary>The result of a change to one group.</summary>
 public sealed record GroupOutcome(string Id, ErrorCode Error, string? Message);

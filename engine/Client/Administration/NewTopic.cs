@@ -9,8 +9,8 @@ namespace Testbed.Client;
 public sealed record NewTopic(string Name, int PartitionCount = -1, short ReplicationFactor = -1)
 {
     /// <summary>
-    /// Brokers of each partition, preferred leader first. Then partitions and replication factor are -1;
-    /// empty lets the cluster choose.
+    /// The brokers of each partition, preferred leader first. If set, the partition count and replication
+    /// factor must be -1. If empty, the cluster chooses.
     /// </summary>
     public IReadOnlyList<IReadOnlyList<int>> Assignment { get; init; } = [];
 

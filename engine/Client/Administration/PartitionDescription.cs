@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// A partition as the cluster describes it; replicas are node ids. The eligible leader replicas (KIP-966) are
-/// null where brokers cannot tell.
+/// A partition as the cluster describes it. Replicas are listed by node id. The eligible leader replicas
+/// (KIP-966) are null if the broker did not report them.
 /// </summary>
 public sealed record PartitionDescription(
     int Index, ErrorCode Error, NodeId Leader, IReadOnlyList<int> Replicas, IReadOnlyList<int> Isr)
@@ -17,9 +17,9 @@ public sealed record PartitionDescription(
 
     public IReadOnlyList<int> Offline { get; init; } = [];
 
-    /// <summary>Replicas that a reassignment brings; it is under way.</summary>
+    /// <summary>The replicas that an ongoing reassignment adds.</summary>
     public IReadOnlyList<int> Adding { get; init; } = [];
 
-    /// <summary>Replicas that a reassignment takes away at its end.</summary>
+    /// <summary>The replicas that an ongoing reassignment removes when it completes.</summary>
     public IReadOnlyList<int> Removing { get; init; } = [];
 }

@@ -3,20 +3,18 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>How far one replica of the metadata log is.</summary>
-/// <param name="Id">Its node id.</param>
-/// <param name="Directory">The id of its log directory; zero when the quorum does not tell it.</param>
-/// <param name="LogEnd">The next offset it wants.</param>
+/// <summary>The replication progress of one replica of the metadata log.</summary>
+/// <param name="Id">The replica's node id.</param>
+/// <param name="Directory">The id of the replica's log directory; zero if not reported.</param>
+/// <param name="LogEnd">The replica's log end offset, which it fetches next.</param>
 public sealed record QuorumReplica(NodeId Id, Uuid Directory, Offset LogEnd)
 {
-    /// <summary>
-    /// When it last asked the leader for records, in ms since 1970-01-01 UTC; null if unknown.
-    /// </summary>
+    /// <summary>The time of the replica's last fetch, in Unix milliseconds; null if unknown.</summary>
     public long? LastFetchMs { get; init; }
 
-    /// <summary>When it last had all that the leader has; likewise.</summary>
+    /// <summary>When the replica was last caught up, in Unix milliseconds; null if unknown.</summary>
     public long? LastCaughtUpMs { get; init; }
 
-    /// <summary>Where other nodes reach it, by the names of its listeners. Voters have some.</summary>
+    /// <summary>The addresses at which other nodes reach a voter, by listener name.</summary>
     public IReadOnlyList<KeyValuePair<string, NetworkAddress>> Endpoints { get; init; } = [];
 }

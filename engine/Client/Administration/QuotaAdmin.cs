@@ -6,15 +6,15 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>Reads and changes the quotas of clients. Any broker will do.</summary>
+/// <summary>Reads and changes client quotas. The requests go to any broker.</summary>
 internal sealed class QuotaAdmin(ClusterClient cluster)
 {
-    // How a name is matched: exactly, the default, any.
+    // The MatchType values of DescribeClientQuotas.
     private const sbyte Exactly = 0;
     private const sbyte Default = 1;
     private const sbyte Any = 2;
 
-    /// <summary>Of those that have all of the parts and no other.</summary>
+    /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<QuotaDescription>>> Describe(
         IReadOnlyList<QuotaPart> entity, long timeoutMs)
     {
@@ -39,7 +39,7 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
             : AdminResult<IReadOnlyList<QuotaDescription>>.Refused(response.ErrorCode, response.ErrorMessage);
     }
 
-    /// <summary>All of the changes are made, or none. The value is what they were made for.</summary>
+    /// <summary>Applies all of the changes, or none. On success, the value is the given entity.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<QuotaPart>>> Alter(
         IReadOnlyList<QuotaPart> entity, IReadOnlyList<QuotaChange> changes, long timeoutMs)
     {

@@ -1,4 +1,4 @@
 namespace Testbed.Client;
 
-/// <summary>Sets a quota to a value; without a value, takes it away.</summary>
+/// <summary>A change to one quota. A null value removes the quota.</summary>
 public readonly record struct QuotaChange(string Name, double? Value);

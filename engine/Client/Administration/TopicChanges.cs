@@ -6,16 +6,16 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Sends changes of topics to the controller. Topics whose change exceeds the quota of this client
-/// (controller_mutation_rate, KIP-599) are requested again after the throttle time, as Kafka's admin client
-/// does. The controller has not begun these changes, so that repeating them is safe.
+/// Sends topic changes to the controller. Changes that exceed this client's quota (controller_mutation_rate,
+/// KIP-599) are retried after the throttle time, as in Kafka's admin client. The retry is safe because the
+/// controller has not started these changes.
 /// </summary>
 internal sealed class TopicChanges(ClusterClient cluster)
 {
     /// <param name="names">The topics to change.</param>
-    /// <param name="request">Makes the request for some of these topics and the milliseconds left.</param>
+    /// <param name="request">Builds a request from the remaining topics and milliseconds.</param>
     /// <param name="read">Reads the outcome of each topic.</param>
-    /// <param name="terms">With the time for all attempts.</param>
+    /// <param name="terms">The request options. The timeout covers all attempts.</param>
     public async EngineTask<AdminResult<IReadOnlyList<TopicOutcome>>> Make<TResponse>(
         IReadOnlyList<string> names,
         Func<IReadOnlyList<string>, long, IRequest> request,

@@ -7,21 +7,21 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Describes topics: page by page with eligible leaders where brokers have DescribeTopicPartitions (KIP-966),
-/// otherwise by Metadata.
+/// Describes topics with DescribeTopicPartitions (KIP-966), which is paginated and reports eligible leader
+/// replicas. Falls back to a Metadata request if the broker lacks that API.
 /// </summary>
 internal sealed class TopicDescriber(ClusterClient cluster)
 {
     private const short MetadataVersionMin = 4;
 
-    /// <summary>All topics there are, in ordinal order.</summary>
+    /// <summary>Lists all topics, sorted by name (ordinal).</summary>
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> List(long timeoutMs)
     {
         var request = new MetadataRequest { Topics = null, AllowAutoTopicCreation = false };
         return await ByMetadata(request, timeoutMs);
     }
 
-    /// <summary>These topics, in ordinal order; one that does not exist has an error.</summary>
+    /// <summary>Describes the topics, sorted by name (ordinal). A missing topic has an error code.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> Describe(
         IReadOnlyList<string> names, long timeoutMs)
     {
@@ -97,7 +97,7 @@ internal sealed class TopicDescriber(ClusterClient cluster)
         return sorted;
     }
 
-    /// <summary>A topic whose partitions do not fit into a page goes on in the next.</summary>
+    /// <summary>Appends a page, and merges a topic that continues from the previous page.</summary>
     private static void AddPage(DescribeTopicPartitionsResponse page, List<TopicDescription> described)
     {
         foreach (var topic in page.Topics)

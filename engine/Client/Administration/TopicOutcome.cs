@@ -2,5 +2,5 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What came of a change to one topic.</summary>
+/// <summary>The result of a change to one topic.</summary>
 public sealed record TopicOutcome(string Name, ErrorCode Error, string? Message);

@@ -4,18 +4,18 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Which broker to ask when any will do: the same as before while it answers, the next one when it does not,
-/// or when what it tells has been of no use for a while: it may be cut off from the others. Known brokers
-/// come first; when all of them have failed the bootstrap list has its turn (KIP-899).
+/// Chooses the broker for requests that any broker can serve. Stays with one broker until it fails or returns
+/// stale metadata for a while, which suggests that it is isolated from the cluster. Tries the known brokers
+/// first, then the bootstrap list (KIP-899).
 /// </summary>
 internal sealed class BrokerChoice
 {
-    private const long UselessMaxMs = 3_000;    // an election takes less, as a rule
+    private const long UselessMaxMs = 3_000;    // longer than a typical election
 
     private readonly MetadataCache _metadata;
     private readonly IReadOnlyList<NetworkAddress> _bootstrap;
     private readonly List<NetworkAddress> _candidates = [];
-    private NetworkAddress? _current;    // the one that answered last, or is tried now
+    private NetworkAddress? _current;    // responded last, or is being tried
     private int _failuresInARow;
     private Instant? _uselessSince;
 
@@ -39,10 +39,15 @@ internal sealed class BrokerChoice
 
     public void OnAnswered() => _failuresInARow = 0;
 
-    /// <summary>What the current one has told is news, or nothing was amiss.</summary>
+    /// <summary>
+    /// Called when the current broker returned newer metadata, or metadata without problems.
+    /// </summary>
     public void OnUseful() => _uselessSince = null;
 
-    /// <summary>What the current one has told is what was found to be wrong.</summary>
+    /// <summary>
+    /// Called when the current broker returned stale information. Switches brokers if that goes on for too
+    /// long.
+    /// </summary>
     public void OnUseless(Instant now)
     {
         _uselessSince ??= now;
@@ -53,8 +58,8 @@ internal sealed class BrokerChoice
     }
 
     /// <summary>
-    /// On to the next one, unless somebody else has found out before that this one fails. True when everybody
-    /// has failed once: time for a pause.
+    /// Switches to the next broker, unless another failed request has already done so. Returns true when all
+    /// candidates have failed in a row, so that the caller should back off.
     /// </summary>
     public bool OnFailed(NetworkAddress asked)
     {
@@ -72,7 +77,7 @@ internal sealed class BrokerChoice
         return true;
     }
 
-    /// <summary>Every address worth a try, once each.</summary>
+    /// <summary>Returns the known brokers, then the bootstrap addresses, without duplicates.</summary>
     public List<NetworkAddress> Candidates()
     {
         _candidates.Clear();

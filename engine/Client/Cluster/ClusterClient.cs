@@ -5,9 +5,9 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// A client's view of one cluster: finds the leaders of partitions, keeps a connection per broker and lane,
-/// and sends requests to a broker, to the controller or to anybody. Producers, consumers and admins share
-/// one, or have their own; but not two members of one group, as one's wish to join waits for the other's.
+/// The network and metadata layer of a client. Finds partition leaders, keeps one connection per broker and
+/// <see cref="ConnectionLane"/>, and sends requests. Producers, consumers and admins may share an instance.
+/// Two members of one group must not, because one's JoinGroup request would block the other's.
 /// </summary>
 public sealed class ClusterClient
 {
@@ -30,14 +30,12 @@ public sealed class ClusterClient
 
     public MetadataCache Metadata { get; } = new();
 
-    /// <summary>Why no broker could be reached for metadata the last time; null when one could.</summary>
+    /// <summary>Why the last connection for metadata failed; null if it did not.</summary>
     public CloseReason? LastFailure => _updater.LastFailure;
 
     public bool IsClosed { get; private set; }
 
-    /// <summary>
-    /// Waits until a broker has told which there are; at once when that is known. False at the deadline.
-    /// </summary>
+    /// <summary>Waits until the list of brokers is known. Returns false at the deadline.</summary>
     public async EngineTask<bool> FindBrokers(Instant deadline)
     {
         while (Metadata.UpdatedAt is null && await Refresh(deadline))
@@ -47,16 +45,16 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// The leader of a partition: at once when it is known, otherwise as soon as a broker tells it. At the
-    /// deadline it is the error that was in the way: of the partition, or of asking.
+    /// Returns the leader of a partition, refreshing metadata until it is known. At the deadline, returns the
+    /// last error of the partition or of the Metadata request.
     /// </summary>
     public EngineTask<LeaderLookup> FindLeader(TopicPartition partition, Instant deadline) =>
         FindLeader(partition, deadline, mayCreate: true);
 
     /// <inheritdoc cref="FindLeader(TopicPartition, Instant)"/>
-    /// <param name="partition">Which one.</param>
+    /// <param name="partition">The partition to look up.</param>
     /// <param name="deadline">The time limit.</param>
-    /// <param name="mayCreate">False for requests that are only about topics that exist.</param>
+    /// <param name="mayCreate">False if the lookup must not auto-create the topic.</param>
     internal async EngineTask<LeaderLookup> FindLeader(
         TopicPartition partition, Instant deadline, bool mayCreate)
     {
@@ -71,8 +69,8 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// The topic with its partitions; waits and fails as <see cref="FindLeader(TopicPartition, Instant)"/>
-    /// does.
+    /// Returns the metadata of a topic. Waits and fails like
+    /// <see cref="FindLeader(TopicPartition, Instant)"/>.
     /// </summary>
     public async EngineTask<TopicLookup> FindTopic(string topic, Instant deadline)
     {
@@ -88,7 +86,7 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// The leader as it is known now, without asking anybody; old metadata is renewed meanwhile.
+    /// Returns the cached leader without waiting. Starts a background refresh if the metadata is too old.
     /// </summary>
     public LeaderLookup KnownLeader(TopicPartition partition) => KnownLeader(partition, mayCreate: true);
 
@@ -103,37 +101,40 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// Has brokers asked for metadata, unless that is going on. Completes with true when there may be news,
-    /// with false at the deadline.
+    /// Starts a metadata refresh unless one is running. Completes with true when the attempt has ended, even
+    /// without success, and with false at the deadline.
     /// </summary>
     public EngineOp<bool> Refresh(Instant deadline) => _updater.Refresh(deadline);
 
     /// <summary>
-    /// A broker has named a node that is not, or no longer, what was looked for: another may know better.
+    /// Called when a broker has pointed the client to the wrong node. If that keeps happening, the client
+    /// queries another broker.
     /// </summary>
     internal void OnMisled() => _brokers.OnUseless(Shard.Now);
 
-    /// <summary>What is known of the topic has led to an error.</summary>
+    /// <summary>Invalidates the cached metadata of a topic after it has caused an error.</summary>
     public void MarkStale(string topic) => Metadata.MarkStale(topic);
 
     /// <summary>
-    /// A broker that refused has said who leads the partition (KIP-951). False when that is not news, or of
-    /// no use.
+    /// Applies the leader hint of an error response (KIP-951). Returns false if the hint is not newer than
+    /// the cache or cannot be used.
     /// </summary>
     internal bool TryLearnLeader(
         TopicPartition partition, NodeId leader, LeaderEpoch epoch, NetworkAddress? address) =>
         Metadata.TryLearnLeader(partition, leader, epoch, address);
 
-    /// <summary>Pauses between attempts at one thing; the use names the stream of the jitter.</summary>
+    /// <summary>
+    /// Creates the backoff for one retry loop. <paramref name="use"/> names the random stream for its jitter.
+    /// </summary>
     internal Backoff NewBackoff(string use) =>
         new(Shard.Random(use), Options.RetryBackoffMs, Options.RetryBackoffMaxMs);
 
-    /// <summary>Milliseconds that a request may take to be answered by the deadline; at least one.</summary>
+    /// <summary>Returns the milliseconds left until the deadline, at least 1.</summary>
     internal long LeftMs(Instant deadline) => long.Max(1, deadline.MsSince(Shard.Now));
 
     /// <summary>
-    /// Waits before something that failed is tried again. False when what came of it stands: all is well, the
-    /// same would fail again, or the time is up.
+    /// Backs off before a retry. Returns false at once if there is no retriable error, the client is closed,
+    /// or the backoff would pass the deadline.
     /// </summary>
     internal async EngineTask<bool> PauseToRetry(ErrorCode error, Backoff backoff, Instant deadline)
     {
@@ -147,14 +148,16 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// When the broker reads requests again that go out with those for the controller and for metadata; in
-    /// the past unless the broker throttles this client.
+    /// Returns when the broker stops throttling the <see cref="ConnectionLane.Prompt"/> connection. The time
+    /// is in the past if the client is not throttled.
     /// </summary>
     internal Instant ThrottledUntil(NodeId node) => Metadata.TryAddress(node, out var address)
         ? _pool.ThrottledUntil(address, ConnectionLane.Prompt)
         : default;
 
-    /// <summary>One request to one broker. A broker that is not known counts as unreachable.</summary>
+    /// <summary>
+    /// Sends a request to one broker, without retries. An unknown broker counts as unreachable.
+    /// </summary>
     public EngineOp<RequestOutcome<TResponse>> Send<TResponse>(
         NodeId node, IRequest request, RequestTerms terms, ConnectionLane lane = ConnectionLane.Prompt)
         where TResponse : class, IResponse<TResponse>
@@ -170,15 +173,15 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// A request to any broker. Goes from one to the next, and round again, until one has answered or the
-    /// time is up. A request that may have reached a broker goes to another only if it <paramref
-    /// name="isRepeatable"/>.
+    /// Sends a request to any broker, cycling through them until one responds or the timeout expires. A
+    /// request that may have reached a broker is sent again only if <paramref name="isRepeatable"/> is true.
     /// </summary>
-    /// <param name="request">What is asked.</param>
-    /// <param name="terms">With the time for all of it.</param>
-    /// <param name="isRepeatable">Whether it may be done twice.</param>
+    /// <param name="request">The request to send.</param>
+    /// <param name="terms">The request options. The timeout covers all attempts.</param>
+    /// <param name="isRepeatable">True if executing the request twice is harmless.</param>
     /// <param name="errorOf">
-    /// Reads from an answer what that broker could not do: if it is worth another try, that goes to another.
+    /// Extracts the error code from a response. After a retriable error the response is still returned, but
+    /// the next request goes to another broker.
     /// </param>
     public async EngineTask<RequestOutcome<TResponse>> SendToAny<TResponse>(
         IRequest request, RequestTerms terms, bool isRepeatable, Func<TResponse, ErrorCode>? errorOf = null)
@@ -211,7 +214,7 @@ public sealed class ClusterClient
                 _brokers.OnAnswered();
                 return outcome;
             }
-            // Why there is no connection says more than that the pause before the next attempt was too long.
+            // Keep an earlier connection error, which says more than a timeout during the reconnect backoff.
             failure = outcome.Status == RequestStatus.Closed || outcome.WasSent ? outcome : failure;
             if (_brokers.OnFailed(asked))
             {
@@ -225,8 +228,8 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// A request to the broker that takes those for the controller, or to any while it is not known: in a
-    /// KRaft cluster all pass them on.
+    /// Sends a request to the controller named in the metadata, or to any broker if that node is unknown or
+    /// unreachable. In a KRaft cluster every broker forwards such requests.
     /// </summary>
     public async EngineTask<RequestOutcome<TResponse>> SendToController<TResponse>(
         IRequest request, RequestTerms terms)
@@ -249,7 +252,7 @@ public sealed class ClusterClient
             request, terms with { TimeoutMs = deadline.MsSince(Shard.Now) }, isRepeatable: false);
     }
 
-    /// <summary>Closes all connections; whatever is asked of this client fails from now on.</summary>
+    /// <summary>Closes all connections. All pending and later requests fail.</summary>
     public void Close()
     {
         if (!IsClosed)
@@ -261,7 +264,8 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// False when the answer stands; otherwise waits for news, and is false when there will be none in time.
+    /// Waits for a metadata refresh after a retriable error. Returns false if the lookup result is final or
+    /// the deadline passes first.
     /// </summary>
     private async EngineTask<bool> ShouldLookAgain(ErrorCode error, Instant deadline)
     {
@@ -273,7 +277,8 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// Not knowing a leader because no broker could be asked is another error than there being none.
+    /// Prefers the error of the last Metadata request, so that an unreachable cluster is not reported as a
+    /// missing leader.
     /// </summary>
     private ErrorCode Explain(ErrorCode error) =>
         error.IsRetriable() && _updater.LastError != ErrorCode.None ? _updater.LastError : error;

@@ -4,26 +4,31 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// How a client finds its way in a cluster. Times are in milliseconds; the defaults are those of Kafka's
-/// clients.
+/// The settings for bootstrapping, metadata and retries. Times are in milliseconds. The defaults are those of
+/// Kafka's clients.
 /// </summary>
 public sealed record ClusterOptions
 {
-    /// <summary>Brokers to ask first, and again when all others are gone (KIP-899); at least one.</summary>
+    /// <summary>
+    /// The brokers to contact first, and again when all known brokers fail (KIP-899). Must not be empty.
+    /// </summary>
     public required IReadOnlyList<NetworkAddress> Bootstrap { get; init; }
 
     public ConnectionOptions Connections { get; init; } = new();
 
-    /// <summary>Time for one request, from asking to the answer.</summary>
+    /// <summary>The timeout of one request, from the call to the response.</summary>
     public long RequestTimeoutMs { get; init; } = 30_000;
 
-    /// <summary>Time for one question for metadata; the next broker is asked then.</summary>
+    /// <summary>The timeout of one Metadata request, after which the next broker is tried.</summary>
     public long MetadataTimeoutMs { get; init; } = 10_000;
 
-    /// <summary>Pause before something that failed is tried again; it doubles with each failure...</summary>
+    /// <summary>
+    /// The initial backoff before a retry, which doubles with each failure. Also the minimum pause after a
+    /// successful metadata refresh.
+    /// </summary>
     public long RetryBackoffMs { get; init; } = 100;
 
-    /// <summary>...up to this. Metadata is not asked for more often than the first pause either.</summary>
+    /// <summary>The maximum backoff before a retry.</summary>
     public long RetryBackoffMaxMs { get; init; } = 1_000;
 
     /// <summary>Metadata older than this is refreshed when it is next used.</summary>

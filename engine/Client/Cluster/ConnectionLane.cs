@@ -1,19 +1,19 @@
 namespace Testbed.Client;
 
 /// <summary>
-/// Which of a broker's connections a request takes. A broker answers in order, so a request that may wait
-/// there would hold up all others.
+/// Selects one of the separate connections to a broker. A broker responds in request order, so a request that
+/// waits there would block all later requests on the same connection.
 /// </summary>
 public enum ConnectionLane
 {
-    /// <summary>Requests that are answered as soon as they are served.</summary>
+    /// <summary>For ordinary requests, which the broker answers as soon as it has handled them.</summary>
     Prompt,
 
-    /// <summary>Requests that wait at the broker for something to happen.</summary>
+    /// <summary>For requests that wait at the broker for an event, such as Fetch.</summary>
     LongPoll,
 
     /// <summary>
-    /// Requests that wait for other members of a group, for minutes maybe: fetches go on meanwhile.
+    /// For JoinGroup and SyncGroup, which may wait minutes for other members and must not block fetches.
     /// </summary>
     Membership,
 }

@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>The connections of one client: one per address and lane, made when first asked for.</summary>
+/// <summary>
+/// The connections of one client: one per address and <see cref="ConnectionLane"/>, created on first use.
+/// </summary>
 internal sealed class ConnectionPool(IShard shard, ConnectionOptions options)
 {
     private readonly Dictionary<(NetworkAddress, ConnectionLane), BrokerConnection> _byAddress = [];
@@ -20,15 +22,11 @@ internal sealed class ConnectionPool(IShard shard, ConnectionOptions options)
         return connection;
     }
 
-    /// <summary>
-    /// When the broker reads requests from this connection again; in the past when it does so now.
-    /// </summary>
+    /// <summary>Returns when throttling of the connection ends; in the past if it is not throttled.</summary>
     public Instant ThrottledUntil(NetworkAddress address, ConnectionLane lane) =>
         _byAddress.TryGetValue((address, lane), out var connection) ? connection.ThrottledUntil : default;
 
-    /// <summary>
-    /// Closes connections to addresses that nobody names any more, once nothing is asked of them.
-    /// </summary>
+    /// <summary>Closes the connections without pending requests whose address is not in the list.</summary>
     public void CloseUnusedExcept(List<NetworkAddress> named)
     {
         for (var i = _all.Count - 1; i >= 0; i--)

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The cluster as brokers have described it: brokers, and the topics that this client uses. Questions are
-/// numbered: a topic marked stale stays so until the answer to a question that was asked after the mark.
+/// Caches the brokers of the cluster and the topics that this client uses. Metadata requests are numbered, so
+/// that a topic marked stale becomes fresh only through a request that was created afterwards.
 /// </summary>
 public sealed class MetadataCache
 {
@@ -19,13 +19,13 @@ public sealed class MetadataCache
     private readonly TopicUses _uses = new();
     private long _questionsAsked;
 
-    /// <summary>Empty until a broker has told it.</summary>
+    /// <summary>The cluster id; empty until a broker has reported it.</summary>
     public string ClusterId { get; private set; } = "";
 
-    /// <summary>The broker that takes requests for the controller; none until known.</summary>
+    /// <summary>The broker that accepts controller requests; None until known.</summary>
     public NodeId Controller { get; private set; } = NodeId.None;
 
-    /// <summary>When the last answer came; null before the first.</summary>
+    /// <summary>When the last Metadata response arrived; null before the first.</summary>
     public Instant? UpdatedAt { get; private set; }
 
     /// <summary>Addresses of the brokers by node id.</summary>
@@ -34,13 +34,13 @@ public sealed class MetadataCache
     public bool TryAddress(NodeId node, out NetworkAddress address) =>
         _brokers.TryGetValue(node.Value, out address);
 
-    /// <summary>The topic as it was described last, stale or not.</summary>
+    /// <summary>Gets the cached topic, even if it is stale.</summary>
     public bool TryTopic(string name, [NotNullWhen(true)] out TopicMetadata? topic) =>
         _topics.TryGetValue(name, out topic);
 
     /// <summary>
-    /// The topic as it is known now. LEADER_NOT_AVAILABLE without a topic stands for "ask again": nothing is
-    /// known, or what is known is stale.
+    /// Returns the cached topic. If it is not cached or is stale, returns LEADER_NOT_AVAILABLE without a
+    /// topic, and the caller should refresh.
     /// </summary>
     public TopicLookup TopicOf(string name)
     {
@@ -50,7 +50,7 @@ public sealed class MetadataCache
             : new TopicLookup(ErrorCode.LeaderNotAvailable, null);
     }
 
-    /// <summary>The leader as it is known now; errors as those of <see cref="TopicOf"/>.</summary>
+    /// <summary>Returns the cached leader. Reports errors like <see cref="TopicOf"/>.</summary>
     public LeaderLookup LeaderOf(TopicPartition partition)
     {
         var topic = TopicOf(partition.Topic);
@@ -68,7 +68,7 @@ public sealed class MetadataCache
     }
 
     /// <summary>
-    /// What is known of the topic led to an error: it counts no more until brokers are asked again.
+    /// Invalidates the cached topic until the next refresh, because it has caused an error.
     /// </summary>
     internal void MarkStale(string topic)
     {
@@ -79,28 +79,30 @@ public sealed class MetadataCache
     }
 
     /// <summary>
-    /// The topic is used now, and so is part of all questions for a while. It may be created on demand if it
-    /// turns out to be missing, unless <paramref name="mayCreate"/> is false.
+    /// Records a use of the topic, so that Metadata requests include it until it becomes idle. A missing
+    /// topic may be auto-created if <paramref name="mayCreate"/> is true.
     /// </summary>
     internal void Want(string topic, Instant now, bool mayCreate = true) =>
         _uses.Add(topic, now, mayCreate && !TopicOf(topic).IsFound);
 
-    /// <summary>Topics that were last used before are forgotten.</summary>
+    /// <summary>Removes the topics last used before <paramref name="usedBefore"/>.</summary>
     internal void DropIdle(Instant usedBefore) =>
         _uses.DropIdle(usedBefore).ForEach(topic => _topics.Remove(topic));
 
-    /// <summary>The topics in use.</summary>
+    /// <summary>The number of topics in use.</summary>
     internal int UsedCount => _uses.Topics.Count;
 
-    /// <summary>The topics that are in use and known to be missing: brokers may create them.</summary>
+    /// <summary>Returns the topics that are known to be missing and may be auto-created.</summary>
     internal List<string> MissingTopics() => _uses.Missed().FindAll(
         topic => _topics.GetValueOrDefault(topic)?.Error == ErrorCode.UnknownTopicOrPartition);
 
-    /// <summary>A question for the other topics in use, which creates none.</summary>
+    /// <summary>
+    /// Builds a request without auto-creation for the topics in use, other than <paramref name="except"/>.
+    /// </summary>
     internal MetadataRequest NewQuestion(List<string> except, out long number) =>
         NewQuestion([.. _uses.Topics.Where(topic => !except.Contains(topic))], mayCreate: false, out number);
 
-    /// <summary>A question that has brokers create these topics.</summary>
+    /// <summary>Builds a request that lets the broker auto-create these topics.</summary>
     internal MetadataRequest NewCreation(List<string> missing, out long number)
     {
         missing.ForEach(_uses.OnFound);
@@ -108,7 +110,8 @@ public sealed class MetadataCache
     }
 
     /// <summary>
-    /// False when the answer was of no use: a topic is as it was when that led to an error, or has one.
+    /// Updates the cache from a response. Returns false if the response did not help: a stale topic is
+    /// unchanged, or a topic has an error or lacks a leader.
     /// </summary>
     internal bool Apply(MetadataResponse answer, long number, Instant now)
     {
@@ -139,7 +142,7 @@ public sealed class MetadataCache
         return isUseful;
     }
 
-    /// <summary>The brokers known are not to be trusted any more (REBOOTSTRAP_REQUIRED).</summary>
+    /// <summary>Drops the known brokers after REBOOTSTRAP_REQUIRED.</summary>
     internal void ForgetBrokers() => _brokers.Clear();
 
     private MetadataRequest NewQuestion(List<string> topics, bool mayCreate, out long number)
@@ -154,8 +157,8 @@ public sealed class MetadataCache
     }
 
     /// <summary>
-    /// A broker that no longer leads a partition has said who does (KIP-951). False when that is not news, or
-    /// cannot be used.
+    /// Applies the leader hint from a former leader's response (KIP-951). Returns false if the hint is not
+    /// newer than the cache, or the partition or the leader's address is unknown.
     /// </summary>
     internal bool TryLearnLeader(
         TopicPartition partition, NodeId leader, LeaderEpoch epoch, NetworkAddress? address)

@@ -6,12 +6,12 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Asks brokers for metadata, one question at a time and not too often, and wakes whoever waits for news
-/// after each attempt, whatever came of it.
+/// Sends Metadata requests, one at a time and rate limited. Wakes all waiting callers after each attempt,
+/// whether it succeeded or not.
 /// </summary>
 internal sealed class MetadataUpdater
 {
-    private const short VersionMin = 4;    // the first that can forbid the creation of topics
+    private const short VersionMin = 4;    // first with AllowAutoTopicCreation
 
     private readonly IShard _shard;
     private readonly ClusterOptions _options;
@@ -37,15 +37,15 @@ internal sealed class MetadataUpdater
         _waits = new WaitList(shard);
     }
 
-    /// <summary>What came of the last attempt; None before the first.</summary>
+    /// <summary>The error of the last attempt; None after a success and before the first attempt.</summary>
     public ErrorCode LastError { get; private set; }
 
-    /// <summary>Why there was no connection the last time that one was tried; null when there was.</summary>
+    /// <summary>Why the last connection failed; null if it did not.</summary>
     public CloseReason? LastFailure { get; private set; }
 
     /// <summary>
-    /// Completes with true once an attempt has ended, with false at the deadline. Either way the cache says
-    /// what is known.
+    /// Starts a refresh unless one is running. Completes with true when an attempt has ended, and with false
+    /// at the deadline. The caller then reads the cache.
     /// </summary>
     public EngineOp<bool> Refresh(Instant deadline)
     {
@@ -58,7 +58,7 @@ internal sealed class MetadataUpdater
         return wait;
     }
 
-    /// <summary>Wakes all who wait; nothing is asked any more.</summary>
+    /// <summary>Wakes all waiting callers and sends no more requests.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -66,8 +66,8 @@ internal sealed class MetadataUpdater
     }
 
     /// <summary>
-    /// Topics that are known to be missing are requested apart, because that request may create all its
-    /// topics, and one of the others may have been deleted.
+    /// Runs one refresh. Topics known to be missing get a separate request, because auto-creation applies to
+    /// all topics of a request and would recreate a deleted topic.
     /// </summary>
     private async EngineTask AskOnce()
     {

@@ -3,6 +3,6 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Who leads a partition, as far as this client knows. The topic id is zero where brokers tell none.
+/// The leader of a partition, as cached by this client. The topic id is zero if the broker reports none.
 /// </summary>
 public readonly record struct PartitionLeader(NodeId Node, LeaderEpoch Epoch, Uuid TopicId);

@@ -5,7 +5,7 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// One partition as a broker described it last. The leader is <see cref="NodeId.None"/> while there is none.
+/// The cached metadata of one partition. The leader is <see cref="NodeId.None"/> while there is none.
 /// </summary>
 public sealed record PartitionMetadata(
     int Index,

@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What is known of a topic, or why nothing is.</summary>
+/// <summary>The metadata of a topic, or the error of looking it up.</summary>
 public readonly record struct TopicLookup(ErrorCode Error, TopicMetadata? Topic)
 {
     [MemberNotNullWhen(true, nameof(Topic))]

@@ -6,9 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>
-/// One topic as brokers described it; partitions are in order of their index, which starts at 0.
-/// </summary>
+/// <summary>The cached metadata of one topic. Its partitions are sorted by index, from 0.</summary>
 public sealed class TopicMetadata
 {
     private const long NotStale = -1;
@@ -16,7 +14,8 @@ public sealed class TopicMetadata
     private readonly SortedDictionary<int, PartitionMetadata> _partitions = [];
 
     /// <summary>
-    /// Takes what the answer to a numbered question says, and what of the topic's past still counts.
+    /// Merges a Metadata response with the previous cache entry. <paramref name="question"/> is the sequence
+    /// number of the request.
     /// </summary>
     internal TopicMetadata(string name, MetadataResponseTopic topic, TopicMetadata? before, long question)
     {
@@ -29,14 +28,15 @@ public sealed class TopicMetadata
         }
         if (before is not null && PartitionCount == 0 && Error.IsRetriable())
         {
-            (Id, _partitions) = (before.Id, before._partitions);    // records still have their places
+            // Keep the known partitions, so that the producer can still choose partitions for records.
+            (Id, _partitions) = (before.Id, before._partitions);
         }
         StaleSince = before is not null && before.StaleSince >= question ? before.StaleSince : NotStale;
     }
 
     public string Name { get; }
 
-    /// <summary>Zero where brokers tell none.</summary>
+    /// <summary>The topic id; zero if the broker reports none.</summary>
     public Uuid Id { get; }
 
     public ErrorCode Error { get; }
@@ -51,14 +51,15 @@ public sealed class TopicMetadata
     public bool IsStale => StaleSince != NotStale;
 
     /// <summary>
-    /// Answers to questions up to this number do not make it fresh again; -1 while it is fresh.
+    /// The number of the last Metadata request before the topic was marked stale. Only the response to a
+    /// later request makes it fresh. -1 while the topic is fresh.
     /// </summary>
     private long StaleSince { get; set; }
 
     public bool TryPartition(int index, out PartitionMetadata partition) =>
         _partitions.TryGetValue(index, out partition!);
 
-    /// <summary>Another topic, more partitions, or a leader that was elected later.</summary>
+    /// <summary>True if the topic id or partition count differs, or a leader epoch is higher.</summary>
     internal bool IsNewerThan(TopicMetadata before) =>
         Id != before.Id
         || PartitionCount != before.PartitionCount
@@ -70,7 +71,8 @@ public sealed class TopicMetadata
     internal void Put(PartitionMetadata partition) => _partitions[partition.Index] = partition;
 
     /// <summary>
-    /// Brokers differ in what they know: of one topic, an older leader epoch never replaces a newer one.
+    /// Returns the entry with the higher leader epoch, because a lagging broker may report an old leader.
+    /// Epochs are compared only if the topic id is unchanged.
     /// </summary>
     private PartitionMetadata Newer(PartitionMetadata told, TopicMetadata? before)
     {

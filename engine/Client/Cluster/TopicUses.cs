@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// The topics that this client uses, which are the topics that it requests metadata of. A topic that was not
-/// used for a while is dropped (metadata.max.idle.ms).
+/// Tracks the topics that this client uses and therefore includes in Metadata requests. An idle topic is
+/// dropped after metadata.max.idle.ms.
 /// </summary>
 /// <remarks>
-/// A metadata request for a topic that was deleted would create it again where brokers create topics on
-/// demand. A topic is therefore created only if the client used it while it was known to be missing.
+/// With auto-creation enabled, a Metadata request would recreate a deleted topic. A topic is therefore
+/// created only if the client used it while it was missing from the cache.
 /// </remarks>
 internal sealed class TopicUses
 {
@@ -21,14 +21,14 @@ internal sealed class TopicUses
 
     /// <param name="topic">The topic that is used now.</param>
     /// <param name="now">The time of the use.</param>
-    /// <param name="mayCreate">The topic is missing, and this use wants it to exist.</param>
+    /// <param name="mayCreate">True if the topic is missing and this use may auto-create it.</param>
     public void Add(string topic, Instant now, bool mayCreate)
     {
         var wasMissed = _uses.TryGetValue(topic, out var before) && before.MayCreate;
         _uses[topic] = (now, mayCreate || wasMissed);
     }
 
-    /// <summary>The topic exists, or its creation has been requested.</summary>
+    /// <summary>Cancels auto-creation, because the topic exists or its creation has been requested.</summary>
     public void OnFound(string topic)
     {
         if (_uses.TryGetValue(topic, out var use))
@@ -37,7 +37,7 @@ internal sealed class TopicUses
         }
     }
 
-    /// <summary>Drops the topics that were last used before, and returns their names.</summary>
+    /// <summary>Drops the topics last used before the given time, and returns their names.</summary>
     public List<string> DropIdle(Instant usedBefore)
     {
         var idle = new List<string>();
@@ -52,7 +52,7 @@ internal sealed class TopicUses
         return idle;
     }
 
-    /// <summary>The topics to be created on demand.</summary>
+    /// <summary>Returns the topics that may be auto-created.</summary>
     public List<string> Missed()
     {
         var missed = new List<string>();

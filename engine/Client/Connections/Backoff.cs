@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Pauses between attempts that grow as those of <see cref="DoublingPause"/>, and are a fifth longer or
-/// shorter by chance, so that clients that failed together do not come back together (KIP-580).
+/// Exponential backoff (<see cref="DoublingPause"/>) with 20% jitter, so that clients that failed together do
+/// not retry together (KIP-580).
 /// </summary>
 internal sealed class Backoff(Prng random, long firstMs, long largestMs)
 {

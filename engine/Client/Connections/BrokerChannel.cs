@@ -7,15 +7,15 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// One open connection to a broker: writes requests, and gives each answer to the oldest request, as answers
-/// come in the order of requests. An answer that cannot be read, or that is another's, ends the channel.
+/// One open connection to a broker. Writes requests and matches each response to the oldest request in
+/// flight. A malformed response or a wrong correlation id closes the channel.
 /// </summary>
 /// <remarks>
 /// <code>
-///   state   entered by                                    requests  answers  left by
-///   open    opening                                       written   read     Close, the peer, wrong bytes
-///   ended   Close, wrong bytes (OnClosed is still to come) none      ignored  OnClosed
-///   closed  OnClosed                                      none      none     -
+///   state   entered by                              requests  responses  left by
+///   open    opening                                 written   read       Close, the peer, bad response
+///   ended   Close, bad response (OnClosed follows)  none      ignored    OnClosed
+///   closed  OnClosed                                none      none       -
 /// </code>
 /// </remarks>
 internal sealed class BrokerChannel : IConnectionSink
@@ -23,7 +23,7 @@ internal sealed class BrokerChannel : IConnectionSink
     private readonly IConnection _connection;
     private readonly IChannelOwner _owner;
     private readonly ConnectionOptions _options;
-    private readonly Queue<PendingRequest> _inFlight = new();    // sent and not answered, oldest first
+    private readonly Queue<PendingRequest> _inFlight = new();
     private readonly FrameAssembler _assembler;
     private readonly WireWriter _writer;
     private int _nextCorrelationId;
@@ -58,10 +58,10 @@ internal sealed class BrokerChannel : IConnectionSink
         }
     }
 
-    /// <summary>Takes the oldest request that has no answer; false when there is none.</summary>
+    /// <summary>Removes the oldest request in flight. Returns false if there is none.</summary>
     public bool TryTakeUnanswered(out PendingRequest request) => _inFlight.TryDequeue(out request!);
 
-    /// <summary>Ends the channel now; its owner hears of it within this call.</summary>
+    /// <summary>Closes the channel and notifies the owner before returning.</summary>
     public void Close(CloseReason reason)
     {
         if (!_isEnded)
@@ -122,8 +122,8 @@ internal sealed class BrokerChannel : IConnectionSink
     }
 
     /// <summary>
-    /// The answer is copied out of the shared buffer: whoever gets it may keep its byte fields. A request
-    /// that has been given up meanwhile has ended the channel with it.
+    /// Completes the oldest request. Copies the response out of the pooled buffer, so that the caller may
+    /// keep its byte fields. The request cannot have timed out, because a timeout closes the channel.
     /// </summary>
     private void TakeAnswer(Frame frame)
     {

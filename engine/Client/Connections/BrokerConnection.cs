@@ -6,33 +6,33 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The way to one broker: opens a connection when there is something to send, learns the broker's versions,
-/// sends requests in order, several at a time, and connects again after a loss. All failures are values.
+/// A reconnecting connection to one broker. Connects on demand, negotiates API versions, and pipelines
+/// requests in order. Failures are returned as outcomes, never thrown.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   state        requests  left by
-///   idle         wait      a request, once the pause after a failure is over -> connecting
-///   connecting   wait      opened -> asking; failed -> idle
-///   asking       wait      versions known -> ready; ended, refused or too late -> idle
-///   ready        are sent  ended -> idle; while the broker throttles this client, requests wait
+///   idle         wait      a request, after the reconnect backoff -> connecting
+///   connecting   wait      opened -> negotiating; failed -> idle
+///   negotiating  wait      ApiVersions response -> ready; disconnect, error or timeout -> idle
+///   ready        are sent  disconnect -> idle; while the broker throttles this client, requests wait
 ///   closed       fail      -
 /// </code>
-/// Whenever it falls back to idle, everything asked of it fails, sent or not: nothing is sent behind a
-/// request that was lost before it, so order is never turned round.
+/// On every return to idle, all pending requests fail, whether sent or not. Otherwise a later request could
+/// overtake a lost one.
 /// </remarks>
 public sealed class BrokerConnection :
     IConnectionHost, IChannelOwner, IVersionsListener, IDeadlineSink<PendingRequest>, IWork
 {
     private readonly IShard _shard;
     private readonly ConnectionOptions _options;
-    private readonly Queue<PendingRequest> _waiting = new();    // in order; may hold some timed out
+    private readonly Queue<PendingRequest> _waiting = new();    // unsent; may include timed-out ones
     private readonly DeadlineQueue<PendingRequest> _deadlines;
     private readonly Backoff _backoff;
     private State _state = State.Idle;
-    private long _attempt;            // token of the newest attempt to connect
-    private BrokerChannel? _channel;  // while asking or ready
-    private Instant _mayConnectAt;    // not before, after a failure
+    private long _attempt;            // token of the latest connect attempt
+    private BrokerChannel? _channel;  // set while negotiating or ready
+    private Instant _mayConnectAt;    // end of the reconnect backoff
     private Instant _usedAt;          // when a request was last sent or answered
     private TimerId _wakeTimer;
     private Instant _wakeAt = Instant.Never;    // Never: the timer is not armed
@@ -51,33 +51,31 @@ public sealed class BrokerConnection :
     {
         Idle,
         Connecting,
-        Asking,
+        Negotiating,
         Ready,
         Closed,
     }
 
     public NetworkAddress Address { get; }
 
-    /// <summary>
-    /// What the broker serves; null until it has said so on the connection that is open now.
-    /// </summary>
+    /// <summary>The broker's API versions; null until negotiated on the current connection.</summary>
     public BrokerVersions? Versions { get; private set; }
 
-    /// <summary>Why the last attempt or connection failed; null while all is well.</summary>
+    /// <summary>Why the last connection or connect attempt failed; null once a request succeeds.</summary>
     public CloseReason? LastFailure { get; private set; }
 
     /// <summary>
-    /// The broker reads no requests from this connection before, because the client exceeds a quota. In the
-    /// past when the client is not throttled.
+    /// The broker reads no requests from this connection until this time, because the client exceeded a
+    /// quota. In the past if the client is not throttled.
     /// </summary>
     public Instant ThrottledUntil { get; private set; }
 
-    /// <summary>True when nothing is asked of it.</summary>
+    /// <summary>True if no request is pending.</summary>
     public bool IsUnused => _deadlines.Count == 0;
 
     /// <summary>
-    /// Sends a request in the newest version that both sides have. Completes with the answer or a failure, by
-    /// the deadline at the latest.
+    /// Sends a request in the highest version that both sides support. Completes with the response or a
+    /// failure, at the latest when the timeout expires.
     /// </summary>
     public EngineOp<RequestOutcome<TResponse>> Send<TResponse>(IRequest request, RequestTerms terms)
         where TResponse : class, IResponse<TResponse>
@@ -103,7 +101,7 @@ public sealed class BrokerConnection :
         return call.Done;
     }
 
-    /// <summary>Ends the connection for good; what was asked of it fails with the reason Local.</summary>
+    /// <summary>Closes the connection permanently. Pending requests fail with the reason Local.</summary>
     public void Close()
     {
         if (_state == State.Closed)
@@ -126,7 +124,7 @@ public sealed class BrokerConnection :
             return channel;
         }
         _channel = channel;
-        _state = State.Asking;
+        _state = State.Negotiating;
         AskVersions(ApiCatalogue.Of(ApiKey.ApiVersions).HighestStableVersion);
         return channel;
     }
@@ -186,8 +184,8 @@ public sealed class BrokerConnection :
     }
 
     /// <summary>
-    /// A request that was sent is not given up alone: its answer would hold up those behind it anyway, and a
-    /// peer that does not answer is best left.
+    /// Fails a timed-out request. If it was sent, also closes the connection, because the broker is
+    /// unresponsive and the missing response would block all later ones.
     /// </summary>
     void IDeadlineSink<PendingRequest>.OnDeadline(PendingRequest row)
     {
@@ -199,7 +197,7 @@ public sealed class BrokerConnection :
         }
     }
 
-    /// <summary>The pause after a failure, or the throttle time, is over.</summary>
+    /// <summary>Runs when the reconnect backoff or the throttle time has passed.</summary>
     void IWork.Run(long token)
     {
         _wakeAt = Instant.Never;
@@ -295,7 +293,8 @@ public sealed class BrokerConnection :
     }
 
     /// <summary>
-    /// The broker does not read requests that are already on their way before the throttle time is over.
+    /// Records the throttle time. Extends the deadlines of the requests in flight that allow it, because the
+    /// broker does not read them during that time.
     /// </summary>
     private void OnThrottled(Instant until)
     {
@@ -333,7 +332,7 @@ public sealed class BrokerConnection :
         _channel!.Send(question, version);
     }
 
-    /// <summary>The connection or the attempt is over: so is everything asked of it, oldest first.</summary>
+    /// <summary>Returns to the idle state and fails all pending requests, oldest first.</summary>
     private void FallBack(CloseReason reason)
     {
         var channel = _channel;

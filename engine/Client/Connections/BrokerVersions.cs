@@ -5,10 +5,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>The versions of each API that one broker says it serves.</summary>
+/// <summary>The version range of each API that one broker supports.</summary>
 public sealed class BrokerVersions
 {
-    private const short FirstWithMuting = 2;    // of ApiVersions; Kafka 2.0
+    private const short FirstWithMuting = 2;    // the ApiVersions version of Kafka 2.0
 
     private readonly Dictionary<short, (short Lowest, short Highest)> _ranges = [];
 
@@ -28,8 +28,8 @@ public sealed class BrokerVersions
         _ranges.TryGetValue((short)ApiKey.ApiVersions, out var theirs) && theirs.Highest >= FirstWithMuting;
 
     /// <summary>
-    /// The newest version of the API that the broker serves, that we have and that is at most
-    /// <paramref name="highest"/>. False when there is none.
+    /// Picks the highest version of the API that both sides support, up to <paramref name="highest"/>.
+    /// Returns false if there is none.
     /// </summary>
     public bool TryPick(ApiKey key, short highest, out short version)
     {

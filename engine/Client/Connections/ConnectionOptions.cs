@@ -3,27 +3,28 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// How connections to brokers behave. Times are in milliseconds; the defaults are those of Kafka's clients.
+/// The settings of broker connections. Times are in milliseconds. The defaults are those of Kafka's clients.
 /// </summary>
 public sealed record ConnectionOptions
 {
-    /// <summary>Kafka's client.id: how quotas and logs name this client.</summary>
+    /// <summary>client.id: identifies this client in quotas and logs.</summary>
     public string ClientId { get; init; } = "testbed";
 
     /// <summary>
-    /// Name and version that brokers count their clients by (KIP-511): letters, digits, '-' and '.'.
+    /// The software name reported to brokers (KIP-511). Name and version may contain letters, digits, '-' and
+    /// '.'.
     /// </summary>
     public string SoftwareName { get; init; } = "testbed";
 
     public string SoftwareVersion { get; init; } = "0.1";
 
-    /// <summary>Time for opening a connection, and again for learning the broker's versions.</summary>
+    /// <summary>The timeout for connecting, and separately for the ApiVersions request.</summary>
     public long SetupTimeoutMs { get; init; } = 10_000;
 
-    /// <summary>Pause before the second attempt to connect; it doubles with each that fails...</summary>
+    /// <summary>The initial backoff before reconnecting. It doubles with each failure.</summary>
     public long ReconnectBackoffMs { get; init; } = 50;
 
-    /// <summary>...up to this.</summary>
+    /// <summary>The maximum backoff before reconnecting.</summary>
     public long ReconnectBackoffMaxMs { get; init; } = 1_000;
 
     /// <summary>
@@ -32,18 +33,18 @@ public sealed record ConnectionOptions
     /// </summary>
     public long IdleMaxMs { get; init; } = 540_000;
 
-    /// <summary>Requests sent and not answered; more wait here, in order.</summary>
+    /// <summary>The maximum number of requests in flight. Further requests are queued in order.</summary>
     public int InFlightMax { get; init; } = 32;
 
-    /// <summary>Requests that may wait to be sent; more are refused.</summary>
+    /// <summary>The maximum number of queued requests. Further requests fail with QueueFull.</summary>
     public int WaitingMax { get; init; } = 1_024;
 
-    /// <summary>Bytes that may wait in the connection before more requests are written.</summary>
+    /// <summary>No further requests are written while the connection has this many unsent bytes.</summary>
     public long UnsentBytesMax { get; init; } = Limits.UnsentMaxBytes;
 
     /// <summary>
-    /// The longest response that is read. A fetched batch may be as large as the largest request, and other
-    /// batches may come with it.
+    /// The maximum size of a response. It exceeds the request limit, because a Fetch response may contain a
+    /// batch of that size plus other batches.
     /// </summary>
     public int AnswerBytesMax { get; init; } = 2 * Limits.RequestMaxBytes;
 }

@@ -2,18 +2,18 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>Hears what happens to a <see cref="BrokerChannel"/>.</summary>
+/// <summary>Receives the events of a <see cref="BrokerChannel"/>.</summary>
 internal interface IChannelOwner
 {
-    /// <summary>A request was answered; there may be room for another.</summary>
+    /// <summary>Called after a response has arrived. The channel may now accept another request.</summary>
     void OnAnswered(PendingRequest request);
 
-    /// <summary>Bytes have left; there may be room for another request.</summary>
+    /// <summary>Called when the send queue has emptied. The channel may now accept another request.</summary>
     void OnDrained();
 
     /// <summary>
-    /// The channel is over and will not be used again. The requests it had not answered, oldest first, are
-    /// still to be failed. Called once.
+    /// Called once, when the channel has closed. The owner must fail the requests still in flight, oldest
+    /// first.
     /// </summary>
     void OnEnded(BrokerChannel channel, CloseReason reason);
 }

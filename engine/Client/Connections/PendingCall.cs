@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>A request whose caller waits for the answer.</summary>
+/// <summary>A pending request whose caller awaits the typed response.</summary>
 internal sealed class PendingCall<TResponse>(IShard shard, IRequest request, RequestTerms terms)
     : PendingRequest(request, terms)
     where TResponse : class, IResponse<TResponse>

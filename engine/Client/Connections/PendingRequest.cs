@@ -4,8 +4,7 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// One request on its way: waiting for the connection, or sent and waiting for its answer. It ends exactly
-/// once, with an answer or a failure.
+/// A request that is queued or in flight. It completes exactly once, with a response or a failure.
 /// </summary>
 internal abstract class PendingRequest(IRequest request, RequestTerms terms)
 {
@@ -15,7 +14,7 @@ internal abstract class PendingRequest(IRequest request, RequestTerms terms)
 
     public RequestTerms Terms => terms;
 
-    /// <summary>Its row among the connection's deadlines.</summary>
+    /// <summary>The request's entry in the connection's deadline queue.</summary>
     public HeapHandle Deadline { get; set; }
 
     public Instant DeadlineAt { get; set; }
@@ -23,7 +22,7 @@ internal abstract class PendingRequest(IRequest request, RequestTerms terms)
     /// <summary>Throttle time of the response in milliseconds; 0 before the response has been read.</summary>
     public abstract int ThrottleTimeMs { get; }
 
-    /// <summary>The version it was sent in.</summary>
+    /// <summary>The API version in which the request was sent, or <see cref="NotSent"/>.</summary>
     public short Version { get; set; } = NotSent;
 
     public int CorrelationId { get; set; }
@@ -33,11 +32,14 @@ internal abstract class PendingRequest(IRequest request, RequestTerms terms)
     public bool IsDone { get; private set; }
 
     /// <summary>
-    /// Reads the answer's body and is not done yet. Throws <see cref="MalformedMessageException"/>.
+    /// Parses the response body without completing the request. Throws
+    /// <see cref="MalformedMessageException"/> on bad input.
     /// </summary>
     public abstract void Read(ref WireReader reader);
 
-    /// <summary>Its answer has been read, or it has left and wants none.</summary>
+    /// <summary>
+    /// Completes the request after its response was parsed, or after sending if it expects no response.
+    /// </summary>
     public void Finish()
     {
         Invariant.Assert(!IsDone);

@@ -5,12 +5,11 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// What came of a request. The response is there when it was answered, and null even then when the request
-/// wants no answer (acks=0). Its byte fields stay as they are for as long as anybody holds them.
+/// The result of a request. The byte fields of the response are not pooled, so callers may keep them.
 /// </summary>
-/// <param name="Status">What happened.</param>
-/// <param name="Response">The answer.</param>
-/// <param name="Version">The version it was sent in; -1 when it was not sent.</param>
+/// <param name="Status">Whether the request got a response, or how it failed.</param>
+/// <param name="Response">The response; null after a failure and if none is expected (acks=0).</param>
+/// <param name="Version">The API version of the request; -1 if it was not sent.</param>
 /// <param name="Reason">Why the connection ended, when the status is Closed.</param>
 public readonly record struct RequestOutcome<TResponse>(
     RequestStatus Status, TResponse? Response, short Version, CloseReason Reason)
@@ -20,24 +19,20 @@ public readonly record struct RequestOutcome<TResponse>(
 
     public bool IsAnswered => Status == RequestStatus.Answered;
 
-    /// <summary>The broker could not be reached, or did not answer. Another may.</summary>
+    /// <summary>True if the broker was unreachable or did not respond, so another is worth trying.</summary>
     public bool HasFailed => Status is RequestStatus.Closed or RequestStatus.TimedOut;
 
-    /// <summary>
-    /// True when the broker may have got the request: whatever it changes may have happened.
-    /// </summary>
+    /// <summary>True if the broker may have received and executed the request.</summary>
     public bool WasSent => Version != NotSent;
 
-    /// <summary>The answer, for callers that wanted one.</summary>
+    /// <summary>Gets the response. Returns false after a failure and if none was expected.</summary>
     public bool TryResponse([NotNullWhen(true)] out TResponse? response)
     {
         response = Response;
         return response is not null;
     }
 
-    /// <summary>
-    /// The error that Kafka's clients report for a request without an answer; None when there is one.
-    /// </summary>
+    /// <summary>The error that Kafka's clients report for this failure; None on success.</summary>
     public ErrorCode Error => Status switch
     {
         RequestStatus.Answered => ErrorCode.None,

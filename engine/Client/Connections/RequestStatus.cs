@@ -1,20 +1,20 @@
 namespace Testbed.Client;
 
-/// <summary>What came of a request.</summary>
+/// <summary>The ways in which a request can end.</summary>
 public enum RequestStatus
 {
-    /// <summary>The broker answered. Its answer may tell of errors.</summary>
+    /// <summary>The broker responded. The response may contain error codes.</summary>
     Answered,
 
-    /// <summary>The connection could not be made or ended before the answer.</summary>
+    /// <summary>Connecting failed, or the connection closed before the response arrived.</summary>
     Closed,
 
-    /// <summary>The deadline passed before the answer.</summary>
+    /// <summary>The deadline passed before the response arrived.</summary>
     TimedOut,
 
     /// <summary>Broker and client have no version of the API in common. Nothing was sent.</summary>
     Unsupported,
 
-    /// <summary>Too many requests wait for this broker already. Nothing was sent.</summary>
+    /// <summary>Too many requests are already queued for this broker. Nothing was sent.</summary>
     QueueFull,
 }

@@ -5,9 +5,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The first request on a connection: which APIs does the broker have? A broker that does not know the
-/// question's version answers error 35 in version 0 (KIP-511), so the error is looked at before the rest is
-/// read.
+/// The ApiVersions request that starts every connection. A broker that lacks the requested version returns
+/// UNSUPPORTED_VERSION (35) in a version 0 response (KIP-511), so the error code is read first.
 /// </summary>
 internal sealed class VersionsQuestion(
     ApiVersionsRequest request, RequestTerms terms, IVersionsListener listener)
@@ -27,7 +26,7 @@ internal sealed class VersionsQuestion(
 
     protected override void OnFinished() => listener.OnVersions(_response!, Version);
 
-    /// <summary>Nothing to tell: the connection it was asked on is over.</summary>
+    /// <summary>Reports nothing, because the connection is closed whenever this request fails.</summary>
     protected override void OnFailed(RequestStatus status, CloseReason reason) =>
         Invariant.Assert(status != RequestStatus.Unsupported);
 }

@@ -5,12 +5,13 @@ using Testbed.Wire.Records;
 namespace Testbed.Client;
 
 /// <summary>
-/// Tells which batches of a fetched range belong to aborted transactions: from the first offset of a
-/// transaction in the broker's list on, all transactional batches of its producer, up to the abort marker.
+/// Identifies the fetched batches that belong to aborted transactions. The Fetch response lists the producer
+/// and first offset of each. All transactional batches of that producer from there to the abort marker are
+/// aborted.
 /// </summary>
 internal sealed class AbortedTransactions
 {
-    private readonly Queue<FetchResponseAbortedTransaction> _toCome;    // by first offset
+    private readonly Queue<FetchResponseAbortedTransaction> _toCome;    // sorted by first offset
     private readonly HashSet<long> _open = [];    // producers inside an aborted transaction
 
     public AbortedTransactions(List<FetchResponseAbortedTransaction>? told)
@@ -22,7 +23,9 @@ internal sealed class AbortedTransactions
         _toCome = new Queue<FetchResponseAbortedTransaction>(sorted);
     }
 
-    /// <summary>Takes the batches in order. True when the records of this one must not be seen.</summary>
+    /// <summary>
+    /// Returns true if the batch was aborted. Must be called for each batch in offset order.
+    /// </summary>
     public bool Hides(in RecordBatch batch)
     {
         while (_toCome.TryPeek(out var next) && next.FirstOffset <= batch.LastOffset)
@@ -33,6 +36,6 @@ internal sealed class AbortedTransactions
         return batch.Attributes.IsTransactional && _open.Contains(batch.ProducerId);
     }
 
-    /// <summary>A marker has ended the producer's transaction.</summary>
+    /// <summary>Called at the abort marker that ends the producer's transaction.</summary>
     public void OnAborted(long producerId) => _open.Remove(producerId);
 }

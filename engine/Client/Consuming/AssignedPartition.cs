@@ -4,16 +4,17 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// One partition that a consumer reads: where it is, and what has been fetched and not given out.
+/// The consumer's state for one partition: its position, and fetched data that no poll has returned yet.
 /// </summary>
-/// <param name="id">Which one.</param>
-/// <param name="position">Where to begin; none while that is not known.</param>
-/// <param name="backoff">Between failures.</param>
-/// <param name="isOneTopics">Positions do not count for another topic of the same name.</param>
+/// <param name="id">The topic and partition.</param>
+/// <param name="position">The offset to start at; None if it is not known yet.</param>
+/// <param name="backoff">The backoff between failed fetches.</param>
+/// <param name="isOneTopics">True if the position becomes invalid when the topic is recreated.</param>
 internal sealed class AssignedPartition(
     TopicPartition id, Offset position, Backoff backoff, bool isOneTopics = false)
 {
-    private const long ReplicaMaxMs = 300_000;    // metadata.max.age.ms: then the leader is asked again
+    // How long a preferred read replica is used before going back to the leader (metadata.max.age.ms).
+    private const long ReplicaMaxMs = 300_000;
 
     private const long NewerLeaderMaxMs = 10_000;
 
@@ -22,53 +23,51 @@ internal sealed class AssignedPartition(
 
     public TopicPartition Id => id;
 
-    /// <summary>The offset to be read next; none while nobody has said where to begin.</summary>
+    /// <summary>The next offset to read; None until a start offset is set.</summary>
     public Offset Position { get; private set; } = position;
 
-    /// <summary>
-    /// Of the leader that stored the record before the position; none where that is not known.
-    /// </summary>
+    /// <summary>The leader epoch of the record before the position; None if unknown.</summary>
     public LeaderEpoch LastEpoch { get; private set; } = LeaderEpoch.None;
 
     /// <summary>
-    /// The topic that the position is of, by its id; zero until something was asked for. Another of the same
-    /// name may take its place.
+    /// The id of the topic that the position refers to, used to detect a recreated topic. Zero until a seek
+    /// or fetch sets it.
     /// </summary>
     public Uuid TopicId { get; private set; }
 
-    /// <summary>Fetched and not decoded yet; null when something can be fetched.</summary>
+    /// <summary>Fetched data that polls have not returned yet; null if the next fetch is due.</summary>
     public FetchedBytes? Fetched { get; private set; }
 
-    /// <summary>An error for the caller.</summary>
+    /// <summary>An error for the next poll to return.</summary>
     public ErrorCode Error { get; private set; }
 
-    /// <summary>The error has been given out: the partition rests until it is sought.</summary>
+    /// <summary>True after a poll has returned an error. Fetching stops until the next seek.</summary>
     public bool IsResting { get; private set; }
 
-    /// <summary>Goes up with every seek: a fetch asked for before says nothing any more.</summary>
+    /// <summary>Incremented by every seek, so that responses to earlier fetches are ignored.</summary>
     public int Version { get; private set; }
 
     public bool IsInFlight { get; set; }
 
-    /// <summary>Nothing is fetched before: the pause after a failure.</summary>
+    /// <summary>The end of the backoff after a failed fetch.</summary>
     public Instant RetryAt { get; private set; }
 
-    /// <summary>Nothing is fetched or given out; what has been fetched stays.</summary>
+    /// <summary>True if nothing is fetched or returned. Data that is already fetched is kept.</summary>
     public bool IsPaused { get; set; }
 
     public bool HasSomething => Fetched is not null || Error != ErrorCode.None;
 
     /// <summary>
-    /// Whom to read from: the replica that the leader of this epoch has named, or the leader.
+    /// Returns the broker to fetch from: the preferred read replica of this leader epoch, or else the leader.
     /// </summary>
     public NodeId SourceOf(PartitionLeader leader, Instant now) =>
         _replica.Epoch == leader.Epoch && now < _replica.Until ? _replica.Node : leader.Node;
 
-    /// <summary>The leader names a replica that is nearer (KIP-392).</summary>
+    /// <summary>Records the preferred read replica that the leader has named (KIP-392).</summary>
     public void OnSentTo(NodeId replica, PartitionLeader leader, Instant now) =>
         _replica = (replica, leader.Epoch, now.PlusMs(ReplicaMaxMs));
 
-    /// <summary>That replica cannot serve: the leader can. False when it was asked already.</summary>
+    /// <summary>Clears the preferred read replica. Returns false if none was set.</summary>
     public bool ReturnToLeader()
     {
         var wasAway = _replica.Until != default;
@@ -79,7 +78,10 @@ internal sealed class AssignedPartition(
     public bool WantsFetch(Instant now) =>
         !HasSomething && !IsResting && !IsPaused && !IsInFlight && Position >= Offset.Zero && now >= RetryAt;
 
-    /// <summary>False when the position says nothing, being of a topic that is gone.</summary>
+    /// <summary>
+    /// Adopts the topic id if none is known. Returns false if the position is invalid because the topic was
+    /// recreated.
+    /// </summary>
     public bool IsOf(Uuid topicId)
     {
         TopicId = TopicId.IsZero ? topicId : TopicId;
@@ -87,8 +89,8 @@ internal sealed class AssignedPartition(
     }
 
     /// <summary>
-    /// A later leader has stored what was read: this one is deposed, and whoever has named it has not heard
-    /// of that. Not for long: the topic may be another one by now.
+    /// True if the consumer has read records of a higher epoch than the cached leader's, so the metadata is
+    /// stale. Returns false after 10 seconds, because a recreated topic also has a lower epoch.
     /// </summary>
     public bool IsAheadOf(LeaderEpoch leader, Instant now)
     {
@@ -113,8 +115,8 @@ internal sealed class AssignedPartition(
     public void OnRead(Offset next, LeaderEpoch lastEpoch) => (Position, LastEpoch) = (next, lastEpoch);
 
     /// <summary>
-    /// The log has taken another way than what was read, as after an unclean election: what stands there now
-    /// is read from where the ways part.
+    /// Moves the position back to where the log diverges from the records already read, for example after an
+    /// unclean election.
     /// </summary>
     public void OnTruncated(Offset end, LeaderEpoch lastEpoch) =>
         OnRead(end < Position ? end : Position, lastEpoch);
@@ -125,7 +127,7 @@ internal sealed class AssignedPartition(
         Fetched = fetched.IsEmpty ? null : fetched;
     }
 
-    /// <summary>A broker has answered, and has nothing for now.</summary>
+    /// <summary>Called when a response has no data for this partition.</summary>
     public void OnNothing() => backoff.Reset();
 
     public void OnEmptied() => Fetched = null;
@@ -136,7 +138,7 @@ internal sealed class AssignedPartition(
         Error = error;
     }
 
-    /// <summary>Fetching failed in a way that may pass.</summary>
+    /// <summary>Starts the backoff after a retriable error.</summary>
     public void OnRetry(Instant now) => RetryAt = now.PlusMs(backoff.NextMs());
 
     public ErrorCode TakeError()

@@ -8,9 +8,7 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Client;
 
-/// <summary>
-/// Turns one record batch into records that point into the fetched bytes, or into unpacked ones.
-/// </summary>
+/// <summary>Decodes a record batch into records that refer to the fetched or decompressed bytes.</summary>
 internal sealed class BatchDecoder(IBuffers buffers)
 {
     private const int PartRecordsMax = 1_000_000;
@@ -18,10 +16,10 @@ internal sealed class BatchDecoder(IBuffers buffers)
     private readonly ByteBuffer _scratch = new(buffers);
 
     /// <summary>
-    /// Appends the records from <paramref name="from"/> on. Of a batch that is too large to be in memory as a
-    /// whole it appends a part, and <paramref name="isWhole"/> is false. CORRUPT_MESSAGE when records cannot
-    /// be read, of which none is appended then; UNSUPPORTED_COMPRESSION_TYPE when their codec is missing. The
-    /// checksum is the caller's to check.
+    /// Appends the records at or above <paramref name="from"/>. If the batch is too large for memory, appends
+    /// only some and sets <paramref name="isWhole"/> to false. Returns CORRUPT_MESSAGE for unreadable records
+    /// and UNSUPPORTED_COMPRESSION_TYPE for an unknown codec, and then appends nothing. The caller must
+    /// verify the CRC.
     /// </summary>
     public ErrorCode Decode(
         ReadOnlyMemory<byte> bytes, Offset from, List<ConsumedRecord> into, out bool isWhole)
@@ -62,8 +60,8 @@ internal sealed class BatchDecoder(IBuffers buffers)
     public void Release() => _scratch.Release();
 
     /// <summary>
-    /// Unpacks the batch up to where the memory allowed is full of records, each with bytes of its own. One
-    /// record may be larger than that.
+    /// Decompresses the batch incrementally and copies records out until the memory limit is reached. A
+    /// single record may exceed the limit.
     /// </summary>
     private ErrorCode DecodePart(
         in RecordBatch batch, Offset from, List<ConsumedRecord> into, out bool isWhole)
@@ -84,7 +82,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
                 if (!isCopied)
                 {
                     reader.Dispose();
-                    return ErrorCode.MessageTooLarge;    // no array can hold it
+                    return ErrorCode.MessageTooLarge;    // the record does not fit in an array
                 }
                 into.Add(Read(batch, record, offset, home));
                 sizeBytes += home.Length;
@@ -125,7 +123,9 @@ internal sealed class BatchDecoder(IBuffers buffers)
         return headers;
     }
 
-    /// <summary>The same bytes, as a part of the memory that they lie in.</summary>
+    /// <summary>
+    /// Converts a span to the matching slice of the memory that contains it, without copying.
+    /// </summary>
     private static ReadOnlyMemory<byte>? Find(OptionalBytes bytes, ReadOnlyMemory<byte> home)
     {
         if (bytes.IsNull)

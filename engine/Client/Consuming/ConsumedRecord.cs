@@ -5,7 +5,7 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Client;
 
-/// <summary>A record that was read. Its bytes stay as they are for as long as anybody holds them.</summary>
+/// <summary>A record returned by a poll. Its bytes are not pooled, so callers may keep them.</summary>
 public readonly record struct ConsumedRecord(
     Offset Offset,
     long TimestampMs,

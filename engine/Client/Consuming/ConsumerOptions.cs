@@ -1,17 +1,20 @@
 namespace Testbed.Client;
 
-/// <summary>How a consumer fetches. The defaults are those of Kafka's consumer.</summary>
+/// <summary>The fetch settings of a consumer. The defaults are those of Kafka's consumer.</summary>
 public sealed record ConsumerOptions
 {
     public IsolationLevel Isolation { get; init; }
 
-    /// <summary>Bytes a broker waits for before it answers...</summary>
+    /// <summary>fetch.min.bytes: the broker delays its response until it has this many bytes.</summary>
     public int FetchBytesMin { get; init; } = 1;
 
-    /// <summary>...for at most so long.</summary>
+    /// <summary>fetch.max.wait.ms: how long the broker waits for <see cref="FetchBytesMin"/>.</summary>
     public int FetchWaitMs { get; init; } = 500;
 
-    /// <summary>Bytes of one answer, and of one partition in it; a single batch may be larger.</summary>
+    /// <summary>
+    /// fetch.max.bytes: the size limit of a response. <see cref="PartitionBytesMax"/> is the limit per
+    /// partition. A single batch may exceed both.
+    /// </summary>
     public int FetchBytesMax { get; init; } = 50 * 1024 * 1024;
 
     public int PartitionBytesMax { get; init; } = 1024 * 1024;
@@ -25,8 +28,8 @@ public sealed record ConsumerOptions
     public string? Rack { get; init; }
 
     /// <summary>
-    /// Where records that were read are gone, as after an unclean election, polling tells OFFSET_OUT_OF_RANGE
-    /// instead of going on with those that have taken their place.
+    /// If true, a poll returns OFFSET_OUT_OF_RANGE when consumed records have been truncated, for example
+    /// after an unclean election. If false, the consumer continues at the truncation offset.
     /// </summary>
     public bool StopsWhereTruncated { get; init; }
 

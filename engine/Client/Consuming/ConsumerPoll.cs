@@ -5,21 +5,18 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// What a consumer has for its caller: records of one partition, an error of one, or of its group, or nothing
-/// by the deadline.
+/// The result of a poll: records of one partition, a partition or group error, or nothing after a timeout.
 /// </summary>
-/// <param name="Partition">Whose it is; null when there is nothing, and for errors of the group.</param>
+/// <param name="Partition">The partition; null after a timeout and for group errors.</param>
 /// <param name="Error">
-/// What keeps the partition from being read: it rests until it is sought or taken out. OFFSET_OUT_OF_RANGE is
-/// the usual one.
+/// The error, usually OFFSET_OUT_OF_RANGE. A failed partition is not fetched again until the caller seeks.
 /// </param>
 /// <param name="Records">
-/// In order of offset; empty for errors, and where only control records were passed over.
+/// The records in offset order. Empty after an error, and if the poll only skipped control records.
 /// </param>
 /// <param name="Next">The offset to be read next.</param>
 /// <param name="ReadableEnd">
-/// Where the partition's readable records end, as the broker said with these: its high watermark, or its last
-/// stable offset for readers of committed transactions.
+/// The high watermark from the same Fetch response, or the last stable offset with read_committed.
 /// </param>
 public readonly record struct ConsumerPoll(
     TopicPartition? Partition,

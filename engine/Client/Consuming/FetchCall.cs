@@ -5,7 +5,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>One Fetch request to one broker for several partitions, and then its answer.</summary>
+/// <summary>One Fetch request to one broker for several partitions, and its response.</summary>
 internal sealed class FetchCall(Fetcher fetcher, NodeId node, FetchSession session) : IWork
 {
     private const short VersionMin = 4;
@@ -60,11 +60,13 @@ internal sealed class FetchCall(Fetcher fetcher, NodeId node, FetchSession sessi
         fetcher.OnAnswered(this);
     }
 
-    /// <summary>A session's answer leaves out what it has no news of.</summary>
+    /// <summary>True if an incremental response omits the partition because nothing has changed.</summary>
     public bool IsWithoutNews(FetchPart part, FetchResponse response) =>
         _isIncremental && response.ErrorCode == ErrorCode.None && AnswerTo(part, response) is null;
 
-    /// <summary>What is said of a part; null when nothing is. A topic may come in pieces.</summary>
+    /// <summary>
+    /// Finds the partition in the response, or returns null. A topic may appear more than once.
+    /// </summary>
     public FetchResponsePartitionData? AnswerTo(FetchPart part, FetchResponse response)
     {
         var isById = Outcome.Version > NamesVersionMax;

@@ -3,10 +3,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>A partition in a Fetch request: as it was when the request was made.</summary>
+/// <summary>
+/// A partition in a Fetch request, with its seek version and leader at the time of the request.
+/// </summary>
 internal readonly record struct FetchPart(AssignedPartition Partition, int Version, PartitionLeader Leader)
 {
-    /// <summary>False when the partition has been sought or taken out since.</summary>
+    /// <summary>False if a seek or an unassignment has happened since the request was built.</summary>
     public bool IsCurrent => Partition.Version == Version;
 
     public bool IsAnsweredBy(FetchResponsePartitionData answer) =>

@@ -6,24 +6,24 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The client's half of a fetch session (KIP-227): what a broker remembers of the last fetch, so that the
-/// next one names only what is different. A broker that keeps no session is told everything each time.
+/// The client side of a fetch session (KIP-227). Tracks the partitions that the broker has cached, so that a
+/// request lists only changes. If the broker creates no session, every request is a full fetch.
 /// </summary>
 public sealed class FetchSession
 {
     private const int NewEpoch = 0;
 
     private Dictionary<TopicPartition, FetchWish> _told = [];
-    private IReadOnlyList<FetchWish> _inOrder = [];    // the same
+    private IReadOnlyList<FetchWish> _inOrder = [];    // the same entries, in request order
     private int _id;
     private int _epoch = NewEpoch;
 
-    /// <summary>The broker leaves out partitions of which it has nothing new to say.</summary>
+    /// <summary>True if the broker omits unchanged partitions from its response.</summary>
     public bool IsIncremental => _epoch != NewEpoch;
 
     /// <summary>
-    /// Makes the request ask for these partitions and no others. The same list again stands for the same
-    /// wishes: whoever changes one makes another list.
+    /// Fills the request so that the session covers exactly these partitions. Passing the same list instance
+    /// again means that nothing has changed, so callers must create a new list for any change.
     /// </summary>
     public void Fill(FetchRequest request, IReadOnlyList<FetchWish> wishes)
     {
@@ -58,7 +58,7 @@ public sealed class FetchSession
         _inOrder = wishes;
     }
 
-    /// <summary>Takes note of an answer, or with null that there is none to the last request.</summary>
+    /// <summary>Advances or resets the session. Pass null if the last request got no response.</summary>
     public void OnAnswered(FetchResponse? response)
     {
         var isKept = response is { ErrorCode: ErrorCode.None, SessionId: not 0 };
@@ -72,15 +72,18 @@ public sealed class FetchSession
         {
             _id = 0;
         }
-        Restart();    // with an id that may still be known: the new session takes the place of the old
+        Restart();    // if the id was kept, the broker replaces the old session with the new one
     }
 
-    /// <summary>The same is to be asked again, of a new session.</summary>
+    /// <summary>True for session errors, after which the fetch is retried in a new session.</summary>
     public static bool IsAtFault(ErrorCode error) => error is ErrorCode.FetchSessionIdNotFound
         or ErrorCode.InvalidFetchSessionEpoch
         or ErrorCode.FetchSessionTopicIdError;
 
-    /// <summary>Brokers that know topics by name would take a topic made anew for the old one.</summary>
+    /// <summary>
+    /// True if a topic id has changed. The session must then restart, because a broker that identifies topics
+    /// by name would mistake the recreated topic for the old one.
+    /// </summary>
     private bool IsAboutNewTopic(IReadOnlyList<FetchWish> wishes)
     {
         foreach (var wish in wishes)

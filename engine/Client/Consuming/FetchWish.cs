@@ -3,9 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// What a fetch asks of one partition. The topic id is zero where brokers tell none. Who copies the log says
-/// which epoch its last record is of and where it begins, and hears where its log parts from the leader's
-/// (KIP-595), and how far it has compacted its copy.
+/// The fetch parameters of one partition. The topic id is zero if the broker reports none. The leader uses
+/// the last fetched epoch to detect divergence (KIP-595). A follower also sends its log start offset and how
+/// far it has compacted its log.
 /// </summary>
 public readonly record struct FetchWish(
     TopicPartition Id,
@@ -16,6 +16,8 @@ public readonly record struct FetchWish(
     Offset LogStart,
     int BytesMax)
 {
-    /// <summary>None of the records below has an older one of its key; None where nobody asks.</summary>
+    /// <summary>
+    /// The offset below which the follower's log has only one record per key; None if not needed.
+    /// </summary>
     public Offset CompactedEnd { get; init; } = Offset.None;
 }

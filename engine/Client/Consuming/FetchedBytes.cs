@@ -8,17 +8,17 @@ using Testbed.Wire.Records;
 namespace Testbed.Client;
 
 /// <summary>
-/// What one fetch has brought of one partition, decoded batch by batch as it is asked for. Control batches
-/// and aborted transactions are passed over. A batch cut off at the end is left for the next fetch: a broker
-/// sends the first batch of an answer whole, and what has been read does not stand before it then.
+/// The fetched data of one partition, decoded batch by batch on demand. Skips control batches and, with
+/// read_committed, aborted transactions. An incomplete last batch is dropped. It comes first in the next
+/// fetch, and brokers always send the first batch in full.
 /// </summary>
 internal sealed class FetchedBytes
 {
     private readonly BatchDecoder _decoder;
-    private readonly AbortedTransactions? _aborted;    // null: aborted records are seen
-    private readonly List<ConsumedRecord> _decoded = [];    // of the last batch
-    private int _takenCount;                // of these records; the others are for the next poll
-    private Offset _decodedEnd;             // the position after them
+    private readonly AbortedTransactions? _aborted;    // null with read_uncommitted
+    private readonly List<ConsumedRecord> _decoded = [];    // records of the current batch
+    private int _takenCount;                // decoded records already returned
+    private Offset _decodedEnd;             // position after the decoded records
     private ReadOnlyMemory<byte> _rest;     // batches that are not decoded yet
 
     public FetchedBytes(FetchResponsePartitionData data, IsolationLevel isolation, BatchDecoder decoder)
@@ -31,17 +31,17 @@ internal sealed class FetchedBytes
         ReadableEnd = new Offset(_aborted is null ? data.HighWatermark : data.LastStableOffset);
     }
 
-    /// <summary>The broker's answer holds nothing from there on.</summary>
+    /// <summary>The high watermark of the response, or its last stable offset with read_committed.</summary>
     public Offset ReadableEnd { get; }
 
-    /// <summary>Of the leader that stored the batch decoded last; null before the first one.</summary>
+    /// <summary>The leader epoch of the last decoded batch; null before the first.</summary>
     public LeaderEpoch? LastEpoch { get; private set; }
 
     public bool IsEmpty => _rest.IsEmpty && _takenCount == _decoded.Count;
 
     /// <summary>
-    /// Takes at most <paramref name="countMax"/> records from <paramref name="position"/> on and moves the
-    /// position after them. After an error, position and rest are as they were before the damaged batch.
+    /// Takes at most <paramref name="countMax"/> records from <paramref name="position"/> on, and advances
+    /// the position. After an error, the position and the remaining data stay at the damaged batch.
     /// </summary>
     public ErrorCode Take(ref Offset position, int countMax, List<ConsumedRecord> into)
     {
@@ -65,8 +65,8 @@ internal sealed class FetchedBytes
     }
 
     /// <summary>
-    /// Decodes the records of the next batch from <paramref name="position"/> on. A batch that is too large
-    /// for the memory allowed stays the next one until all its parts have been taken.
+    /// Decodes the records of the next batch from <paramref name="position"/> on. A batch that exceeds the
+    /// memory limit is decoded in parts, over several calls.
     /// </summary>
     private ErrorCode DecodeNext(Offset position)
     {

@@ -6,9 +6,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Keeps one Fetch request at every broker that leads a partition of which nothing is at hand, each in a
-/// session of its own, and hands what comes to the partitions. Errors that may pass are tried again after a
-/// pause; others are the partition's to tell.
+/// Fetches the partitions that have no buffered data, with one fetch session and at most one request in
+/// flight per broker. Retriable errors are retried after a backoff. Other errors are stored in the partition
+/// for a poll to return.
 /// </summary>
 internal sealed class Fetcher : IWork
 {
@@ -17,9 +17,9 @@ internal sealed class Fetcher : IWork
     private readonly BatchDecoder _decoder;
     private readonly WaitList _arrivals;
     private readonly HashSet<int> _busy = [];                          // nodes with a fetch in flight
-    private readonly SortedDictionary<int, FetchCall> _calls = [];     // being filled in this pass, by node
-    private readonly Dictionary<int, FetchSession> _sessions = [];     // by node
-    private int _first;                                                // where the next pass begins
+    private readonly SortedDictionary<int, FetchCall> _calls = [];     // requests being built, by node id
+    private readonly Dictionary<int, FetchSession> _sessions = [];     // by node id
+    private int _first;                                                // rotating start index, for fairness
     private bool _isMetadataAsked;
 
     public Fetcher(ClusterClient cluster, ConsumerOptions options)
@@ -30,7 +30,7 @@ internal sealed class Fetcher : IWork
         _arrivals = new WaitList(cluster.Shard);
     }
 
-    /// <summary>Starts what fetches can be started; asks for metadata where a leader is not known.</summary>
+    /// <summary>Starts all possible fetches, and refreshes metadata if a leader is unknown.</summary>
     public void Start(List<AssignedPartition> partitions)
     {
         _first = partitions.Count == 0 ? 0 : (_first + 1) % partitions.Count;
@@ -50,10 +50,12 @@ internal sealed class Fetcher : IWork
         _calls.Clear();
     }
 
-    /// <summary>Completes with true when something may have come, with false at the deadline.</summary>
+    /// <summary>
+    /// Completes with true when the caller should check for data, and with false at the deadline.
+    /// </summary>
     public EngineOp<bool> WaitForArrival(Instant deadline) => _arrivals.Wait(deadline);
 
-    /// <summary>Metadata has come.</summary>
+    /// <summary>Runs when a metadata refresh has ended.</summary>
     public void Run(long token)
     {
         _isMetadataAsked = false;
@@ -196,8 +198,8 @@ internal sealed class Fetcher : IWork
     }
 
     /// <summary>
-    /// What a follower lacks the leader may have; or nobody has told yet where that follower is. False when
-    /// the leader itself has answered.
+    /// Switches back to the leader after a failed fetch from a follower, which may lag or have no known
+    /// address. Returns false if the fetch already went to the leader.
     /// </summary>
     private bool ReturnToLeader(FetchPart part)
     {
@@ -221,7 +223,7 @@ internal sealed class Fetcher : IWork
         {
             _cluster.MarkStale(part.Partition.Id.Topic);
         }
-        // Brokers use UNKNOWN_SERVER_ERROR for passing trouble as well, so Kafka's consumer fetches again.
+        // Brokers also use UNKNOWN_SERVER_ERROR for transient failures, so Kafka's consumer retries it.
         if (error.IsRetriable() || error == ErrorCode.UnknownServerError)
         {
             part.Partition.OnRetry(_cluster.Shard.Now);

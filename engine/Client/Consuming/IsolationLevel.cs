@@ -1,10 +1,10 @@
 namespace Testbed.Client;
 
-/// <summary>Which records a consumer sees. The values are Kafka's.</summary>
+/// <summary>isolation.level: selects the records that a consumer sees. The numbers are Kafka's.</summary>
 public enum IsolationLevel
 {
     ReadUncommitted = 0,
 
-    /// <summary>Only up to the first open transaction, and none of those that were aborted.</summary>
+    /// <summary>Reads only up to the first open transaction, and skips aborted transactions.</summary>
     ReadCommitted = 1,
 }

@@ -4,7 +4,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// An offset that was asked for. None without an error: no record has that timestamp or a later one. The
-/// timestamp is that of the record found; -1 for beginnings and ends.
+/// The result of an offset lookup. An offset of None without an error means that no record has the requested
+/// timestamp or a later one. The timestamp is that of the record found, or -1 for the earliest and latest
+/// offsets.
 /// </summary>
 public readonly record struct OffsetAnswer(ErrorCode Error, Offset Offset, long TimestampMs);

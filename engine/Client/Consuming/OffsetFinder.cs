@@ -5,19 +5,19 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Asks leaders where their partitions begin and end, and where a point of time lies (ListOffsets).
+/// Looks up a partition's earliest or latest offset, or an offset by timestamp (ListOffsets).
 /// </summary>
 public sealed class OffsetFinder(ClusterClient cluster)
 {
     /// <summary>
-    /// Instead of a timestamp: the end, behind the last record that the isolation level lets see.
+    /// The special timestamp for the offset after the last record visible at the isolation level.
     /// </summary>
     public const long Latest = -1;
 
-    /// <summary>Instead of a timestamp: the first record kept.</summary>
+    /// <summary>The special timestamp for the log start offset.</summary>
     public const long Earliest = -2;
 
-    /// <summary>Instead of a timestamp: the record with the largest one (KIP-734).</summary>
+    /// <summary>The special timestamp for the record with the largest timestamp (KIP-734).</summary>
     public const long MaxTimestamp = -3;
 
     private const short VersionMin = 2;
@@ -25,9 +25,9 @@ public sealed class OffsetFinder(ClusterClient cluster)
     private const int NoReplica = -1;
 
     /// <summary>
-    /// The first offset whose record has this timestamp (milliseconds since 1970) or a later one; or what
-    /// <see cref="Latest"/>, <see cref="Earliest"/> or <see cref="MaxTimestamp"/> stand for. Errors that may
-    /// pass are tried again until the deadline.
+    /// Finds the first record at or after a timestamp (Unix milliseconds). Also accepts <see cref="Latest"/>,
+    /// <see cref="Earliest"/> and <see cref="MaxTimestamp"/>. Retriable errors are retried until the
+    /// deadline.
     /// </summary>
     public async EngineTask<OffsetAnswer> Find(
         TopicPartition partition, long timestampMs, IsolationLevel isolation, Instant deadline)

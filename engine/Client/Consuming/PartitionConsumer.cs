@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Reads partitions that its caller names, each from an offset that its caller names; no group, nothing
-/// committed. Everything that arrives is checked by its checksum. One <see cref="Poll"/> at a time.
+/// Consumes manually assigned partitions from given offsets, without a group or offset commits. Verifies the
+/// CRC of every batch. Only one <see cref="Poll"/> may run at a time.
 /// </summary>
 public sealed class PartitionConsumer
 {
@@ -15,7 +15,7 @@ public sealed class PartitionConsumer
     private readonly ConsumerOptions _options;
     private readonly Fetcher _fetcher;
     private readonly List<AssignedPartition> _partitions = [];    // in order of assignment
-    private int _turn;                                            // whose turn it is to be given out
+    private int _turn;                                            // index that the next poll checks first
     private bool _isPolling;
     private bool _isInterrupted;
     private bool _isClosed;
@@ -30,7 +30,7 @@ public sealed class PartitionConsumer
     }
 
     /// <summary>
-    /// Reads the partition from an offset, which is not negative. Not for one that is read already.
+    /// Starts reading a partition at a non-negative offset. The partition must not be assigned already.
     /// </summary>
     public void Assign(TopicPartition partition, Offset from)
     {
@@ -39,11 +39,11 @@ public sealed class PartitionConsumer
         _fetcher.WakeAll();
     }
 
-    /// <summary>Reads the partition once it has been sought.</summary>
+    /// <summary>Assigns a partition that is not fetched until a seek sets its position.</summary>
     internal void AssignWithoutPosition(TopicPartition partition) =>
         Add(partition, Offset.None, isOneTopics: true);
 
-    /// <summary>Reads the partition no longer. False when it was not read.</summary>
+    /// <summary>Stops reading the partition. Returns false if it was not assigned.</summary>
     public bool Unassign(TopicPartition partition)
     {
         var assigned = Find(partition);
@@ -51,22 +51,22 @@ public sealed class PartitionConsumer
         return assigned is not null && _partitions.Remove(assigned);
     }
 
-    /// <summary>Goes on reading an assigned partition from there; ends its rest after an error.</summary>
+    /// <summary>Sets the position of an assigned partition, and resumes fetching after an error.</summary>
     public void Seek(TopicPartition partition, Offset to) =>
         Seek(partition, to, LeaderEpoch.None, TopicNow(partition));
 
-    /// <summary>The topic that has the name now; zero when it is not known.</summary>
+    /// <summary>Returns the topic id from the cached metadata; zero if unknown.</summary>
     internal Uuid TopicNow(TopicPartition partition) =>
         _cluster.Metadata.TryTopic(partition.Topic, out var topic) ? topic.Id : Uuid.Zero;
 
     /// <inheritdoc cref="Seek(TopicPartition, Offset)"/>
-    /// <param name="partition">Which one.</param>
+    /// <param name="partition">An assigned partition.</param>
     /// <param name="to">The offset to be read next.</param>
     /// <param name="lastEpoch">
-    /// Of the leader that stored the record before it: should that record be gone, reading goes on where the
-    /// log was cut. None when it is not known.
+    /// The leader epoch of the record before the offset, or None if unknown. If that record was truncated,
+    /// reading continues at the truncation offset.
     /// </param>
-    /// <param name="topicId">The topic that the offset is of; zero when it is not known.</param>
+    /// <param name="topicId">The id of the topic that the offset refers to; zero if unknown.</param>
     internal void Seek(TopicPartition partition, Offset to, LeaderEpoch lastEpoch, Uuid topicId)
     {
         var assigned = Find(partition);
@@ -75,9 +75,7 @@ public sealed class PartitionConsumer
         _fetcher.WakeAll();
     }
 
-    /// <summary>
-    /// Gives nothing more of an assigned partition out, until it is to go on. Its position stays.
-    /// </summary>
+    /// <summary>Pauses or resumes an assigned partition. Its position is kept.</summary>
     public void Pause(TopicPartition partition, bool isPaused = true)
     {
         var assigned = Find(partition);
@@ -86,7 +84,7 @@ public sealed class PartitionConsumer
         _fetcher.WakeAll();
     }
 
-    /// <summary>The offset of an assigned partition that is given out next.</summary>
+    /// <summary>Returns the next offset to read from an assigned partition.</summary>
     public Offset Position(TopicPartition partition)
     {
         var assigned = Find(partition);
@@ -95,16 +93,15 @@ public sealed class PartitionConsumer
     }
 
     /// <summary>
-    /// Records of one partition, as soon as there are some; partitions take turns. An error of one; or
-    /// nothing, after
-    /// <paramref name="waitMs"/> milliseconds.
+    /// Returns the records or the error of one partition as soon as there are any, serving partitions round
+    /// robin. Returns an empty result after <paramref name="waitMs"/> milliseconds.
     /// </summary>
     public async EngineTask<ConsumerPoll> Poll(long waitMs)
     {
         Invariant.Assert(!_isPolling);
         if (_isClosed)
         {
-            await _shard.Delay(1);    // who polls on and on lets others run all the same
+            await _shard.Delay(1);    // yield, so that a poll loop cannot starve other work
             return ConsumerPoll.Nothing;
         }
         _isPolling = true;
@@ -120,23 +117,21 @@ public sealed class PartitionConsumer
         return poll;
     }
 
-    /// <summary>The topic that the position is of; zero while it is not known.</summary>
+    /// <summary>Returns the id of the topic that the position refers to; zero if unknown.</summary>
     internal Uuid TopicOf(TopicPartition partition) => Find(partition)?.TopicId ?? Uuid.Zero;
 
-    /// <summary>
-    /// Of the leader that stored the record before the position; none while it is not known.
-    /// </summary>
+    /// <summary>Returns the leader epoch of the record before the position; None if unknown.</summary>
     internal LeaderEpoch LastEpochOf(TopicPartition partition) =>
         Find(partition)?.LastEpoch ?? LeaderEpoch.None;
 
-    /// <summary>The next poll tells this of an assigned partition, which then rests.</summary>
+    /// <summary>Makes a poll return this error. The partition is not fetched again until a seek.</summary>
     internal void Fail(TopicPartition partition, ErrorCode error)
     {
         Find(partition)?.OnFailed(error);
         _fetcher.WakeAll();
     }
 
-    /// <summary>A poll that waits ends now, or else the next one, if there is nothing to give out.</summary>
+    /// <summary>Makes the running poll, or else the next one, return without waiting for data.</summary>
     internal void Interrupt()
     {
         _isInterrupted = true;
@@ -144,7 +139,8 @@ public sealed class PartitionConsumer
     }
 
     /// <summary>
-    /// Polls give nothing more out, nor does one that waits: its caller may never look at it. Positions stay.
+    /// Makes all polls return nothing, including a waiting poll, whose caller might never process the
+    /// records. Positions are kept.
     /// </summary>
     internal void Stop()
     {
@@ -152,7 +148,7 @@ public sealed class PartitionConsumer
         _fetcher.WakeAll();
     }
 
-    /// <summary>Gives up all partitions; a poll that waits ends with nothing.</summary>
+    /// <summary>Unassigns all partitions. A waiting poll returns an empty result.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -169,19 +165,21 @@ public sealed class PartitionConsumer
 
     private AssignedPartition? Find(TopicPartition id) => _partitions.Find(partition => partition.Id == id);
 
-    /// <summary>False at the deadline.</summary>
+    /// <summary>
+    /// Starts fetches and waits for a response or the end of a backoff. Returns false at the deadline.
+    /// </summary>
     private async EngineTask<bool> WaitForNews(Instant deadline)
     {
         _fetcher.Start(_partitions);
         if (_partitions.Exists(static partition => partition is { HasSomething: true, IsPaused: false }))
         {
-            return true;    // an error that was found without asking
+            return true;    // an error was detected without sending a request
         }
         var until = EarliestRetry(deadline);
         return await _fetcher.WaitForArrival(until) || until < deadline;
     }
 
-    /// <summary>The end of the first pause, or the deadline where that is earlier.</summary>
+    /// <summary>Returns the earliest end of a fetch backoff, capped at the deadline.</summary>
     private Instant EarliestRetry(Instant deadline)
     {
         var earliest = deadline;

@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>Partitions as the coordinator tells of them: by the ids of their topics.</summary>
+/// <summary>A set of partitions keyed by topic id, as used in ConsumerGroupHeartbeat (KIP-848).</summary>
 internal sealed class AssignedPartitions : IEquatable<AssignedPartitions>
 {
     private readonly SortedDictionary<Uuid, List<int>> _byTopic = [];
@@ -23,7 +23,7 @@ internal sealed class AssignedPartitions : IEquatable<AssignedPartitions>
         return all;
     }
 
-    /// <summary>These and the others.</summary>
+    /// <summary>Returns the union of both sets.</summary>
     public AssignedPartitions With(AssignedPartitions others)
     {
         var all = new AssignedPartitions();
@@ -43,7 +43,7 @@ internal sealed class AssignedPartitions : IEquatable<AssignedPartitions>
         }),
     ];
 
-    /// <summary>The same by names; null while the name of an id is not known.</summary>
+    /// <summary>Resolves the topic ids to names. Returns null if any id is unknown.</summary>
     public IReadOnlyList<TopicPartition>? TryName(
         MetadataCache metadata, Instant now, IReadOnlyList<string> topics)
     {

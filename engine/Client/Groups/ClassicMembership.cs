@@ -6,21 +6,23 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>A member by the classic protocol: all join anew whenever something changes.</summary>
+/// <summary>
+/// Group membership with the classic protocol, in which all members rejoin after any change.
+/// </summary>
 /// <remarks>
 /// <code>
 ///   state     left by
 ///   outside   Join -> joining
-///   joining   a part of the partitions -> member; forgotten, refused -> outside, and to be joined again
-///   member    a rebalance, a change of topics: to be joined again, and still a member until then
-///             forgotten, fenced, not polled in time -> outside, and lost
+///   joining   assignment received -> member; unknown member or rejected -> outside, must rejoin
+///   member    rebalance or topic change: must rejoin, but stays a member until then
+///             unknown member, fenced or poll timeout -> outside, partitions are lost
 /// </code>
 /// </remarks>
 internal sealed class ClassicMembership : GroupMembership
 {
     private readonly TopicSizes _sizes;
     private readonly GroupJoin _join;
-    private int _assignedIn;    // the generation that partitions are from
+    private int _assignedIn;    // generation of the current assignment
 
     public ClassicMembership(
         ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, Action onNews)
@@ -33,7 +35,9 @@ internal sealed class ClassicMembership : GroupMembership
 
     public override bool KeepsPartitions { get; }
 
-    /// <summary>What was given up is assigned to others in the next generation.</summary>
+    /// <summary>
+    /// Rejoins after a revocation, so that the next generation can assign those partitions.
+    /// </summary>
     public override void OnTaken(bool hasGivenUp)
     {
         if (hasGivenUp)
@@ -127,7 +131,7 @@ internal sealed class ClassicMembership : GroupMembership
     private void Lose(ErrorCode error) =>
         Lose(error, error == ErrorCode.IllegalGeneration ? Member.Outside() : Member.Forgotten());
 
-    /// <summary>Until the next round.</summary>
+    /// <summary>Sends heartbeats until the member rejoins, leaves or is removed from the group.</summary>
     private async EngineTask Beat(long round)
     {
         while (true)

@@ -4,15 +4,13 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What came of committing offsets.</summary>
-/// <param name="Error">None when all are committed; otherwise the first thing that went wrong.</param>
-/// <param name="MayBeStored">
-/// After an error: the coordinator may have committed them all the same, or some of them.
-/// </param>
+/// <summary>The result of an offset commit.</summary>
+/// <param name="Error">None if all offsets were committed, otherwise the first error.</param>
+/// <param name="MayBeStored">True if some or all offsets may have been committed despite the error.</param>
 public readonly record struct CommitResult(ErrorCode Error, bool MayBeStored)
 {
     public bool IsOk => Error == ErrorCode.None;
 
-    /// <summary>The partitions whose offsets were refused, when the coordinator has answered.</summary>
+    /// <summary>The partitions that the coordinator rejected; empty if no response arrived.</summary>
     public IReadOnlyList<KeyValuePair<TopicPartition, ErrorCode>> Refused { get; init; } = [];
 }

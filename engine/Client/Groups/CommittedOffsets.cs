@@ -5,7 +5,7 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// What a group has committed; partitions of which nothing is committed are not in it. Empty after an error.
+/// The committed offsets of a group. Partitions without a committed offset are omitted. Empty after an error.
 /// </summary>
 public readonly record struct CommittedOffsets(
     ErrorCode Error, SortedDictionary<TopicPartition, OffsetAndMetadata> Offsets)
@@ -13,8 +13,8 @@ public readonly record struct CommittedOffsets(
     public bool IsOk => Error == ErrorCode.None;
 
     /// <summary>
-    /// Of topics that the coordinator does not know by the id that they were asked for by: they are gone, or
-    /// others have come in their place.
+    /// The partitions whose topic id the coordinator does not know, because the topic was deleted or
+    /// recreated.
     /// </summary>
     internal IReadOnlyList<TopicPartition> Unknown { get; init; } = [];
 

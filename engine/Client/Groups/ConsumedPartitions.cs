@@ -6,25 +6,24 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// The partitions that a member of a group reads. Finds out where each begins: at the committed offset, or
-/// where <see cref="OffsetReset"/> says. Whoever seeks meanwhile has the last word.
+/// The partitions that a group member reads. Looks up the start position of each: the committed offset, or
+/// else according to <see cref="OffsetReset"/>. A seek during the lookup overrides its result.
 /// </summary>
 internal sealed class ConsumedPartitions(
     ClusterClient cluster, PartitionConsumer reader, GroupOffsets offsets, GroupOptions options,
     IsolationLevel isolation)
 {
-    private readonly SortedDictionary<TopicPartition, long> _turns = [];    // the newest word on each
+    // The number of each partition's latest lookup or seek. Results of earlier lookups are ignored.
+    private readonly SortedDictionary<TopicPartition, long> _turns = [];
     private readonly OffsetFinder _finder = new(cluster);
     private long _lastTurn;
 
-    /// <summary>In order.</summary>
+    /// <summary>The assigned partitions, sorted.</summary>
     public IReadOnlyList<TopicPartition> All => [.. _turns.Keys];
 
     public bool Contains(TopicPartition partition) => _turns.ContainsKey(partition);
 
-    /// <summary>
-    /// What would be committed of these now; without those of which the beginning is not known.
-    /// </summary>
+    /// <summary>Returns the positions to commit, omitting partitions that have no position yet.</summary>
     public SortedDictionary<TopicPartition, OffsetAndMetadata> Positions(
         IReadOnlyList<TopicPartition> partitions)
     {
@@ -73,7 +72,7 @@ internal sealed class ConsumedPartitions(
         reader.Seek(partition, to);
     }
 
-    /// <summary>The offset that was read next is not there.</summary>
+    /// <summary>Applies auto.offset.reset after the position was found to be out of range.</summary>
     public void Reset(TopicPartition partition) => _ = Reset(partition, TakeTurn(partition));
 
     private long TakeTurn(TopicPartition partition) => _turns[partition] = ++_lastTurn;
@@ -82,8 +81,8 @@ internal sealed class ConsumedPartitions(
         _turns.GetValueOrDefault(partition) == turn && !cluster.IsClosed;
 
     /// <summary>
-    /// Partitions whose topic is gone, or was made anew just now, are asked for again and again; they do not
-    /// hold the others up.
+    /// Looks up the start positions. Partitions of deleted or just recreated topics are retried without
+    /// delaying the others.
     /// </summary>
     private async EngineTask Begin(SortedDictionary<TopicPartition, long> turns)
     {
@@ -106,7 +105,9 @@ internal sealed class ConsumedPartitions(
         }
     }
 
-    /// <summary>Returns those that cannot begin, as nobody knows their topics.</summary>
+    /// <summary>
+    /// Seeks to the committed offsets. Returns the partitions to retry because their topic is unknown.
+    /// </summary>
     private async EngineTask<SortedDictionary<TopicPartition, long>> BeginAtCommitted(
         SortedDictionary<TopicPartition, long> turns)
     {
@@ -186,7 +187,7 @@ internal sealed class ConsumedPartitions(
         return await Find(partition, turn, isEarliest ? OffsetFinder.Earliest : OffsetFinder.Latest);
     }
 
-    /// <summary>Tries for as long as the partition is waited for.</summary>
+    /// <summary>Looks up an offset, and retries for as long as the result is still needed.</summary>
     private async EngineTask<OffsetAnswer> Find(TopicPartition partition, long turn, long timestampMs)
     {
         var found = new OffsetAnswer(ErrorCode.RequestTimedOut, Offset.None, timestampMs);

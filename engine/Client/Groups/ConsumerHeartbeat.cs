@@ -4,24 +4,26 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>What a member says of itself to the coordinator (ConsumerGroupHeartbeat, KIP-848).</summary>
+/// <summary>Builds and sends a member's ConsumerGroupHeartbeat requests (KIP-848).</summary>
 internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOptions options)
 {
-    private const short VersionMin = 1;        // with ids that members make; Kafka 4.0
-    private const int PatienceMs = 5_000;      // then the coordinator may be another
-    private const int Leaves = -1;             // in place of the member's epoch
-    private const int LeavesForAWhile = -2;    // an instance, that keeps its partitions
+    private const short VersionMin = 1;        // client-generated member ids; Kafka 4.0
+    private const int PatienceMs = 5_000;      // after this, the coordinator is looked up again
+    private const int Leaves = -1;             // the member epoch for leaving the group
+    private const int LeavesForAWhile = -2;    // for a static member, which keeps its partitions
 
     public IReadOnlyList<string> Topics { get; set; } = [];
 
     public string? Rack { get; set; }
 
-    /// <summary>What the coordinator may take for this member's until it is told otherwise.</summary>
+    /// <summary>
+    /// The partitions reported as owned. The coordinator does not give them to other members.
+    /// </summary>
     public AssignedPartitions Owned { get; set; } = AssignedPartitions.None;
 
-    /// <param name="member">Who says it.</param>
+    /// <param name="member">The member that sends the heartbeat.</param>
     /// <param name="isWhole">
-    /// Says everything, and hears the whole assignment; otherwise nothing has changed, here at least.
+    /// True to send all fields and receive the full assignment; false if the member has no changes to report.
     /// </param>
     public EngineTask<CoordinatorAnswer<ConsumerGroupHeartbeatResponse>> Send(
         GroupMember member, bool isWhole)

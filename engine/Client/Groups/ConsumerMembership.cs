@@ -7,30 +7,31 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// A member by the protocol of KIP-848: says in heartbeats what it wants and has, and hears in the answers
-/// what it is to have. The coordinator gives a partition to others once its member has said that it is free.
+/// Group membership with the consumer protocol (KIP-848). Heartbeats report the subscription and the owned
+/// partitions, and responses carry the assignment. The coordinator reassigns a partition after its owner has
+/// acknowledged the revocation.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   state     left by
-///   outside   Join -> joining: epoch 0, a new id or the one it had
-///   joining   an answer -> member; refused -> outside, and to be joined again
-///   member    Join: other topics, and a member all the same
-///             forgotten, fenced, not polled in time -> outside, and lost
+///   outside   Join -> joining, with epoch 0 and a new or the previous member id
+///   joining   successful response -> member; rejected -> outside, must rejoin
+///   member    Join: changes the subscription and stays a member
+///             unknown member, fenced or poll timeout -> outside, partitions are lost
 /// </code>
 /// </remarks>
 internal sealed class ConsumerMembership(
     ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, Action onNews)
     : GroupMembership(cluster, coordinator, options, onNews)
 {
-    private const int Joins = 0;            // in place of the member's epoch
+    private const int Joins = 0;            // the member epoch for joining
 
     private readonly ConsumerHeartbeat _heartbeat = new(coordinator, options);
     private readonly WaitList _news = new(cluster.Shard);
-    private AssignedPartitions? _target;    // as the coordinator has told last
-    private AssignedPartitions? _named;     // the consumer hears of it next
-    private AssignedPartitions? _taken;     // the consumer is getting there
-    private bool _hasNews;                  // for the coordinator, or it may not have heard the last
+    private AssignedPartitions? _target;    // the latest assignment from the coordinator
+    private AssignedPartitions? _named;     // topic names resolved; ready for the consumer
+    private AssignedPartitions? _taken;     // being applied by the consumer
+    private bool _hasNews;                  // a change or a failure requires a full heartbeat
     private int _intervalMs;
 
     public override bool KeepsPartitions => true;
@@ -41,7 +42,9 @@ internal sealed class ConsumerMembership(
         return base.TakeAssignment();
     }
 
-    /// <summary>Others may wait for what is free now: the coordinator hears of it at once.</summary>
+    /// <summary>
+    /// Sends a heartbeat at once, because other members may be waiting for the revoked partitions.
+    /// </summary>
     public override void OnTaken(bool hasGivenUp)
     {
         _heartbeat.Owned = _taken!.With(_target ?? AssignedPartitions.None);
@@ -66,7 +69,7 @@ internal sealed class ConsumerMembership(
         CreateMissing(self.Topics);
         if (Member.IsInGeneration)
         {
-            _target = null;    // the consumer may have given up some of it: it has to hear of all again
+            _target = null;    // deliver the assignment again; the consumer may have revoked part of it
             Tell();
             return;
         }
@@ -81,8 +84,8 @@ internal sealed class ConsumerMembership(
         _heartbeat.SayGoodbye(member);
 
     /// <summary>
-    /// The coordinator assigns only topics that exist. Metadata requests create the others, where both sides
-    /// allow that.
+    /// Requests metadata to auto-create missing topics, if client and broker allow it. The coordinator
+    /// assigns only existing topics.
     /// </summary>
     private void CreateMissing(IReadOnlyList<string> topics)
     {
@@ -102,7 +105,7 @@ internal sealed class ConsumerMembership(
         _news.WakeAll();
     }
 
-    /// <summary>Until the next round.</summary>
+    /// <summary>Sends heartbeats until the member leaves or is removed from the group.</summary>
     private async EngineTask Beat(long round)
     {
         var backoff = Cluster.NewBackoff("client.heartbeat-retry");
@@ -125,7 +128,7 @@ internal sealed class ConsumerMembership(
         }
     }
 
-    /// <summary>False when that has to be said again.</summary>
+    /// <summary>Sends one heartbeat. Returns false if it must be retried.</summary>
     private async EngineTask<bool> BeatOnce(long round)
     {
         var isWhole = _hasNews;
@@ -157,13 +160,17 @@ internal sealed class ConsumerMembership(
             && !target.Equals(_target))
         {
             _target = target;
-            // The consumer may take them at any time now: nobody else is to have them until it says so.
+            // Report the partitions as owned already, because the consumer may start reading them at any
+            // time.
             _heartbeat.Owned = _heartbeat.Owned.With(target);
             _ = Name(target, Round);
         }
     }
 
-    /// <summary>Finds the names of the topics, unless the coordinator changes its mind before.</summary>
+    /// <summary>
+    /// Resolves the topic ids of an assignment to names and passes it to the consumer. Stops if a newer
+    /// assignment arrives first.
+    /// </summary>
     private async EngineTask Name(AssignedPartitions target, long round)
     {
         var backoff = Cluster.NewBackoff("client.topic-id-retry");

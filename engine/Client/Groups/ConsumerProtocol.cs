@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// What consumers tell each other through their coordinator, as Kafka's Java client writes it, so that they
-/// can share a group: topics and owned partitions to the leader, partitions to each member.
+/// Encodes the subscriptions and assignments that members exchange through JoinGroup and SyncGroup. The
+/// format is that of Kafka's Java client, so that both clients can be in one group.
 /// <code>
 /// int16 version | ConsumerProtocolSubscription or ConsumerProtocolAssignment
 /// </code>
@@ -36,7 +36,7 @@ internal static class ConsumerProtocol
         return Write(buffers, message, ConsumerProtocolSubscription.HighestVersion);
     }
 
-    /// <summary>Null when the bytes are no subscription.</summary>
+    /// <summary>Parses a subscription. Returns null if it is malformed.</summary>
     public static MemberSubscription? ReadSubscription(
         string memberId, string? instanceId, ReadOnlyMemory<byte> bytes)
     {
@@ -72,7 +72,8 @@ internal static class ConsumerProtocol
     }
 
     /// <summary>
-    /// Sorted, each once; null when the bytes are no assignment. No bytes at all are an empty one.
+    /// Parses an assignment into sorted, distinct partitions. Returns null if it is malformed. Empty input is
+    /// an empty assignment.
     /// </summary>
     public static IReadOnlyList<TopicPartition>? ReadAssignment(ReadOnlyMemory<byte> bytes)
     {

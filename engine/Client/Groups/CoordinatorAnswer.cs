@@ -4,8 +4,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// What came of a request to a group's coordinator. The error tells why there is no response; what a response
-/// says is its reader's.
+/// The result of a request to the group coordinator. The error says why there is no response. The caller must
+/// check the error codes inside a response.
 /// </summary>
 internal readonly record struct CoordinatorAnswer<TResponse>(
     ErrorCode Error, TResponse? Response, bool WasSent)

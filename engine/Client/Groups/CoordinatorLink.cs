@@ -6,22 +6,22 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The way to the broker that coordinates one group: found when it is needed, and anew once somebody has
-/// found it to be another's.
+/// Sends requests to the coordinator of one group. Looks the coordinator up on demand, and again after it has
+/// moved or failed.
 /// </summary>
 internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
 {
-    private const short VersionMin = 4;    // with a list of keys; Kafka 3.0
+    private const short VersionMin = 4;    // batched FindCoordinator; Kafka 3.0
     private const sbyte Group = 0;
 
     private NodeId _node = NodeId.None;
 
     public string GroupId => groupId;
 
-    /// <summary>The coordinator as it is known now; none while it has to be looked for.</summary>
+    /// <summary>The cached coordinator; None if it must be looked up.</summary>
     public NodeId Node => _node;
 
-    /// <summary>Sends to the coordinator once; looking for it is part of the time.</summary>
+    /// <summary>Sends a request once. The timeout includes the coordinator lookup.</summary>
     public async EngineTask<CoordinatorAnswer<TResponse>> Send<TResponse>(
         IRequest request, RequestTerms terms, ConnectionLane lane = ConnectionLane.Prompt)
         where TResponse : class, IResponse<TResponse>
@@ -45,7 +45,9 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         return new CoordinatorAnswer<TResponse>(outcome.Error, outcome.Response, outcome.WasSent);
     }
 
-    /// <summary>Tells the coordinator something until it has heard it, or time is up.</summary>
+    /// <summary>
+    /// Sends a request, retries retriable errors until the timeout, and discards the response.
+    /// </summary>
     public async EngineTask Tell<TResponse>(
         IRequest request, RequestTerms terms, Func<TResponse, ErrorCode> errorOf)
         where TResponse : class, IResponse<TResponse>
@@ -63,7 +65,9 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         while (await cluster.PauseToRetry(error, backoff, deadline));
     }
 
-    /// <summary>Takes in what a coordinator has answered: it may not be the one any more.</summary>
+    /// <summary>
+    /// Drops the cached coordinator if a response's error says that it has moved or is unavailable.
+    /// </summary>
     public void OnAnswered(ErrorCode error)
     {
         if (error is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable)
@@ -79,7 +83,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         cluster.OnMisled();
     }
 
-    /// <summary>Asks until a broker names the coordinator, and it is known where that is.</summary>
+    /// <summary>Retries FindCoordinator until the coordinator and its address are known.</summary>
     private async EngineTask<ErrorCode> Find(Instant deadline)
     {
         var backoff = cluster.NewBackoff("client.coordinator-retry");

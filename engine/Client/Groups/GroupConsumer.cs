@@ -7,9 +7,9 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Kafka's consumer: reads the partitions that its group gives it, or that it names itself, and commits how
-/// far it is. Everything about the group happens in <see cref="Poll"/>, heartbeats aside: who stops polling
-/// for long is out. One call at a time, but for <see cref="Close"/>.
+/// The equivalent of KafkaConsumer: reads partitions assigned by its group or by the caller, and commits
+/// offsets. Heartbeats run in the background, but rebalances are applied in <see cref="Poll"/>. A consumer
+/// that stops polling for too long leaves the group. Calls must not overlap, except for <see cref="Close"/>.
 /// </summary>
 public sealed class GroupConsumer
 {
@@ -51,18 +51,18 @@ public sealed class GroupConsumer
         _commitAt = _shard.Now.PlusMs(options.AutoCommitIntervalMs);
     }
 
-    /// <summary>What is read now, in order.</summary>
+    /// <summary>The currently assigned partitions, sorted.</summary>
     public IReadOnlyList<TopicPartition> Assignment => _partitions.All;
 
-    /// <summary>The id that the coordinator has given; empty outside of the group.</summary>
+    /// <summary>The member id; empty while the consumer is not in the group.</summary>
     public string MemberId => _membership.Member.Id;
 
-    /// <summary>-1 outside of the group.</summary>
+    /// <summary>The generation or member epoch; -1 while the consumer is not in the group.</summary>
     public int Generation => _membership.Member.Generation;
 
     /// <summary>
-    /// Reads these topics together with the group, instead of those before; at least one. They need not exist
-    /// yet. Not for a consumer that names its partitions.
+    /// Replaces the subscription with one or more topics, which need not exist yet. Cannot be combined with
+    /// <see cref="Assign"/>.
     /// </summary>
     public void Subscribe(IReadOnlyList<string> topics, IRebalanceListener? listener = null)
     {
@@ -74,8 +74,8 @@ public sealed class GroupConsumer
     }
 
     /// <summary>
-    /// Reads these partitions, and no others, whoever else does: the group only keeps the offsets. Not for a
-    /// consumer that has subscribed.
+    /// Reads exactly these partitions, regardless of other consumers. The group is used only to store
+    /// offsets. Cannot be combined with <see cref="Subscribe"/>.
     /// </summary>
     public void Assign(IReadOnlyList<TopicPartition> partitions)
     {
@@ -90,18 +90,18 @@ public sealed class GroupConsumer
     }
 
     /// <summary>
-    /// Records of one partition, as soon as there are some; an error, of one partition or of the group; or
-    /// nothing, after <paramref name="waitMs"/> milliseconds. It takes longer when partitions are given up:
-    /// offsets are committed then, and the listener is waited for. After FENCED_INSTANCE_ID nothing comes any
-    /// more; after other errors polling goes on. What a listener throws comes out here or of <see
-    /// cref="Close"/>, and ends nothing.
+    /// Returns the records of one partition as soon as there are any, a partition or group error, or an empty
+    /// result after <paramref name="waitMs"/> milliseconds. Revoking partitions can take longer, because it
+    /// commits offsets and awaits the listener. FENCED_INSTANCE_ID is fatal; after other errors the caller
+    /// may poll again. An exception from the listener is rethrown here or by <see cref="Close"/> and does not
+    /// stop the consumer.
     /// </summary>
     public async EngineTask<ConsumerPoll> Poll(long waitMs)
     {
         Invariant.Assert(!_isPolling);
         if (_isClosed)
         {
-            return await _reader.Poll(waitMs);    // nothing; closing does not wait for that
+            return await _reader.Poll(waitMs);    // returns nothing; Close does not wait for it
         }
         _isPolling = true;
         var deadline = _shard.Now.PlusMs(waitMs);
@@ -115,49 +115,51 @@ public sealed class GroupConsumer
         _pollEnds.WakeAll();
         if (poll.IsNothing)
         {
-            _calls.ThrowFailure();    // otherwise the next poll does: no records are lost by it
+            _calls.ThrowFailure();    // only from an empty poll, so that no records are lost
         }
         return poll;
     }
 
-    /// <summary>Goes on reading an assigned partition from there; ends its rest after an error.</summary>
+    /// <summary>Sets the position of an assigned partition, and resumes fetching after an error.</summary>
     public void Seek(TopicPartition partition, Offset to) => _partitions.Seek(partition, to);
 
-    /// <summary>Gives nothing more of an assigned partition out, as long as it is assigned.</summary>
+    /// <summary>Stops returning records of a partition until it is resumed or unassigned.</summary>
     public void Pause(TopicPartition partition) => _reader.Pause(partition);
 
     public void Resume(TopicPartition partition) => _reader.Pause(partition, isPaused: false);
 
     /// <summary>
-    /// The offset of an assigned partition that is given out next; none while it is being looked for.
+    /// Returns the next offset to read from an assigned partition; None during the initial lookup.
     /// </summary>
     public Offset Position(TopicPartition partition) => _reader.Position(partition);
 
-    /// <summary>What the group has committed of these partitions.</summary>
+    /// <summary>Returns the group's committed offsets for these partitions.</summary>
     public EngineTask<CommittedOffsets> Committed(IReadOnlyList<TopicPartition> partitions, long timeoutMs) =>
         _offsets.Fetch(partitions, _shard.Now.PlusMs(timeoutMs));
 
     /// <summary>
-    /// Commits all that polls have given out; tries again while that may help and there is time. One that has
-    /// subscribed, and is out of the group, is refused (UNKNOWN_MEMBER_ID): others may have read on.
+    /// Commits the current positions, and retries retriable errors until the timeout. Fails with
+    /// UNKNOWN_MEMBER_ID if a subscribed consumer is not in the group, because other members may have read
+    /// further.
     /// </summary>
     public EngineTask<CommitResult> Commit(long timeoutMs) =>
         Commit(_partitions.Positions(_partitions.All), timeoutMs);
 
-    /// <summary>Commits these offsets: those to be read next.</summary>
+    /// <summary>Commits the given offsets. Each is the next offset to read.</summary>
     public EngineTask<CommitResult> Commit(
         SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) =>
         _commits.Commit(offsets, _shard.Now.PlusMs(timeoutMs));
 
     /// <summary>
-    /// The same, tried once only. Nobody has to await it: commits come one after another.
+    /// Commits the current positions without retries. The caller need not await the result, because commits
+    /// are sent in order.
     /// </summary>
     public EngineTask<CommitResult> CommitAsync() =>
         _commits.CommitOnce(_partitions.Positions(_partitions.All));
 
     /// <summary>
-    /// Gives up all partitions and leaves the group; a poll that waits ends with nothing. Not for listeners.
-    /// The cluster's client stays open.
+    /// Revokes all partitions and leaves the group. A waiting poll returns an empty result. Must not be
+    /// called from a rebalance listener. The <see cref="ClusterClient"/> stays open.
     /// </summary>
     public async EngineTask Close()
     {
@@ -172,7 +174,7 @@ public sealed class GroupConsumer
             await _pollEnds.Wait(Instant.Never);
         }
         await GiveUp(_partitions.All, _membership.TakeLoss());
-        await Commit([], _options.CommitTimeoutMs);    // comes after those that nobody has waited for
+        await Commit([], _options.CommitTimeoutMs);    // waits for earlier asynchronous commits
         await _membership.Leave("the consumer is being closed");
         _reader.Close();
         _calls.ThrowFailure();
@@ -180,7 +182,7 @@ public sealed class GroupConsumer
 
     private async EngineTask<ConsumerPoll> PollOnce(Instant deadline)
     {
-        _membership.OnPollEnded();    // a listener has as much time as whoever polls
+        _membership.OnPollEnded();    // max.poll.interval.ms also limits the rebalance listener
         if (_topics.Count > 0 && await FollowGroup() is var error && error != ErrorCode.None)
         {
             await _shard.Delay(_cluster.Options.RetryBackoffMs);
@@ -204,7 +206,9 @@ public sealed class GroupConsumer
         return poll;
     }
 
-    /// <summary>Does what the membership asks for. An error is the group's.</summary>
+    /// <summary>
+    /// Handles lost partitions, a new assignment and a pending rejoin. Returns the group error, if any.
+    /// </summary>
     private async EngineTask<ErrorCode> FollowGroup()
     {
         if (_membership.TakeLoss())
@@ -228,7 +232,7 @@ public sealed class GroupConsumer
     }
 
     /// <summary>
-    /// What is not part of it any more is given up first, for others to get it next (KIP-429).
+    /// Applies an assignment. Revokes removed partitions first, so that other members can get them (KIP-429).
     /// </summary>
     private async EngineTask Take(IReadOnlyList<TopicPartition> assignment)
     {
@@ -254,7 +258,7 @@ public sealed class GroupConsumer
         {
             await Commit(_partitions.Positions(partitions), _options.CommitTimeoutMs);
         }
-        isLost |= _membership.IsLost;    // as the coordinator may have said just now
+        isLost |= _membership.IsLost;    // the commit may have revealed that the member was removed
         await (isLost ? _calls.OnLost(partitions) : _calls.OnRevoked(partitions));
         _partitions.Remove(partitions);
     }

@@ -8,21 +8,22 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// One way through JoinGroup and SyncGroup to a part of the group's partitions. The member that is made the
-/// leader shares them out on the way.
+/// Runs one JoinGroup and SyncGroup sequence to get an assignment. If this member is elected group leader, it
+/// runs the assignor between the two requests.
 /// </summary>
 internal sealed class GroupJoin(
     ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, TopicSizes sizes)
 {
-    private const short JoinVersionMin = 5;    // with instances; the first version was without known ids
+    private const short JoinVersionMin = 5;    // first with GroupInstanceId
     private const short SyncVersionMin = 3;
 
-    /// <param name="member">Who joins, as far as the coordinator has told.</param>
-    /// <param name="self">What it says to the leader.</param>
-    /// <param name="reason">Why, for the coordinator's log.</param>
+    /// <param name="member">The member id and generation last received from the coordinator.</param>
+    /// <param name="self">The subscription to pass to the group leader.</param>
+    /// <param name="reason">The reason for joining, which the coordinator logs.</param>
     public async EngineTask<JoinOutcome> Run(GroupMember member, MemberSubscription self, string reason)
     {
-        // Others may take longer: then it is asked again, and the coordinator answers the newer request.
+        // The rebalance may outlast this timeout. The caller then retries, and the coordinator responds to
+        // the newer request.
         var terms = new RequestTerms(options.PatienceMs, JoinVersionMin);
         var answer = await coordinator.Send<JoinGroupResponse>(
             Request(member, self, reason), terms, ConnectionLane.Membership);

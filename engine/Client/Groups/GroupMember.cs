@@ -1,20 +1,23 @@
 namespace Testbed.Client;
 
 /// <summary>
-/// Who speaks to the coordinator. Outside of a generation it is -1, and the id may still be unknown: empty.
+/// The identity that a member sends to the coordinator. The generation is -1 while the member is not in the
+/// group, and the id is empty until one is assigned.
 /// </summary>
 internal readonly record struct GroupMember(string Id, int Generation, string? InstanceId)
 {
     private const int NoGeneration = -1;
 
-    /// <summary>For offsets of groups that have no members.</summary>
+    /// <summary>The identity of a non-member, used to commit offsets for an empty group.</summary>
     public static GroupMember Nobody => new("", NoGeneration, null);
 
     public bool IsInGeneration => Generation != NoGeneration;
 
-    /// <summary>The generation is over for it; the coordinator may still know the id.</summary>
+    /// <summary>
+    /// Resets the generation but keeps the member id, which the coordinator may still know.
+    /// </summary>
     public GroupMember Outside() => this with { Generation = NoGeneration };
 
-    /// <summary>The coordinator does not know the id any more.</summary>
+    /// <summary>Resets the generation and the member id, which the coordinator no longer knows.</summary>
     public GroupMember Forgotten() => this with { Id = "", Generation = NoGeneration };
 }

@@ -6,21 +6,22 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// One member of a group. It speaks to the coordinator in the background, and notes what its consumer has to
-/// do next: join, take an assignment, give up what is lost. Partitions are the consumer's.
+/// The base class for both group protocols. Talks to the coordinator in the background and records the
+/// consumer's next steps: rejoin, apply an assignment, or drop lost partitions. <see cref="GroupConsumer"/>
+/// manages the partitions themselves.
 /// </summary>
-/// <param name="cluster">Where the group is.</param>
-/// <param name="coordinator">The group's.</param>
-/// <param name="options">How to take part.</param>
-/// <param name="onNews">Called when the consumer has to look at what is to be done.</param>
+/// <param name="cluster">The client for the group's cluster.</param>
+/// <param name="coordinator">The link to the group coordinator.</param>
+/// <param name="options">The group settings.</param>
+/// <param name="onNews">Wakes the consumer when it has a step to take.</param>
 internal abstract class GroupMembership(
     ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, Action onNews)
 {
-    /// <summary>So long one tries to leave in order; without, the session ends.</summary>
+    /// <summary>The timeout for leaving the group. If leaving fails, the session expires instead.</summary>
     public const int GoodbyeMs = 5_000;
 
-    private IReadOnlyList<TopicPartition>? _assignment;    // new, and not taken yet
-    private ErrorCode _failure;                            // not told yet
+    private IReadOnlyList<TopicPartition>? _assignment;    // not yet taken by the consumer
+    private ErrorCode _failure;                            // not yet returned by a poll
     private Instant _pollBy = Instant.Never;
 
     public GroupMember Member { get; protected set; } = GroupMember.Nobody with
@@ -28,27 +29,27 @@ internal abstract class GroupMembership(
         InstanceId = options.InstanceId,
     };
 
-    /// <summary>The group shares its partitions anew, or this member is not in it.</summary>
+    /// <summary>True if the member must join, because it is not in the group or a rebalance is due.</summary>
     public bool NeedsJoin { get; protected set; }
 
     public bool IsJoining { get; protected set; }
 
-    /// <summary>Out of the group: what was assigned may be others' already.</summary>
+    /// <summary>True if the member was removed, so other members may already own its partitions.</summary>
     public bool IsLost { get; private set; }
 
-    /// <summary>Another process has taken the instance's place: this one is over.</summary>
+    /// <summary>True if another process has taken over the group.instance.id. This is fatal.</summary>
     public bool IsFenced { get; private set; }
 
-    /// <summary>False for a consumer that only keeps its offsets in the group.</summary>
+    /// <summary>False if the consumer has not subscribed and uses the group only to store offsets.</summary>
     public bool TakesPart { get; private set; }
 
     /// <summary>
-    /// Whether it can commit: one that was in the group, and is not any more, would be taken for somebody who
-    /// reads partitions of its own choice, and set back what others have read since.
+    /// False for a subscribed consumer that is not in the group. The coordinator would treat its commit as
+    /// coming from a manually assigned consumer, and overwrite newer offsets of other members.
     /// </summary>
     public bool MayCommit => !TakesPart || Member.IsInGeneration;
 
-    /// <summary>Whether partitions are kept while it joins (KIP-429).</summary>
+    /// <summary>True if the member keeps its partitions while it rejoins (KIP-429).</summary>
     public abstract bool KeepsPartitions { get; }
 
     protected ClusterClient Cluster => cluster;
@@ -59,15 +60,17 @@ internal abstract class GroupMembership(
 
     protected GroupOptions Options => options;
 
-    /// <summary>Why it joins, for the coordinator's log.</summary>
+    /// <summary>The reason for joining, which the coordinator logs.</summary>
     protected string Reason { get; private set; } = "";
 
-    /// <summary>Counts the stays in the group: a workflow of an earlier one has ended.</summary>
+    /// <summary>
+    /// Incremented when the member joins, leaves or is removed. Background tasks stop when it changes.
+    /// </summary>
     protected long Round { get; private set; }
 
     protected bool IsPollLate => Shard.Now >= _pollBy;
 
-    /// <summary>Joins once the consumer is ready.</summary>
+    /// <summary>Asks the consumer to join during its current or next poll.</summary>
     public void RequestJoin(string reason)
     {
         TakesPart = true;
@@ -79,7 +82,7 @@ internal abstract class GroupMembership(
         }
     }
 
-    /// <summary>Joins in the background with these topics, and partitions that it keeps.</summary>
+    /// <summary>Starts joining in the background, with the subscribed topics and owned partitions.</summary>
     public void Join(IReadOnlyList<string> topics, IReadOnlyList<TopicPartition> owned, string? rack)
     {
         Invariant.Assert(!IsJoining && !IsLost);
@@ -88,7 +91,7 @@ internal abstract class GroupMembership(
         Begin(new MemberSubscription(Member.Id, Member.InstanceId, topics) { Owned = owned, Rack = rack });
     }
 
-    /// <summary>The partitions that were assigned since this was asked last; null when none were.</summary>
+    /// <summary>Returns the assignment received since the last call, or null if there is none.</summary>
     public virtual IReadOnlyList<TopicPartition>? TakeAssignment()
     {
         var assignment = _assignment;
@@ -96,7 +99,9 @@ internal abstract class GroupMembership(
         return assignment;
     }
 
-    /// <summary>The consumer has what was taken, and nothing else any more.</summary>
+    /// <summary>
+    /// Called by the consumer after it has revoked all partitions outside the new assignment.
+    /// </summary>
     public abstract void OnTaken(bool hasGivenUp);
 
     public bool TakeLoss()
@@ -106,7 +111,9 @@ internal abstract class GroupMembership(
         return wasLost;
     }
 
-    /// <summary>Why the group does not take this member, once; that it is fenced, each time.</summary>
+    /// <summary>
+    /// Returns and clears the error with which the member was rejected. FENCED_INSTANCE_ID is never cleared.
+    /// </summary>
     public ErrorCode TakeFailure()
     {
         var failure = _failure;
@@ -114,20 +121,20 @@ internal abstract class GroupMembership(
         return failure;
     }
 
-    /// <summary>While it polls a member is never late.</summary>
+    /// <summary>Suspends the max.poll.interval.ms deadline during a poll.</summary>
     public void OnPollBegun() => _pollBy = Instant.Never;
 
     public void OnPollEnded() => _pollBy = Shard.Now.PlusMs(options.PollIntervalMaxMs);
 
     /// <summary>
-    /// The coordinator has refused something that this member said: a heartbeat, a commit. Words about a
-    /// member that it was before say nothing.
+    /// Handles the error code of a heartbeat or commit. Ignores it if the request was sent with an earlier
+    /// member id or generation.
     /// </summary>
     public abstract void OnRefused(GroupMember member, ErrorCode error);
 
     /// <summary>
-    /// Leaves the group, so that others get its partitions at once. An instance only stops: it may come back
-    /// (KIP-345).
+    /// Leaves the group, so that the partitions are reassigned at once. A static member keeps its assignment,
+    /// because it may return (KIP-345).
     /// </summary>
     public async EngineTask Leave(string reason)
     {
@@ -151,14 +158,17 @@ internal abstract class GroupMembership(
         onNews();
     }
 
-    /// <summary>What was assigned, or is on its way, counts no more.</summary>
+    /// <summary>Discards any pending assignment and invalidates the running background tasks.</summary>
     protected void BeginRound()
     {
         Round++;
         _assignment = null;
     }
 
-    /// <summary>The coordinator does not have this member any more; it may come back as another.</summary>
+    /// <summary>
+    /// Marks the partitions as lost after the member was removed from the group. Unless it is fenced, the
+    /// member rejoins as <paramref name="next"/>.
+    /// </summary>
     protected void Lose(ErrorCode error, GroupMember next)
     {
         Shard.Trace.Mark("client.member-lost");
@@ -178,7 +188,7 @@ internal abstract class GroupMembership(
         onNews();
     }
 
-    /// <summary>The consumer has not polled for too long: others are to have its partitions.</summary>
+    /// <summary>Leaves the group because the consumer has exceeded max.poll.interval.ms.</summary>
     protected void GiveUp()
     {
         Shard.Trace.Mark("client.poll-too-late");

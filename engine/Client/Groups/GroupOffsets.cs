@@ -6,18 +6,18 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
-/// <summary>Commits a group's offsets, and reads what is committed.</summary>
+/// <summary>Commits and fetches the offsets of a group.</summary>
 internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordinator)
 {
-    private const short FetchVersionMin = 8;      // with a list of groups; Kafka 3.0
+    private const short FetchVersionMin = 8;      // batched OffsetFetch; Kafka 3.0
     private const short CommitVersionMin = 7;
     private const short NamesVersionMax = 9;      // later versions name topics by id only
     private const short IdsVersionMax = 10;
 
     /// <summary>
-    /// Commits, and tries again until the deadline while that may help. A member of another generation than
-    /// the group's is refused. A topic that is gone is not waited for: others wait for partitions that a
-    /// member gives up.
+    /// Commits offsets, and retries retriable errors until the deadline. The coordinator rejects a wrong
+    /// generation. An unknown topic is not retried, because that would delay a revocation that other members
+    /// wait for.
     /// </summary>
     public async EngineTask<CommitResult> Commit(
         GroupMember member, SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, Instant deadline)
@@ -64,12 +64,13 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
     }
 
     /// <summary>
-    /// What is committed of these partitions, or of all when there are none named. Offsets of transactions
-    /// that have not ended are waited for (KIP-447).
+    /// Fetches committed offsets. Waits for pending transactional offset commits (KIP-447).
     /// </summary>
-    /// <param name="partitions">Which; null for all.</param>
-    /// <param name="deadline">For trying again.</param>
-    /// <param name="waitsForTopics">Otherwise the answer says which topics are not known.</param>
+    /// <param name="partitions">The partitions to look up, or null for all.</param>
+    /// <param name="deadline">The time limit for all attempts.</param>
+    /// <param name="waitsForTopics">
+    /// True to retry unknown topic ids; false to list their partitions in the result.
+    /// </param>
     public async EngineTask<CommittedOffsets> Fetch(
         IReadOnlyList<TopicPartition>? partitions, Instant deadline, bool waitsForTopics = true)
     {
@@ -79,7 +80,7 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
             var found = await FetchOnce(partitions, deadline);
             if (found.Unknown is { Count: > 0 } && waitsForTopics)
             {
-                await cluster.Refresh(deadline);    // one of us has not heard of the newest
+                await cluster.Refresh(deadline);    // the client or the coordinator has stale metadata
                 found = CommittedOffsets.Failed(ErrorCode.UnknownTopicId);
             }
             if (!await cluster.PauseToRetry(found.Error, backoff, deadline))
@@ -167,7 +168,9 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
             : CommittedOffsets.Failed(error);
     }
 
-    /// <summary>Sorted partitions come topic by topic.</summary>
+    /// <summary>
+    /// Adds a partition. Partitions must be added in sorted order, which groups them by topic.
+    /// </summary>
     private static void Add(OffsetCommitRequest request, TopicPartition partition, OffsetAndMetadata offset)
     {
         if (request.Topics.Count == 0
@@ -196,7 +199,7 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
         var error = ErrorCode.None;
         foreach (var topic in response.Topics)
         {
-            // By name or by id, as the versions have them.
+            // The response identifies the topic by name or by id, depending on its version.
             var name = topic.Name.Length > 0
                 ? topic.Name
                 : request.Topics.Find(asked => asked.TopicId == topic.TopicId)?.Name ?? "";
@@ -209,7 +212,7 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
                 if (told != ErrorCode.None)
                 {
                     refused.Add(new(new TopicPartition(name, one.PartitionIndex), told));
-                    // What is said of the whole group counts more than that a topic is gone.
+                    // A group-level error takes precedence over an unknown topic.
                     var isFirst = error is ErrorCode.None or ErrorCode.UnknownTopicOrPartition;
                     error = isFirst ? told : error;
                 }
@@ -221,8 +224,8 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
     }
 
     /// <summary>
-    /// A coordinator that was deposed, or waited too long for its replicas, cannot know what becomes of what
-    /// it has written.
+    /// True if the offsets may be committed despite the error. A coordinator that lost leadership or timed
+    /// out on replication cannot know whether its write survives.
     /// </summary>
     private static bool MayHideSuccess(ErrorCode error) => error is
         ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.RequestTimedOut

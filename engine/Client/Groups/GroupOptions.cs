@@ -3,70 +3,71 @@ using System.Collections.Generic;
 namespace Testbed.Client;
 
 /// <summary>
-/// How a consumer takes part in its group. Times are in milliseconds; the defaults are those of Kafka's
-/// consumer.
+/// The group settings of a consumer. Times are in milliseconds. The defaults are those of Kafka's consumer.
 /// </summary>
 public sealed record GroupOptions
 {
-    /// <summary>group.id; not empty.</summary>
+    /// <summary>group.id: must not be empty.</summary>
     public required string GroupId { get; init; }
 
     /// <summary>
-    /// group.instance.id: a member that comes back under the same one within its session keeps its partitions
-    /// (KIP-345); null for a member that is new each time.
+    /// group.instance.id: a static member keeps its partitions if it returns within the session timeout
+    /// (KIP-345). Null for a dynamic member.
     /// </summary>
     public string? InstanceId { get; init; }
 
     public GroupProtocol Protocol { get; init; } = GroupProtocol.Classic;
 
     /// <summary>
-    /// group.remote.assignor: how the coordinator is to assign, `uniform` or `range`; null for its default.
-    /// Only with <see cref="GroupProtocol.Consumer"/>.
+    /// group.remote.assignor: `uniform`, `range`, or null for the coordinator's default. Used only with
+    /// <see cref="GroupProtocol.Consumer"/>.
     /// </summary>
     public string? RemoteAssignor { get; init; }
 
     /// <summary>
-    /// A member that is not heard of for so long is out of the group. This and the interval of heartbeats are
-    /// the coordinator's to say with <see cref="GroupProtocol.Consumer"/>.
+    /// session.timeout.ms: the coordinator removes a member that sends no heartbeat for this long. With
+    /// <see cref="GroupProtocol.Consumer"/>, the coordinator sets this timeout and the heartbeat interval.
     /// </summary>
     public int SessionTimeoutMs { get; init; } = 45_000;
 
-    /// <summary>At most a third of the session.</summary>
+    /// <summary>heartbeat.interval.ms: should be at most a third of the session timeout.</summary>
     public int HeartbeatIntervalMs { get; init; } = 3_000;
 
     /// <summary>
-    /// How long a member waits for its coordinator, which may not be the one any more, or the connection may
-    /// have died in silence: another is found within the session.
+    /// The timeout of Heartbeat, JoinGroup and SyncGroup requests. It leaves time to recover from a moved
+    /// coordinator or a dead connection before the session expires.
     /// </summary>
     internal int PatienceMs => int.Max(HeartbeatIntervalMs, SessionTimeoutMs / 3);
 
     /// <summary>
-    /// max.poll.interval.ms: a member that does not poll for so long leaves the group; the others wait so
-    /// long for it when partitions are shared anew.
+    /// max.poll.interval.ms: a member that does not poll for this long leaves the group. Also used as the
+    /// rebalance timeout.
     /// </summary>
     public int PollIntervalMaxMs { get; init; } = 300_000;
 
     /// <summary>
-    /// The ways of sharing partitions that this member knows, best first, with
-    /// <see cref="GroupProtocol.Classic"/>. Members keep theirs during a rebalance only if all of these are
-    /// cooperative.
+    /// The supported assignors for <see cref="GroupProtocol.Classic"/>, in order of preference. The member
+    /// keeps its partitions during a rebalance only if all of them are cooperative.
     /// </summary>
     public IReadOnlyList<IAssignor> Assignors { get; init; } =
         [new RangeAssignor(), new CooperativeStickyAssignor()];
 
-    /// <summary>Where to read a partition of which nothing is committed, or no longer there.</summary>
+    /// <summary>
+    /// auto.offset.reset: applies if no offset is committed or the position is out of range.
+    /// </summary>
     public OffsetReset OffsetReset { get; init; } = OffsetReset.Latest;
 
-    /// <summary>Only with <see cref="OffsetReset.ByDuration"/>.</summary>
+    /// <summary>The duration for <see cref="OffsetReset.ByDuration"/>.</summary>
     public long OffsetResetAgeMs { get; init; }
 
     /// <summary>
-    /// Commits what earlier polls have given out: when it is time, before partitions go, and at the end.
+    /// enable.auto.commit: commits the positions of earlier polls periodically, before a revocation, and on
+    /// close.
     /// </summary>
     public bool AutoCommit { get; init; } = true;
 
     public int AutoCommitIntervalMs { get; init; } = 5_000;
 
-    /// <summary>Time for commits that nobody has given another, and for leaving.</summary>
+    /// <summary>The timeout of commits that have no explicit timeout, including those on close.</summary>
     public int CommitTimeoutMs { get; init; } = 30_000;
 }

@@ -1,11 +1,13 @@
 namespace Testbed.Client;
 
-/// <summary>group.protocol: how the members of a group come to share its partitions.</summary>
+/// <summary>group.protocol: the rebalance protocol of a group.</summary>
 public enum GroupProtocol
 {
-    /// <summary>One of the members assigns; all stop and join for it.</summary>
+    /// <summary>All members rejoin for a rebalance, and one of them computes the assignment.</summary>
     Classic,
 
-    /// <summary>The coordinator assigns, and nobody waits for others (KIP-848; Kafka 4.0).</summary>
+    /// <summary>
+    /// The coordinator computes the assignment, without a group-wide barrier (KIP-848; Kafka 4.0).
+    /// </summary>
     Consumer,
 }

@@ -4,17 +4,23 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Hears which partitions a member of a group gets and gives up, while it polls or closes. The consumer waits
-/// for each call: it may commit and seek in there, but not poll.
+/// Notified of assignment changes while the consumer polls or closes. The consumer awaits each call. A
+/// listener may commit and seek, but must not poll.
 /// </summary>
 public interface IRebalanceListener
 {
-    /// <summary>These are read from now on. Empty when others have changed and this member has not.</summary>
+    /// <summary>
+    /// Called with the newly assigned partitions. The list is empty if a rebalance added none.
+    /// </summary>
     EngineTask OnAssigned(IReadOnlyList<TopicPartition> partitions);
 
-    /// <summary>These go to others next: the last moment for committing what was read.</summary>
+    /// <summary>
+    /// Called before partitions are revoked. This is the last chance to commit their offsets.
+    /// </summary>
     EngineTask OnRevoked(IReadOnlyList<TopicPartition> partitions);
 
-    /// <summary>Others may read these already: nothing can be committed any more.</summary>
+    /// <summary>
+    /// Called when other members may already own the partitions. Their offsets can no longer be committed.
+    /// </summary>
     EngineTask OnLost(IReadOnlyList<TopicPartition> partitions);
 }

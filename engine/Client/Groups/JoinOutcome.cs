@@ -4,7 +4,7 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What came of joining a group once, and who the member is after it.</summary>
+/// <summary>The result of one attempt to join a group, with the member's identity afterwards.</summary>
 internal readonly record struct JoinOutcome(
     ErrorCode Error, GroupMember Member, IReadOnlyList<TopicPartition> Assignment)
 {

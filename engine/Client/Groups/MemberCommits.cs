@@ -6,22 +6,22 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Commits offsets as the member that a consumer is when it asks for that. One commit after another: the
-/// coordinator keeps what comes last.
+/// Commits offsets with the member id and generation that the consumer has at the time of the call. Commits
+/// run one at a time and in order, because the last one to reach the coordinator wins.
 /// </summary>
 internal sealed class MemberCommits(
     ClusterClient cluster, GroupOffsets offsets, GroupMembership membership, GroupOptions options)
 {
-    private readonly SortedSet<long> _turns = [];    // the first one's commit is under way
+    private readonly SortedSet<long> _turns = [];    // numbers of pending commits; the lowest is running
     private readonly WaitList _ended = new(cluster.Shard);
     private long _last;
 
-    /// <summary>Tries again until the deadline while that may help.</summary>
+    /// <summary>Commits, and retries retriable errors until the deadline.</summary>
     public EngineTask<CommitResult> Commit(
         SortedDictionary<TopicPartition, OffsetAndMetadata> positions, Instant deadline) =>
         InTurn(deadline, member => CommitUntil(deadline, member, positions));
 
-    /// <summary>Tries once.</summary>
+    /// <summary>Commits without retries.</summary>
     public EngineTask<CommitResult> CommitOnce(
         SortedDictionary<TopicPartition, OffsetAndMetadata> positions)
     {
@@ -81,7 +81,7 @@ internal sealed class MemberCommits(
         {
             var result = Hear(member, await offsets.Commit(member, positions, deadline));
             mayBeStored |= result.MayBeStored;
-            // The coordinator is ahead: the next heartbeat tells the member's new epoch.
+            // Retry after STALE_MEMBER_EPOCH, because the next heartbeat brings the new member epoch.
             if (result.Error != ErrorCode.StaleMemberEpoch || cluster.Shard.Now >= deadline)
             {
                 return result with { MayBeStored = !result.IsOk && mayBeStored };

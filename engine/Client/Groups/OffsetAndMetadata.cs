@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// What a group keeps of a partition: the offset to be read next, the epoch of the leader that stored the
-/// record before it, if known, and any words.
+/// A committed position: the next offset to read, the leader epoch of the previous record (if known), and a
+/// free-form metadata string.
 /// </summary>
 public readonly record struct OffsetAndMetadata(Offset Offset, LeaderEpoch Epoch, string Metadata)
 {
@@ -14,7 +14,7 @@ public readonly record struct OffsetAndMetadata(Offset Offset, LeaderEpoch Epoch
     }
 
     /// <summary>
-    /// Of which topic it is, if that is known: it does not count for another that has come in its place.
+    /// The topic id, or zero if unknown. It keeps the offset from applying to a recreated topic.
     /// </summary>
     internal Uuid TopicId { get; init; }
 }

@@ -1,22 +1,20 @@
 namespace Testbed.Client;
 
-/// <summary>auto.offset.reset: where reading begins when no committed offset says so.</summary>
+/// <summary>auto.offset.reset: selects the start position if there is no valid committed offset.</summary>
 public enum OffsetReset
 {
-    /// <summary>Behind the newest record.</summary>
+    /// <summary>Start after the newest record.</summary>
     Latest,
 
-    /// <summary>At the first record kept.</summary>
+    /// <summary>Start at the log start offset.</summary>
     Earliest,
 
     /// <summary>
-    /// At the first record that is no older than <see cref="GroupOptions.OffsetResetAgeMs"/>, or behind the
-    /// newest (KIP-1106).
+    /// Start at the first record that is no older than <see cref="GroupOptions.OffsetResetAgeMs"/>, or else
+    /// after the newest record (KIP-1106).
     /// </summary>
     ByDuration,
 
-    /// <summary>
-    /// Nowhere: polling tells OFFSET_OUT_OF_RANGE, and the partition rests until it is sought.
-    /// </summary>
+    /// <summary>Do not reset. A poll returns OFFSET_OUT_OF_RANGE, and fetching stops until a seek.</summary>
     None,
 }

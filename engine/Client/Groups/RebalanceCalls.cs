@@ -6,12 +6,12 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Calls a consumer's listener. What the group has decided holds whether the listener can cope with it or
-/// not: what it throws is kept, until the consumer can tell whoever uses it.
+/// Calls the rebalance listener. An exception from the listener must not abort the rebalance, so it is stored
+/// for the consumer to rethrow later.
 /// </summary>
 internal sealed class RebalanceCalls
 {
-    private ExceptionDispatchInfo? _failure;    // the first that nobody was told of
+    private ExceptionDispatchInfo? _failure;    // the first exception not yet rethrown
 
     public IRebalanceListener? Listener { get; set; }
 

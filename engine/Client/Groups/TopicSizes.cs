@@ -5,15 +5,16 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// How many partitions the topics of a group have; whoever has shared them out watches whether that changes.
+/// Looks up the partition counts of the subscribed topics for the group leader, and detects changes that
+/// require a rebalance.
 /// </summary>
 internal sealed class TopicSizes(ClusterClient cluster)
 {
     private readonly SortedDictionary<string, int> _watched = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Of all these topics that exist; what nobody can tell by the deadline counts as missing. They are
-    /// watched from now on, and no others.
+    /// Returns the partition counts of the topics that exist. A topic without metadata at the deadline counts
+    /// as missing. The given topics replace the watched ones.
     /// </summary>
     public async EngineTask<SortedDictionary<string, int>> Find(SortedSet<string> topics, Instant deadline)
     {
@@ -40,8 +41,8 @@ internal sealed class TopicSizes(ClusterClient cluster)
     public void Forget() => _watched.Clear();
 
     /// <summary>
-    /// Whether a topic has come, gone or grown since. Has brokers asked again when metadata is old, or a
-    /// topic is missing.
+    /// True if a watched topic was created, deleted or expanded since <see cref="Find"/>. Starts a metadata
+    /// refresh if the cache is old or a topic is missing.
     /// </summary>
     public bool HaveChanged()
     {
@@ -72,7 +73,7 @@ internal sealed class TopicSizes(ClusterClient cluster)
         return true;
     }
 
-    /// <summary>0 when there is no such topic, null when nobody has told.</summary>
+    /// <summary>Returns the partition count: 0 if the topic does not exist, null if unknown.</summary>
     private int? SizeOf(string topic)
     {
         var known = cluster.Metadata.TopicOf(topic);

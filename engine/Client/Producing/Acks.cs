@@ -1,12 +1,12 @@
 namespace Testbed.Client;
 
-/// <summary>What a broker does before it answers a Produce request. The values are Kafka's.</summary>
+/// <summary>acks: selects when the broker responds to a Produce request. The numbers are Kafka's.</summary>
 public enum Acks : short
 {
     /// <summary>All in-sync replicas have the records.</summary>
     All = -1,
 
-    /// <summary>There is no answer: nobody knows whether records are stored, or where.</summary>
+    /// <summary>The broker sends no response, so the outcome and the offsets are unknown.</summary>
     None = 0,
 
     /// <summary>The leader has the records.</summary>

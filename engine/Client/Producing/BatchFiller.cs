@@ -6,30 +6,32 @@ using Testbed.Wire.Records;
 namespace Testbed.Client;
 
 /// <summary>
-/// Encodes the batches of one partition: fills the open one with records until it is closed, and divides
-/// those that were too large for the topic.
+/// Encodes the batches of one partition. Appends records to the open batch, and splits batches that the
+/// broker rejected as too large.
 /// </summary>
 internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions options, IBuffers buffers)
 {
-    /// <summary>After so many small batches larger ones are tried: the topic may take them by now.</summary>
+    /// <summary>
+    /// A reduced batch size doubles after this many batches, because the topic may now accept larger ones.
+    /// </summary>
     private const int BatchesUntilLarger = 32;
 
     private readonly RecordBatchBuilder _builder = new(buffers);
     private readonly RecordBatchOptions _batchOptions =
         new() { Codec = options.Codec, Level = options.CompressionLevel };
-    private int _fullSizeBytes = options.BatchSizeBytes;    // less once a batch was too large for the topic
-    private int _smallCount;                                // batches of that size since
+    private int _fullSizeBytes = options.BatchSizeBytes;    // reduced after a split
+    private int _smallCount;                                // batches closed at the reduced size
 
-    /// <summary>The batch that takes records, or null.</summary>
+    /// <summary>The batch that is being filled, or null.</summary>
     public ProducerBatch? Open { get; private set; }
 
-    /// <summary>True when the open batch need not wait for more records.</summary>
+    /// <summary>True if the open batch has reached the batch size.</summary>
     public bool IsFull => Open is not null && _builder.SizeInBytes >= _fullSizeBytes;
 
     public bool HasRoomFor(in ProducerRecord record) =>
         Open is not null && _builder.SizeInBytes + record.SizeBytes <= _fullSizeBytes;
 
-    /// <summary>Copies the record into the open batch; begins one when there is none.</summary>
+    /// <summary>Copies the record into the open batch, and starts a batch if none is open.</summary>
     public ProducerBatch Append(in ProducerRecord record, long timestampMs)
     {
         if (Open is null)
@@ -54,8 +56,8 @@ internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions o
     }
 
     /// <summary>
-    /// Leaves the batch the first half of its records and gives one with the others. Batches begun from now
-    /// on are no larger than half of what this one was before compression, for a while.
+    /// Keeps the first half of the records in the batch and returns a new batch with the rest. Temporarily
+    /// limits new batches to half of this batch's uncompressed size.
     /// </summary>
     public ProducerBatch Split(ProducerBatch batch)
     {
@@ -82,14 +84,14 @@ internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions o
         }
     }
 
-    /// <summary>Drops the open batch, if there is one; it is the caller's to settle.</summary>
+    /// <summary>Discards the open batch, if any. The caller must complete that batch.</summary>
     public void Drop()
     {
         Open = null;
         _builder.Release();
     }
 
-    /// <summary>The next records of a batch as a batch of their own, with the sequence they had.</summary>
+    /// <summary>Encodes the reader's next records as a new batch, keeping their sequence numbers.</summary>
     private LeasedBytes Encode(RecordBatch whole, ref RecordReader reader, int count)
     {
         var builder = new RecordBatchBuilder(buffers);

@@ -1,16 +1,17 @@
 namespace Testbed.Client;
 
-/// <summary>Where a batch of a producer stands.</summary>
+/// <summary>The state of a producer batch.</summary>
 /// <remarks>
 /// <code>
-///   open     full, lingered enough or flushed -> fresh
-///   fresh    sent -> in flight
-///   in flight   answered -> settled; to be sent again -> waiting
-///   waiting  sent -> in flight
-///   settled  -
+///   state     meaning             left by
+///   Open      accepts records     full, linger time over or flushed -> Fresh
+///   Fresh     closed, never sent  sent -> InFlight
+///   InFlight  awaits a response   final result -> Settled; needs a retry -> Waiting
+///   Waiting   awaits a retry      sent -> InFlight
+///   Settled   completed           -
 /// </code>
-/// Fresh and waiting batches whose time is up are settled; one in flight tells its records so and goes on
-/// holding its sequence numbers until the answer.
+/// The delivery timeout completes a batch that is not in flight. A batch in flight reports the timeout to its
+/// listeners, but keeps its sequence numbers until its request ends.
 /// </remarks>
 internal enum BatchState
 {

@@ -1,11 +1,13 @@
 namespace Testbed.Client;
 
-/// <summary>Hears of batches whose fate is known, and of those that come of others.</summary>
+/// <summary>Notified by <see cref="ProduceSettler"/> when a batch completes or is split.</summary>
 internal interface IBatchOwner
 {
-    /// <summary>The batch is settled; <paramref name="first"/> is the result of its first record.</summary>
+    /// <summary>
+    /// Called when a batch has completed. <paramref name="first"/> is the result of its first record.
+    /// </summary>
     void OnSettled(ProducerBatch batch, in ProduceResult first);
 
-    /// <summary>The batch has taken over records of another.</summary>
+    /// <summary>Called after a split, with the new batch that has the second half of the records.</summary>
     void OnSplit(ProducerBatch rest);
 }

@@ -1,10 +1,10 @@
 namespace Testbed.Client;
 
-/// <summary>
-/// Hears what becomes of records, once for each, in a unit of work after the one that sent it.
-/// </summary>
+/// <summary>Receives the results of produced records.</summary>
 public interface IProduceListener
 {
-    /// <summary>The token is the one given with the record.</summary>
+    /// <summary>
+    /// Called once per record, never from within Send. The token is the one that was passed to Send.
+    /// </summary>
     void OnProduced(long token, in ProduceResult result);
 }

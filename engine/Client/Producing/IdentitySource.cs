@@ -5,8 +5,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Gets the producer id from the cluster (InitProducerId), once, and again when the one it has is used up.
-/// Tells its listener when there is news.
+/// Obtains a producer id with InitProducerId, at first use and again after the id has been discarded.
 /// </summary>
 internal sealed class IdentitySource
 {
@@ -16,7 +15,9 @@ internal sealed class IdentitySource
     private readonly Backoff _backoff;
     private bool _isAsking;
 
-    /// <summary>The listener is posted with the token whenever something has changed.</summary>
+    /// <summary>
+    /// The listener is posted to the shard with the token when an id arrives or the request finally fails.
+    /// </summary>
     public IdentitySource(ClusterClient cluster, IWork listener, long token)
     {
         _cluster = cluster;
@@ -25,13 +26,13 @@ internal sealed class IdentitySource
         _backoff = cluster.NewBackoff("client.identity-retry");
     }
 
-    /// <summary>None until the cluster has given one.</summary>
+    /// <summary>The producer id and epoch; None until the cluster has assigned them.</summary>
     public ProducerIdentity Current { get; private set; } = ProducerIdentity.None;
 
-    /// <summary>Why the cluster gives none; None while it may.</summary>
+    /// <summary>The non-retriable error of InitProducerId, or None.</summary>
     public ErrorCode Refusal { get; private set; }
 
-    /// <summary>Asks, unless that is going on.</summary>
+    /// <summary>Requests a producer id, unless a request is running or has just been rejected.</summary>
     public void Ask()
     {
         if (!_isAsking && Refusal == ErrorCode.None)
@@ -41,7 +42,7 @@ internal sealed class IdentitySource
         }
     }
 
-    /// <summary>The id is of no use any more: the next to need one asks anew.</summary>
+    /// <summary>Drops an id that can no longer be used, so that a new one is requested on demand.</summary>
     public void Discard(ProducerId id)
     {
         if (Current.Id == id)
@@ -50,7 +51,7 @@ internal sealed class IdentitySource
         }
     }
 
-    /// <summary>All who wait have been told of the refusal; whoever comes now may ask again.</summary>
+    /// <summary>Allows new requests after the waiting batches have been failed with the error.</summary>
     public void ForgetRefusal() => Refusal = ErrorCode.None;
 
     private async EngineTask AskUntilAnswered()

@@ -1,13 +1,11 @@
 namespace Testbed.Client;
 
-/// <summary>Where records without a key go.</summary>
+/// <summary>The partitioning strategy for records without a key.</summary>
 public enum KeylessPartitions
 {
-    /// <summary>
-    /// All to one partition until a batch is full of them, then to another by chance (KIP-794).
-    /// </summary>
+    /// <summary>Fills a batch for one partition, then switches to a random partition (KIP-794).</summary>
     Sticky,
 
-    /// <summary>To one partition after the other.</summary>
+    /// <summary>Sends each record to the next partition in turn.</summary>
     RoundRobin,
 }

@@ -38,9 +38,7 @@ public static class Murmur2
         }
     }
 
-    /// <summary>
-    /// The partition of a key among <paramref name="partitionCount"/>, as Kafka's default partitioner has it.
-    /// </summary>
+    /// <summary>Returns the partition for a key, as Kafka's default partitioner computes it.</summary>
     public static int PartitionOf(ReadOnlySpan<byte> key, int partitionCount) =>
         (Hash(key) & int.MaxValue) % partitionCount;
 }

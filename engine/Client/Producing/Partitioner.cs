@@ -5,14 +5,14 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Chooses partitions: by the key where there is one, otherwise one after the other or sticking to one for a
-/// batch's worth of bytes. Without a key, partitions without a leader are passed over while others have one.
+/// Chooses the partition of a record: by key hash, or sticky or round robin if it has no key. Records without
+/// a key avoid leaderless partitions, unless no partition has a leader.
 /// </summary>
 internal sealed class Partitioner(ProducerOptions options, Prng random)
 {
     private readonly Dictionary<string, Turn> _turns = new(StringComparer.Ordinal);    // by topic
 
-    /// <summary>The topic has at least one partition.</summary>
+    /// <summary>Returns the partition index. The topic must have at least one partition.</summary>
     public int Choose(TopicMetadata topic, in ProducerRecord record)
     {
         Invariant.Assert(topic.PartitionCount > 0);
@@ -52,6 +52,6 @@ internal sealed class Partitioner(ProducerOptions options, Prng random)
     private sealed class Turn
     {
         public int Partition = -1;
-        public long LeftBytes;    // until the next partition's turn
+        public long LeftBytes;    // bytes left before switching partitions
     }
 }

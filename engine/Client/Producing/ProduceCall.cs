@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// One Produce request to one broker, with at most one batch of each partition, and then its answer.
+/// One Produce request to one broker, with at most one batch per partition, and its response.
 /// </summary>
 internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
 {
@@ -31,7 +31,9 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
         SizeBytes += batch.SizeBytes;
     }
 
-    /// <summary>Sends the request; the sender hears of the outcome in a later unit of work.</summary>
+    /// <summary>
+    /// Sends the request. The sender is notified of the outcome later, never within this call.
+    /// </summary>
     public void Send(ClusterClient cluster, ProducerOptions options)
     {
         var request = new ProduceRequest
@@ -60,7 +62,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
     public void Run(long token) => sender.OnAnswered(this);
 
     /// <summary>
-    /// What the answer says of the part at <paramref name="index"/>; null when it says nothing.
+    /// Finds the partition response for the batch at <paramref name="index"/>; null if it is missing.
     /// </summary>
     public ProduceResponsePartitionProduceResponse? AnswerTo(int index, ProduceResponse response)
     {

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>The result of one record, for a workflow that waits for it.</summary>
+/// <summary>A listener that makes the result of one record awaitable.</summary>
 internal sealed class ProduceReceipt(IShard shard) : IProduceListener
 {
     public EngineOp<ProduceResult> Done { get; } = new(shard);

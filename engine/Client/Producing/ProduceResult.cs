@@ -3,27 +3,27 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>What became of one record.</summary>
+/// <summary>The result of producing one record.</summary>
 public readonly record struct ProduceResult(ProduceStatus Status, TopicPartition Partition)
 {
-    /// <summary>Where it is stored; none with acks=0, for old duplicates and for failures.</summary>
+    /// <summary>The record's offset; None with acks=0, for old duplicates and after a failure.</summary>
     public Offset Offset { get; init; } = Offset.None;
 
-    /// <summary>Why it is not stored.</summary>
+    /// <summary>The error that caused the failure, or None.</summary>
     public ErrorCode Error { get; init; }
 
-    /// <summary>What the broker said of the error, if anything.</summary>
+    /// <summary>The broker's error message, if any.</summary>
     public string? Message { get; init; }
 
-    /// <summary>For failures: an attempt may have stored the record all the same.</summary>
+    /// <summary>True if an attempt may have stored the record despite the failure.</summary>
     public bool MayBeStored { get; init; }
 
-    /// <summary>Its producer id, epoch and sequence when it was settled; none without idempotence.</summary>
+    /// <summary>The producer id and epoch of the batch when it completed; None without idempotence.</summary>
     public ProducerIdentity Identity { get; init; } = ProducerIdentity.None;
 
     public int Sequence { get; init; } = -1;
 
-    /// <summary>The broker's time of appending, where that counts (LogAppendTime); otherwise -1.</summary>
+    /// <summary>The broker's append time if the topic uses LogAppendTime, otherwise -1.</summary>
     public long LogAppendTimeMs { get; init; } = -1;
 
     public bool IsStored => Status == ProduceStatus.Stored;

@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Sends what partitions have ready to the brokers that lead them, a few requests to each at a time. Works in
-/// turns of its own, posted when something may have become possible.
+/// Sends ready batches to the partition leaders, with a limited number of requests in flight per broker. It
+/// is posted to the shard whenever a batch may have become sendable.
 /// </summary>
 internal sealed class ProduceSender : IWork
 {
@@ -18,11 +18,11 @@ internal sealed class ProduceSender : IWork
     private readonly ProducerOptions _options;
     private readonly ProduceSettler _settler;
     private readonly IdentitySource _identities;
-    private readonly List<ProducerPartition> _listed = [];       // have work; each once
+    private readonly List<ProducerPartition> _listed = [];       // no duplicates
     private readonly Dictionary<int, int> _callsAt = [];         // requests in flight, by node
-    private readonly SortedDictionary<int, ProduceCall> _calls = [];    // being filled in this pass, by node
-    private readonly Dictionary<int, Instant> _throttled = [];   // a turn is due at these times, by node
-    private int _first;                 // where the next pass begins, so that none is always last
+    private readonly SortedDictionary<int, ProduceCall> _calls = [];    // requests being built, by node
+    private readonly Dictionary<int, Instant> _throttled = [];   // timers for throttle ends, by node
+    private int _first;                 // rotating start index, so that no partition is always last
     private bool _isTurnPosted;
     private bool _isMetadataAsked;
 
@@ -34,10 +34,10 @@ internal sealed class ProduceSender : IWork
         _identities = new IdentitySource(cluster, this, TurnToken);
     }
 
-    /// <summary>Partitions with work, in order of listing.</summary>
+    /// <summary>The partitions with pending batches, in the order they were added.</summary>
     public IReadOnlyList<ProducerPartition> Listed => _listed;
 
-    /// <summary>The partition has work now.</summary>
+    /// <summary>Registers a partition that has pending batches.</summary>
     public void List(ProducerPartition partition)
     {
         if (!partition.IsListed)
@@ -56,7 +56,9 @@ internal sealed class ProduceSender : IWork
         }
     }
 
-    /// <summary>Sends nothing any more. What is in flight is settled by its answer.</summary>
+    /// <summary>
+    /// Stops sending and fails the waiting batches. Batches in flight complete when their requests end.
+    /// </summary>
     public void Close()
     {
         _settler.IsClosed = true;
@@ -99,7 +101,9 @@ internal sealed class ProduceSender : IWork
         _listed.RemoveAll(partition => !partition.IsListed);
     }
 
-    /// <summary>One pass over all partitions, each of which may add one batch. False when none did.</summary>
+    /// <summary>
+    /// Adds at most one batch per partition to new requests. Returns false if no batch was added.
+    /// </summary>
     private bool FillCalls()
     {
         _first = _listed.Count == 0 ? 0 : (_first + 1) % _listed.Count;
@@ -167,8 +171,8 @@ internal sealed class ProduceSender : IWork
     }
 
     /// <summary>
-    /// A broker reads nothing from a client that it throttles. Batches wait here meanwhile, so that they can
-    /// take more records, and expire without doubt whether they were stored.
+    /// True while the broker throttles this client and reads no requests. Batches then stay in the producer,
+    /// where they can take more records and can expire with a definite outcome.
     /// </summary>
     private bool IsThrottled(NodeId node)
     {

@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Decides by its answer what becomes of a batch that was sent, and learns from answers who leads partitions.
-/// Asks for a turn when a pause that an answer has caused is over.
+/// Handles Produce responses: completes, retries or splits each batch, and applies leader hints. Wakes the
+/// sender when a retry backoff ends.
 /// </summary>
 internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
 {
@@ -27,10 +27,10 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
         _pauses = new DeadlineQueue<ProducerPartition>(cluster.Shard, this);
     }
 
-    /// <summary>Nothing is sent again any more.</summary>
+    /// <summary>True if the producer is closed, so that batches fail instead of being retried.</summary>
     public bool IsClosed { get; set; }
 
-    /// <summary>The result of the first record of a batch that is not stored.</summary>
+    /// <summary>Builds the result for the first record of a failed batch.</summary>
     public static ProduceResult Failure(ProducerBatch batch, ProduceStatus status, ErrorCode error) =>
         new(status, batch.Partition.Id)
         {
@@ -57,7 +57,7 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
         }
     }
 
-    /// <summary>Gives up on whatever a partition has that is not in flight.</summary>
+    /// <summary>Fails all batches of the partition that are not in flight.</summary>
     public void RefuseAllAtHome(ProducerPartition partition, ProduceStatus status, ErrorCode error)
     {
         var batches = new List<ProducerBatch>();
@@ -68,11 +68,11 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
         }
     }
 
-    /// <summary>A partition's pause after a failure is over.</summary>
+    /// <summary>Runs when the retry backoff of a partition ends.</summary>
     void IDeadlineSink<ProducerPartition>.OnDeadline(ProducerPartition row) => _sender.PostTurn();
 
     /// <summary>
-    /// A request without an answer, as an answer. With acks=0 there is none even when all is well.
+    /// Builds a substitute for a missing partition response. With acks=0, successful requests need one too.
     /// </summary>
     private static ProduceResponsePartitionProduceResponse NoAnswer(ErrorCode error) =>
         new() { ErrorCode = error, BaseOffset = Offset.None.Value };
@@ -126,8 +126,7 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     }
 
     /// <summary>
-    /// Whatever the partition has by then wants a turn when the pause is over, also if this batch was given
-    /// up.
+    /// Wakes the sender after the backoff. Later batches need this even if the failed batch is not retried.
     /// </summary>
     private void Pause(ProducerPartition partition) => _pauses.Add(partition.RetryAt, partition);
 

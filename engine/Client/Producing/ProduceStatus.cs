@@ -1,20 +1,20 @@
 namespace Testbed.Client;
 
-/// <summary>What became of a record.</summary>
+/// <summary>The ways in which producing a record can end.</summary>
 public enum ProduceStatus
 {
-    /// <summary>Stored, as the broker says; with acks=0, sent.</summary>
+    /// <summary>The broker acknowledged the record. With acks=0, the record was sent.</summary>
     Stored,
 
-    /// <summary>Refused for good: the error says why.</summary>
+    /// <summary>The record failed with an error that is not retried.</summary>
     Refused,
 
-    /// <summary>Its time was up; the error is that of the last attempt.</summary>
+    /// <summary>The delivery timeout expired. The error is that of the last attempt.</summary>
     TimedOut,
 
-    /// <summary>The producer holds as many bytes as it may. Nothing was sent.</summary>
+    /// <summary>The producer's buffer was full. Nothing was sent.</summary>
     NoRoom,
 
-    /// <summary>The producer was closed first.</summary>
+    /// <summary>The producer was closed before the record was acknowledged.</summary>
     Closed,
 }

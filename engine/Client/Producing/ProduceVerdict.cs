@@ -1,22 +1,22 @@
 namespace Testbed.Client;
 
-/// <summary>What an answer means for a batch.</summary>
+/// <summary>The meaning of a Produce error code for a batch.</summary>
 internal enum ProduceVerdict
 {
     Stored,
 
-    /// <summary>Send it again, after a pause.</summary>
+    /// <summary>Retry the batch after a backoff.</summary>
     Retry,
 
-    /// <summary>Too large as a whole: send its halves.</summary>
+    /// <summary>The batch is too large. Split it and send the halves.</summary>
     Split,
 
-    /// <summary>Its sequence number was not the one expected.</summary>
+    /// <summary>The broker expected another sequence number.</summary>
     OutOfSequence,
 
-    /// <summary>The identity is not valid any more.</summary>
+    /// <summary>The producer id and epoch are no longer valid.</summary>
     Fenced,
 
-    /// <summary>Sending it again would not help.</summary>
+    /// <summary>The error is not retriable.</summary>
     Refused,
 }

@@ -2,7 +2,7 @@ using Testbed.Wire;
 
 namespace Testbed.Client;
 
-/// <summary>How a producer understands error codes.</summary>
+/// <summary>Classifies the error codes of Produce responses.</summary>
 internal static class ProduceVerdicts
 {
     public static ProduceVerdict Of(ErrorCode error, bool isIdempotent, bool canSplit) => error switch
@@ -17,8 +17,8 @@ internal static class ProduceVerdicts
     };
 
     /// <summary>
-    /// True when the records may have been stored though the broker tells this error: a leader that is
-    /// deposed, or loses its disk, says the same of what it has appended and of what it has refused.
+    /// True if the records may be stored despite the error. For example, a broker that loses leadership or
+    /// its disk returns the same error before and after the append.
     /// </summary>
     public static bool MayBeStored(ErrorCode error) => error is ErrorCode.RequestTimedOut
         or ErrorCode.NotEnoughReplicasAfterAppend
@@ -27,7 +27,9 @@ internal static class ProduceVerdicts
         or ErrorCode.NetworkException
         or ErrorCode.UnknownServerError;
 
-    /// <summary>True when the records themselves are refused: so is every other copy of them.</summary>
+    /// <summary>
+    /// True if the content was rejected, so that every other copy of the batch is rejected too.
+    /// </summary>
     public static bool IsAboutRecords(ErrorCode error) => error is ErrorCode.InvalidRecord
         or ErrorCode.InvalidTimestamp
         or ErrorCode.MessageTooLarge
@@ -35,7 +37,7 @@ internal static class ProduceVerdicts
         or ErrorCode.UnsupportedForMessageFormat
         or ErrorCode.UnsupportedCompressionType;
 
-    /// <summary>True when the error may come from asking the wrong broker.</summary>
+    /// <summary>True if the error may be caused by stale metadata.</summary>
     public static bool IsAboutMetadata(ErrorCode error) => error is ErrorCode.NotLeaderOrFollower
         or ErrorCode.UnknownTopicOrPartition
         or ErrorCode.UnknownTopicId

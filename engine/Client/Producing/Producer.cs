@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Sends records: chooses their partitions, gathers them in batches, has those sent and sent again, and tells
-/// each record's result within the delivery timeout. Holds a bounded number of bytes.
+/// The equivalent of KafkaProducer: partitions, batches, sends and retries records. Reports the result of
+/// each record within the delivery timeout. Buffers a bounded number of bytes.
 /// </summary>
 public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
 {
@@ -21,7 +21,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     private readonly Queue<(IProduceListener Listener, long Token, ProduceResult Result)> _rejected = new();
     private readonly WaitList _roomWaits;
     private readonly WaitList _idleWaits;
-    private long _bufferedBytes;      // of records in batches that are not settled
+    private long _bufferedBytes;      // size of the records in incomplete batches
     private bool _isTellingPosted;
     private bool _isClosed;
 
@@ -41,18 +41,18 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         _idleWaits = new WaitList(_shard);
     }
 
-    /// <summary>Records that have no result yet.</summary>
+    /// <summary>The number of records that have no result yet.</summary>
     public long UnsettledCount { get; private set; }
 
-    /// <summary>False while the buffer is full: a record sent now is not taken.</summary>
+    /// <summary>False while the buffer is full and new records are rejected.</summary>
     public bool HasRoom => _bufferedBytes < _options.BufferBytesMax;
 
-    /// <summary>Completes with true when there is room again, with false at the deadline.</summary>
+    /// <summary>Completes with true when the buffer has space, and with false at the deadline.</summary>
     public EngineOp<bool> WaitForRoom(Instant deadline) => Wait(_roomWaits, HasRoom, deadline);
 
     /// <summary>
-    /// Learns how many partitions a topic has, which must be known before records without a partition can be
-    /// sent. None when it is known; at the deadline what was in the way.
+    /// Loads the topic's partition count, which is required before sending records without an explicit
+    /// partition. Returns None on success, otherwise the last error.
     /// </summary>
     public async EngineTask<ErrorCode> Prepare(string topic, Instant deadline)
     {
@@ -69,7 +69,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     }
 
     /// <summary>
-    /// Sends a record. Its result is told to the listener, with the token, in a later unit of work.
+    /// Sends a record. The listener receives the result and the token later, never within this call.
     /// </summary>
     public void Send(in ProducerRecord record, IProduceListener listener, long token)
     {
@@ -97,8 +97,8 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     }
 
     /// <summary>
-    /// Sends all that lingers. Completes with true when no record waits for its result, with false at the
-    /// deadline.
+    /// Sends all batches without waiting for linger.ms. Completes with true when every record has a result,
+    /// and with false at the deadline.
     /// </summary>
     public EngineOp<bool> Flush(Instant deadline)
     {
@@ -110,7 +110,10 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         return Wait(_idleWaits, UnsettledCount == 0, deadline);
     }
 
-    /// <summary>Ends the producer: records without a result get the status Closed.</summary>
+    /// <summary>
+    /// Closes the producer. Waiting records fail with the status Closed. Records in flight get the result of
+    /// their request and are not retried.
+    /// </summary>
     public void Close()
     {
         if (_isClosed)
@@ -183,7 +186,9 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         return wait;
     }
 
-    /// <summary>The partition for a record, or the result of one that is not taken.</summary>
+    /// <summary>
+    /// Chooses the partition of a record. Returns false and the result if the record is rejected.
+    /// </summary>
     private bool TryChoose(
         in ProducerRecord record, out TopicPartition partition, out ProduceResult rejection)
     {
@@ -198,7 +203,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         return rejection.IsStored;
     }
 
-    /// <summary>Stored stands for "taken".</summary>
+    /// <summary>Checks whether the record can be buffered. Here the status Stored means "accepted".</summary>
     private ProduceResult Rejection(in ProducerRecord record, TopicPartition partition)
     {
         if (_isClosed || _cluster.IsClosed)
@@ -234,7 +239,10 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         return partition;
     }
 
-    /// <summary>A batch was begun, because the one before was full or there was none.</summary>
+    /// <summary>
+    /// Starts the delivery and linger timers of a new batch. Wakes the sender if the previous batch has just
+    /// been closed.
+    /// </summary>
     private void Begin(ProducerBatch batch, ProducerBatch? before)
     {
         batch.DeliverBy = _shard.Now.PlusMs(_options.DeliveryTimeoutMs);

@@ -1,6 +1,4 @@
 namespace Testbed.Client;
 
-/// <summary>
-/// A time that comes for a batch: it has lingered enough, or its delivery has taken too long.
-/// </summary>
+/// <summary>A deadline of a batch: the end of its linger time, or its delivery timeout.</summary>
 internal readonly record struct ProducerAlarm(ProducerBatch Batch, bool IsLinger);

@@ -8,12 +8,12 @@ using Testbed.Wire.Records;
 namespace Testbed.Client;
 
 /// <summary>
-/// Records of one partition that travel together, and who waits for their results. Owns its encoded bytes
-/// from <see cref="Close"/> until it is settled.
+/// A batch of records for one partition, and the listeners for their results. Owns the encoded bytes from
+/// <see cref="Close"/> until <see cref="Settle"/>.
 /// </summary>
 internal sealed class ProducerBatch(ProducerPartition partition)
 {
-    // In order of records; the size is what the record counts for in the producer's buffer.
+    // One entry per record, in order. SizeBytes is the amount charged to the producer's buffer.
     private readonly List<(IProduceListener Listener, long Token, long SizeBytes)> _waiting = [];
 
     private LeasedBytes? _bytes;
@@ -24,40 +24,40 @@ internal sealed class ProducerBatch(ProducerPartition partition)
 
     public int RecordCount => _waiting.Count;
 
-    /// <summary>What its records count for in the producer's buffer.</summary>
+    /// <summary>The bytes that this batch charges to the producer's buffer.</summary>
     public long BufferedBytes { get; private set; }
 
     public HeapHandle LingerRow { get; set; }
 
     public HeapHandle DeliveryRow { get; set; }
 
-    /// <summary>When its time is up.</summary>
+    /// <summary>The time at which the delivery timeout expires.</summary>
     public Instant DeliverBy { get; set; }
 
-    /// <summary>
-    /// It need not wait for more records: it has lingered, or the producer is being flushed.
-    /// </summary>
+    /// <summary>True if the batch may be sent before it is full, after linger.ms or a flush.</summary>
     public bool IsRipe { get; set; }
 
     /// <summary>
-    /// Its records have been told their results already, as their time was up while it was in flight.
+    /// True if the batch expired in flight, so that its results have already been reported.
     /// </summary>
     public bool IsTold { get; set; }
 
-    /// <summary>An attempt may have stored it.</summary>
+    /// <summary>True if an earlier attempt may have stored the batch.</summary>
     public bool MayBeStored { get; set; }
 
-    /// <summary>What came of the last attempt that failed.</summary>
+    /// <summary>The error of the last failed attempt.</summary>
     public ErrorCode LastError { get; set; }
 
     public ProducerIdentity Identity { get; private set; } = ProducerIdentity.None;
 
     public int BaseSequence { get; private set; } = RecordBatch.NoProducer;
 
-    /// <summary>Counts the stamps of the partition's batches; this one's came at that place.</summary>
+    /// <summary>
+    /// The position of this batch in the order in which the partition's batches got sequence numbers.
+    /// </summary>
     public long Ordinal { get; private set; }
 
-    /// <summary>False for a single record, and when nobody waits for the results any more.</summary>
+    /// <summary>False for a single record, and if the results have already been reported.</summary>
     public bool CanSplit => RecordCount > 1 && !IsTold;
 
     public int SizeBytes => _bytes!.Value.SizeBytes;
@@ -80,7 +80,7 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     }
 
     /// <summary>
-    /// Gives the batch its place in the producer's sequence; again when the sequence starts anew.
+    /// Writes the producer id, epoch and base sequence into the batch. Called again after a sequence reset.
     /// </summary>
     public void Stamp(ProducerIdentity identity, int baseSequence, long ordinal)
     {
@@ -97,8 +97,8 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     }
 
     /// <summary>
-    /// Keeps the first records and gives a batch with the others. Both stand where this one stood, with the
-    /// sequence numbers that the records had.
+    /// Keeps the first records and returns a new batch with the rest. Both batches keep the state and
+    /// ordinal, and all records keep their sequence numbers.
     /// </summary>
     public ProducerBatch Split(int firstCount, LeasedBytes first, LeasedBytes others)
     {
@@ -128,7 +128,7 @@ internal sealed class ProducerBatch(ProducerPartition partition)
         return rest;
     }
 
-    /// <summary>Its fate is known: the bytes are given back.</summary>
+    /// <summary>Marks the batch as completed and releases its bytes.</summary>
     public void Settle()
     {
         Invariant.Assert(State != BatchState.Settled);
@@ -138,7 +138,7 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     }
 
     /// <summary>
-    /// Tells every record its result: that of the first, with offset and sequence moved on.
+    /// Reports each record's result, which is the first record's with the offset and sequence advanced.
     /// </summary>
     public void Tell(ProduceResult first)
     {
@@ -153,7 +153,9 @@ internal sealed class ProducerBatch(ProducerPartition partition)
         }
     }
 
-    /// <summary>The sequence number of a record by its place; none where the batch has none.</summary>
+    /// <summary>
+    /// Returns the sequence number of the record at an index; negative if the batch has no sequence.
+    /// </summary>
     public static int SequenceAt(int baseSequence, int index) =>
         baseSequence < 0 ? baseSequence : SequenceNumber.Plus(baseSequence, index);
 }

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Producer id and epoch (KIP-98). The id comes from the cluster; the epoch is moved on by the producer
-/// itself, one partition at a time, whenever that partition's sequence has to start anew (KIP-360).
+/// A producer id and epoch (KIP-98). The cluster assigns the id. The producer bumps the epoch itself, per
+/// partition, whenever it must reset that partition's sequence (KIP-360).
 /// </summary>
 public readonly record struct ProducerIdentity(ProducerId Id, short Epoch)
 {

@@ -3,15 +3,14 @@ using Testbed.Compression;
 namespace Testbed.Client;
 
 /// <summary>
-/// How a producer works. Times are in milliseconds; the defaults are those of Kafka's producer.
+/// The settings of a producer. Times are in milliseconds. The defaults are those of Kafka's producer.
 /// </summary>
 public sealed record ProducerOptions
 {
     public Acks Acks { get; init; } = Acks.All;
 
     /// <summary>
-    /// Records are stored once and in order however often they have to be sent again (KIP-98). Only with
-    /// acks=all.
+    /// enable.idempotence: records are stored once and in order despite retries (KIP-98). Requires acks=all.
     /// </summary>
     public bool IsIdempotent { get; init; } = true;
 
@@ -20,29 +19,29 @@ public sealed record ProducerOptions
     /// <summary>The codec's level, or null for its default.</summary>
     public int? CompressionLevel { get; init; }
 
-    /// <summary>How long a record waits for others to fill a batch with.</summary>
+    /// <summary>linger.ms: how long a batch waits for more records.</summary>
     public long LingerMs { get; init; } = 5;
 
-    /// <summary>Bytes of records, before compression, that make a batch full.</summary>
+    /// <summary>batch.size: the size before compression at which a batch is full.</summary>
     public int BatchSizeBytes { get; init; } = 16 * 1024;
 
-    /// <summary>Bytes of batches in one request; a longer batch has a request of its own.</summary>
+    /// <summary>The maximum size of the batches in one request. A larger batch is sent alone.</summary>
     public int RequestBytesMax { get; init; } = 1024 * 1024;
 
-    /// <summary>The longest record; <see cref="RequestBytesMax"/> when null.</summary>
+    /// <summary>The maximum size of a record; <see cref="RequestBytesMax"/> if null.</summary>
     public int? RecordBytesMax { get; init; }
 
-    /// <summary>Bytes of records not settled yet; more are not taken.</summary>
+    /// <summary>buffer.memory: new records are rejected while pending records take this many bytes.</summary>
     public long BufferBytesMax { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>
-    /// Requests sent to one broker and not answered; no partition has more batches on their way than this.
+    /// The maximum number of requests in flight per broker, and of batches in flight per partition.
     /// </summary>
     public int InFlightMax { get; init; } = 5;
 
     public long RequestTimeoutMs { get; init; } = 30_000;
 
-    /// <summary>From the sending of a record to its result, retries included.</summary>
+    /// <summary>delivery.timeout.ms: the time limit from Send to the result, including retries.</summary>
     public long DeliveryTimeoutMs { get; init; } = 120_000;
 
     public KeylessPartitions Keyless { get; init; }

@@ -4,13 +4,13 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// What a producer has for one partition: the open batch, those to be sent and those on their way. Decides
-/// which batch may go next so that records are stored in order, and once if the producer is idempotent.
+/// The producer's batches for one partition: open, queued and in flight. Decides which batch may be sent
+/// next, so that records are stored in order and, with idempotence, only once.
 /// </summary>
 /// <remarks>
-/// After a failure nothing is sent until all that is in flight has been answered; then the batches that
-/// failed go again one at a time, oldest first. None is sent that would make a broker forget one whose answer
-/// is missing.
+/// After a failure, nothing is sent until all requests in flight have ended. The failed batches are then
+/// retried one at a time, oldest first. A batch is held back if it would evict an unacknowledged batch from
+/// the broker's duplicate detection.
 /// </remarks>
 internal sealed class ProducerPartition
 {
@@ -20,7 +20,7 @@ internal sealed class ProducerPartition
     private readonly ProducerSequence _sequence;
     private readonly Queue<ProducerBatch> _fresh = new();    // never sent, oldest first
     private readonly SentBatches _sent;
-    private Uuid _topicId;    // zero at first, and where brokers tell none
+    private Uuid _topicId;    // zero at first, and if the broker reports none
 
     public ProducerPartition(TopicPartition id, ProducerOptions options, IBuffers buffers, Backoff backoff)
     {
@@ -36,35 +36,36 @@ internal sealed class ProducerPartition
 
     public ProducerBatch? Open => _filler.Open;
 
-    /// <summary>On the sender's list of partitions to look after.</summary>
+    /// <summary>True if the partition is in <see cref="ProduceSender.Listed"/>.</summary>
     public bool IsListed { get; set; }
 
     public bool HasWork => Open is not null || _fresh.Count > 0 || _sent.Count > 0;
 
-    /// <summary>Something is to be sent, and there is no identity to send it under.</summary>
+    /// <summary>True if a batch is ready, but the partition has no producer id.</summary>
     public bool NeedsIdentity => _sequence.IsMissing && HasSendable;
 
-    /// <summary>The producer id that was given up here, for good.</summary>
+    /// <summary>The producer id that this partition must not use again.</summary>
     public ProducerId UsedUpId => _sequence.UsedUp;
 
-    /// <summary>Batches in flight, all at <see cref="InFlightAt"/>.</summary>
+    /// <summary>The number of batches in flight. All were sent to <see cref="InFlightAt"/>.</summary>
     public int InFlightCount => _sent.InFlightCount;
 
     public NodeId InFlightAt { get; private set; } = NodeId.None;
 
-    /// <summary>Nothing is sent before: the pause after a failure.</summary>
+    /// <summary>The end of the retry backoff. Nothing is sent before this time.</summary>
     public Instant RetryAt { get; private set; }
 
-    /// <summary>The fate of one whose time is up is awaited: it may leave a gap.</summary>
+    /// <summary>
+    /// True if another batch may follow the oldest one in flight. A batch that expired in flight must get its
+    /// response first, because it may leave a sequence gap.
+    /// </summary>
     private bool HasRoomBehind(ProducerBatch oldest) => !oldest.IsTold && _sequence.HasRoomBehind(oldest);
 
     private bool HasSendable => _sent.IsRetrying || _fresh.Count > 0 || IsOpenRipe;
 
     private bool IsOpenRipe => Open is { } open && (open.IsRipe || _options.LingerMs == 0 || _filler.IsFull);
 
-    /// <summary>
-    /// Takes a record into the open batch; one that it does not fit into any more is closed first.
-    /// </summary>
+    /// <summary>Appends a record to the open batch. Starts a new batch if the record does not fit.</summary>
     public ProducerBatch Append(in ProducerRecord record, long timestampMs)
     {
         if (Open is not null && !_filler.HasRoomFor(record))
@@ -74,11 +75,12 @@ internal sealed class ProducerPartition
         return _filler.Append(record, timestampMs);
     }
 
-    /// <summary>True when the open batch need not wait for more records.</summary>
+    /// <summary>True if the open batch has reached the batch size.</summary>
     public bool IsFull => _filler.IsFull;
 
     /// <summary>
-    /// The leader has this topic of the name. False while batches are still on their way to an earlier one.
+    /// Switches to the topic id from the current metadata. Returns false while batches for a previous topic
+    /// id are in flight.
     /// </summary>
     public bool TryTurnTo(Uuid topicId)
     {
@@ -110,7 +112,8 @@ internal sealed class ProducerPartition
     }
 
     /// <summary>
-    /// The batch to send, when one may be sent. An open batch goes on filling until there is no other.
+    /// Returns the next batch to send; requires <see cref="CanSend"/>. The open batch is closed only if no
+    /// other batch is waiting.
     /// </summary>
     public ProducerBatch Next()
     {
@@ -125,7 +128,7 @@ internal sealed class ProducerPartition
         return _fresh.Peek();
     }
 
-    /// <summary>The batch that <see cref="Next"/> gave goes to this broker.</summary>
+    /// <summary>Marks the batch returned by <see cref="Next"/> as in flight to this broker.</summary>
     public void BecomeInFlight(ProducerBatch batch, NodeId node)
     {
         Invariant.Assert(InFlightCount == 0 || InFlightAt == node);
@@ -143,7 +146,7 @@ internal sealed class ProducerPartition
         _sent.OnStored(batch, now);
     }
 
-    /// <summary>It is to be sent again, unless its time is up already.</summary>
+    /// <summary>Starts the backoff and queues the batch for a retry, unless it has expired.</summary>
     public void OnRetry(ProducerBatch batch, Instant now)
     {
         RetryAt = now.PlusMs(_backoff.NextMs());
@@ -151,8 +154,8 @@ internal sealed class ProducerPartition
     }
 
     /// <summary>
-    /// The broker has refused it for its size. Its halves take its place and go again at once; the second is
-    /// a batch of its own from now on.
+    /// Splits a batch that the broker rejected as too large, and returns the second half. Both halves are
+    /// retried without a backoff.
     /// </summary>
     public ProducerBatch Split(ProducerBatch batch)
     {
@@ -162,7 +165,7 @@ internal sealed class ProducerPartition
         return rest;
     }
 
-    /// <summary>The broker has refused its sequence number.</summary>
+    /// <summary>Called when the broker has rejected the batch's sequence number.</summary>
     public void OnOutOfSequence(ProducerBatch batch, Instant now)
     {
         RetryAt = now.PlusMs(_backoff.NextMs());
@@ -172,18 +175,15 @@ internal sealed class ProducerPartition
     /// <inheritdoc cref="SentBatches.OnRefused"/>
     public void OnRefused(ProducerBatch batch, bool isForGood) => _sent.OnRefused(batch, isForGood);
 
-    /// <summary>The broker has refused it for its epoch: the identity is somebody else's now.</summary>
+    /// <summary>Called when the broker has rejected the batch because the producer is fenced.</summary>
     public void OnFenced(ProducerBatch batch) => _sent.OnFenced(batch);
 
-    /// <summary>
-    /// A batch that was given up, and settled: its time was up while it was in flight, or it waited behind a
-    /// gap. False when there is none (any more).
-    /// </summary>
+    /// <summary>Takes the next abandoned batch; see <see cref="SentBatches.TryTakeLost"/>.</summary>
     public bool TryTakeLost(out ProducerBatch batch) => _sent.TryTakeLost(out batch);
 
     /// <summary>
-    /// Its time is up. True when it is settled by that; one in flight is not, as its answer tells whether
-    /// there is a gap.
+    /// Handles the delivery timeout. Returns true if that completes the batch. A batch in flight is kept,
+    /// because its response shows whether there is a sequence gap.
     /// </summary>
     public bool TryExpire(ProducerBatch batch)
     {
@@ -206,7 +206,7 @@ internal sealed class ProducerPartition
         }
     }
 
-    /// <summary>Takes out and settles whatever is not in flight, oldest first.</summary>
+    /// <summary>Removes and completes all batches that are not in flight, oldest first.</summary>
     public void TakeAllAtHome(List<ProducerBatch> into)
     {
         _sent.TakeWaiting(into);
@@ -224,7 +224,7 @@ internal sealed class ProducerPartition
         }
     }
 
-    /// <summary>From now on under this identity; what waits gets numbers under it.</summary>
+    /// <summary>Switches to a new producer id and renumbers the batches that await a retry.</summary>
     public void Adopt(ProducerIdentity identity) => _sent.Adopt(identity);
 
     private void Close() => _fresh.Enqueue(_filler.Close());

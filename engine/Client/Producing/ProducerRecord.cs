@@ -3,11 +3,11 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Client;
 
-/// <summary>A record to be sent. Its bytes are copied when it is taken.</summary>
+/// <summary>A record to send. The producer copies its bytes during Send.</summary>
 public readonly record struct ProducerRecord(
     string Topic, ReadOnlyMemory<byte>? Key, ReadOnlyMemory<byte>? Value)
 {
-    /// <summary>The partition, or null to have one chosen.</summary>
+    /// <summary>The partition, or null to let the producer choose.</summary>
     public int? Partition { get; init; }
 
     /// <summary>Milliseconds since 1970, or null for the time of sending.</summary>
@@ -15,7 +15,7 @@ public readonly record struct ProducerRecord(
 
     public ReadOnlyMemory<RecordHeader> Headers { get; init; }
 
-    /// <summary>About as many bytes as it takes in a batch; never fewer.</summary>
+    /// <summary>An upper bound on the record's encoded size in a batch.</summary>
     internal long SizeBytes
     {
         get

@@ -4,19 +4,18 @@ using Testbed.Wire.Records;
 namespace Testbed.Client;
 
 /// <summary>
-/// The identity under which one partition's batches are sent, and the next sequence number under it. Does
-/// nothing for a producer that is not idempotent.
+/// The producer id, epoch and next sequence number for one partition. Does nothing without idempotence.
 /// </summary>
 internal sealed class ProducerSequence(bool isIdempotent)
 {
-    /// <summary>Kafka's brokers know the last five batches of a producer when they come again.</summary>
+    /// <summary>Brokers detect duplicates only among a producer's last five batches.</summary>
     public const int BatchesRemembered = 5;
 
     private const long SurelyRememberedMs = 10_000;
 
-    private int _next;             // sequence number of the next batch to be stamped
-    private long _stampedCount;    // batches ever stamped
-    private Instant _storedAt;     // when the last answer said so
+    private int _next;             // base sequence of the next batch
+    private long _stampedCount;    // total number of batches given a sequence
+    private Instant _storedAt;     // time of the last acknowledgement
 
     public ProducerIdentity Identity { get; private set; } = ProducerIdentity.None;
 
@@ -26,14 +25,14 @@ internal sealed class ProducerSequence(bool isIdempotent)
     public ProducerId UsedUp { get; private set; } = ProducerId.None;
 
     /// <summary>
-    /// False until a batch has been stored under this identity: a broker that knows nothing of an identity
-    /// takes any sequence number (KIP-98), so the first batch must arrive first.
+    /// False until a batch is stored with this producer id and epoch. A broker accepts any sequence number
+    /// from an unknown producer (KIP-98), so the first batch must arrive first.
     /// </summary>
     public bool IsEstablished { get; private set; } = !isIdempotent;
 
     /// <summary>
-    /// True when another batch may be sent without pushing <paramref name="oldest"/>, whose answer is
-    /// missing, out of the broker's memory: it could not be told from a new one then.
+    /// True if another batch would not evict the unacknowledged <paramref name="oldest"/> from the broker's
+    /// last five batches. After that, the broker could not recognize its retry as a duplicate.
     /// </summary>
     public bool HasRoomBehind(ProducerBatch oldest) =>
         !isIdempotent || _stampedCount - oldest.Ordinal < BatchesRemembered;
@@ -45,13 +44,15 @@ internal sealed class ProducerSequence(bool isIdempotent)
     }
 
     /// <summary>
-    /// True when a broker surely remembers the identity: one that is idle is forgotten after a while
-    /// (producer.id.expiration.ms), and then again any sequence number is taken.
+    /// True if the broker can be assumed to have this producer's state. The state of an idle producer expires
+    /// (producer.id.expiration.ms), and the broker then accepts any sequence number again.
     /// </summary>
     public bool IsRemembered(Instant now) =>
         !isIdempotent || (IsEstablished && now.MsSince(_storedAt) < SurelyRememberedMs);
 
-    /// <summary>The topic was made anew: its leader knows nothing of the producer.</summary>
+    /// <summary>
+    /// Called when the topic was recreated, so that its leader has no state for this producer.
+    /// </summary>
     public void OnNewTopic() => IsEstablished = !isIdempotent;
 
     public void Stamp(ProducerBatch batch)
@@ -64,7 +65,7 @@ internal sealed class ProducerSequence(bool isIdempotent)
         }
     }
 
-    /// <summary>True for batches that have numbers of the sequence as it runs now.</summary>
+    /// <summary>True if the identity is the current producer id and epoch.</summary>
     public bool IsCurrent(ProducerIdentity identity) => !identity.IsNone && identity == Identity;
 
     public void Begin(ProducerIdentity identity)
@@ -78,7 +79,7 @@ internal sealed class ProducerSequence(bool isIdempotent)
     }
 
     /// <summary>
-    /// Starts the next epoch; when there is none the identity is used up and another must be found.
+    /// Bumps the epoch and resets the sequence. Drops the producer id if its epochs are exhausted.
     /// </summary>
     public void BeginNextEpoch()
     {
@@ -92,7 +93,7 @@ internal sealed class ProducerSequence(bool isIdempotent)
         }
     }
 
-    /// <summary>The identity is of no use any more.</summary>
+    /// <summary>Stops using the current producer id, so that a new one must be requested.</summary>
     public void Drop()
     {
         UsedUp = Identity.Id;

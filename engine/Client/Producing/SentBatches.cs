@@ -5,18 +5,19 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// The batches of one partition that have their numbers in the producer's sequence: in flight, or waiting to
-/// be sent again. Decides what becomes of them, and of the sequence, when one leaves that was not stored.
+/// The batches of one partition that have sequence numbers and are in flight or await a retry. Decides what
+/// happens to them and to the sequence when a batch finally fails.
 /// </summary>
 /// <remarks>
-/// Such a batch leaves a gap, and brokers refuse what is behind one. So the sequence starts anew, from 0 in
-/// the next epoch, which fences off the old one (KIP-360): as soon as nothing is in flight, and nothing that
-/// waits may be stored under its old number.
+/// A failed batch leaves a sequence gap, and the broker rejects all later batches. The producer therefore
+/// restarts at sequence 0 in the next epoch, which fences the old epoch (KIP-360). It does so once nothing is
+/// in flight and no waiting batch may already be stored with its old sequence number.
 /// <para>
-/// Where something may be, it is sent again first. The gap is certain once the broker refuses the oldest
-/// batch for its number. Those that may be stored are given up then: a copy may still be on its way, and
-/// reach the broker together with what is missing before the new epoch does. Not so where all that is missing
-/// was refused for good: no copy of that will ever be stored, so neither will one of what was behind it.
+/// A batch that may be stored is first retried unchanged. The gap is confirmed when the broker rejects the
+/// sequence of the oldest batch. Batches that may be stored are then failed instead of renumbered. Otherwise
+/// delayed copies of them and of the missing batch could arrive before the new epoch and create duplicates.
+/// The exception is a gap of permanently rejected batches. It can never be filled, so no delayed copy of a
+/// later batch can be stored either.
 /// </para>
 /// </remarks>
 internal sealed class SentBatches(ProducerSequence sequence)
@@ -24,9 +25,9 @@ internal sealed class SentBatches(ProducerSequence sequence)
     private const long NoGap = -1;
 
     private readonly List<ProducerBatch> _batches = [];     // in order of sequence
-    private readonly Queue<ProducerBatch> _lost = new();    // given up and settled, to be told
+    private readonly Queue<ProducerBatch> _lost = new();    // abandoned; not yet reported
     private long _gapAt = NoGap;    // ordinal of the last batch that may be missing at the broker
-    private bool _isRefused;        // all of those were refused for good
+    private bool _isRefused;        // all missing batches were rejected permanently
     private bool _isFenced;         // the next sequence needs another producer id
 
     public int Count => _batches.Count;
@@ -38,8 +39,8 @@ internal sealed class SentBatches(ProducerSequence sequence)
     public ProducerBatch Oldest => _batches[0];
 
     /// <summary>
-    /// A batch is missing at the broker, which has refused the next. Nothing may be sent until all that is in
-    /// flight has been answered.
+    /// True if the broker has confirmed a sequence gap or fenced the producer. Nothing may be sent until all
+    /// requests in flight have ended.
     /// </summary>
     public bool HasGap { get; private set; }
 
@@ -59,7 +60,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         InFlightCount++;
     }
 
-    /// <summary>The broker has stored it: no number is missing before it.</summary>
+    /// <summary>Completes an acknowledged batch, which proves that there is no gap before it.</summary>
     public void OnStored(ProducerBatch batch, Instant now)
     {
         sequence.OnStored(now);
@@ -72,7 +73,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         CloseGap();
     }
 
-    /// <summary>It is to be sent again, unless its time is up already.</summary>
+    /// <summary>Queues the batch for a retry, or abandons it if it has expired.</summary>
     public void OnRetry(ProducerBatch batch)
     {
         Land(batch);
@@ -84,8 +85,8 @@ internal sealed class SentBatches(ProducerSequence sequence)
     }
 
     /// <summary>
-    /// The broker has refused its sequence number. Not the oldest: those before it were not stored, and it
-    /// goes again after them. The oldest: there is a gap before it.
+    /// Handles a rejected sequence number. For the oldest batch, this confirms a gap. Any other batch was
+    /// rejected because earlier batches failed, and is retried after them.
     /// </summary>
     public void OnOutOfSequence(ProducerBatch batch)
     {
@@ -93,17 +94,17 @@ internal sealed class SentBatches(ProducerSequence sequence)
         OnRetry(batch);
     }
 
-    /// <summary>Its second half is a batch of its own from now on, and waits behind it.</summary>
+    /// <summary>Inserts the second half of a split batch directly after the first.</summary>
     public void OnSplit(ProducerBatch batch, ProducerBatch rest)
     {
         _batches.Insert(_batches.IndexOf(batch) + 1, rest);
         CloseGap();
     }
 
-    /// <summary>The broker has refused it, and it is not sent again.</summary>
-    /// <param name="batch">One in flight.</param>
+    /// <summary>Removes a rejected batch that will not be retried.</summary>
+    /// <param name="batch">A batch in flight.</param>
     /// <param name="isForGood">
-    /// No copy of it will ever be stored: there is none, or it would be refused as well.
+    /// True if no copy of the batch can ever be stored, because none exists or it would be rejected too.
     /// </param>
     public void OnRefused(ProducerBatch batch, bool isForGood)
     {
@@ -112,7 +113,10 @@ internal sealed class SentBatches(ProducerSequence sequence)
         CloseGap();
     }
 
-    /// <summary>The broker has refused it for its epoch: the identity is somebody else's now.</summary>
+    /// <summary>
+    /// Removes a batch that was rejected because the producer is fenced. Later batches need a new producer
+    /// id.
+    /// </summary>
     public void OnFenced(ProducerBatch batch)
     {
         HasGap = true;
@@ -122,7 +126,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         CloseGap();
     }
 
-    /// <summary>The time of one that waits is up.</summary>
+    /// <summary>Removes a batch whose delivery timeout expired while it awaited a retry.</summary>
     public void OnExpired(ProducerBatch batch)
     {
         Invariant.Assert(batch.State == BatchState.Waiting);
@@ -130,7 +134,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         CloseGap();
     }
 
-    /// <summary>Takes out and settles whatever waits, oldest first.</summary>
+    /// <summary>Removes and completes all batches that await a retry, oldest first.</summary>
     public void TakeWaiting(List<ProducerBatch> into)
     {
         var waiting = _batches.FindAll(batch => batch.State == BatchState.Waiting);
@@ -140,12 +144,12 @@ internal sealed class SentBatches(ProducerSequence sequence)
     }
 
     /// <summary>
-    /// A batch that was given up, and settled: its time was up while it was in flight, or it waited behind a
-    /// gap. False when there is none (any more).
+    /// Takes the next abandoned batch, which either expired in flight or could not be renumbered after a gap.
+    /// Returns false if there is none.
     /// </summary>
     public bool TryTakeLost(out ProducerBatch batch) => _lost.TryDequeue(out batch!);
 
-    /// <summary>From now on under this identity; what waits gets numbers under it.</summary>
+    /// <summary>Switches to a new producer id and renumbers the batches that await a retry.</summary>
     public void Adopt(ProducerIdentity identity)
     {
         Invariant.Assert(sequence.IsMissing);
@@ -154,7 +158,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         _batches.ForEach(sequence.Stamp);
     }
 
-    /// <summary>Its answer has come, or never will.</summary>
+    /// <summary>Marks a batch as no longer in flight, after a response or a failed request.</summary>
     public void Land(ProducerBatch batch)
     {
         Invariant.Assert(batch.State == BatchState.InFlight);
@@ -163,7 +167,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         batch.State = BatchState.Waiting;
     }
 
-    /// <summary>Starts the sequence anew behind a gap, once nothing stands against it.</summary>
+    /// <summary>Resets the sequence after a gap, as soon as that is safe (see the class remarks).</summary>
     private void CloseGap()
     {
         if (InFlightCount > 0)
@@ -212,7 +216,9 @@ internal sealed class SentBatches(ProducerSequence sequence)
         _lost.Enqueue(batch);
     }
 
-    /// <summary>It was not stored, or nobody knows.</summary>
+    /// <summary>
+    /// Removes a batch that failed or whose outcome is unknown, and records the possible gap.
+    /// </summary>
     private void Leave(ProducerBatch batch, bool isRefused = false)
     {
         if (sequence.IsCurrent(batch.Identity))

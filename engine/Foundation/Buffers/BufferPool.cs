@@ -5,9 +5,9 @@ using System.Numerics;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Buffers in sizes of powers of two from 256 bytes. Keeps at most <c>retainedBytesMax</c> of returned
-/// buffers; a poisoning pool fills a buffer with 0xA5 when it is rented and 0xDB when it comes back, so that
-/// reading too early or too late shows in the simulator.
+/// A pool of buffers whose sizes are powers of two, from 256 bytes. Keeps at most <c>retainedBytesMax</c>
+/// bytes of free buffers. With <c>poison</c>, fills a buffer with 0xA5 when rented and 0xDB when returned, so
+/// that the simulator exposes uninitialized reads and use after release.
 /// </summary>
 public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
 {
@@ -17,7 +17,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     private const int ClassCount = 32 - SmallestLog2;
 
     private readonly Stack<Lease>[] _free = NewShelves();
-    private long _retainedBytes;    // sum of the capacities on the shelves, <= retainedBytesMax
+    private long _retainedBytes;    // total capacity of the free buffers; <= retainedBytesMax
 
     public int OutstandingCount { get; private set; }
 

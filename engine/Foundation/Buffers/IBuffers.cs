@@ -1,13 +1,14 @@
 namespace Testbed.Foundation;
 
-/// <summary>Where the engine gets byte buffers. One per shard, never shared between shards.</summary>
+/// <summary>Rents out byte buffers. Each shard has its own instance and never shares it.</summary>
 public interface IBuffers
 {
     /// <summary>
-    /// A buffer of at least <paramref name="sizeBytes"/> bytes, held once; its contents are undefined.
+    /// Rents a buffer of at least <paramref name="sizeBytes"/> bytes, with a reference count of 1 and
+    /// undefined contents.
     /// </summary>
     Lease Rent(int sizeBytes);
 
-    /// <summary>Buffers rented and not yet released: zero when nothing leaks.</summary>
+    /// <summary>The number of buffers rented and not yet released, for detecting leaks.</summary>
     int OutstandingCount { get; }
 }

@@ -3,14 +3,14 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A rented buffer with a count of holders. The last <see cref="Release"/> gives it back; touching it
-/// afterwards is a broken invariant, and where the pool poisons, stale bytes show.
+/// A rented, reference-counted buffer. The last <see cref="Release"/> returns it to the pool, and later
+/// access fails an assertion. A poisoning pool also overwrites the bytes, which exposes stale spans.
 /// </summary>
 public sealed class Lease
 {
     private readonly BufferPool _pool;
     private readonly byte[] _bytes;
-    private int _holders;    // > 0 while anybody may touch the bytes
+    private int _holders;    // the reference count
 
     internal Lease(BufferPool pool, byte[] bytes)
     {
@@ -18,17 +18,17 @@ public sealed class Lease
         _bytes = bytes;
     }
 
-    /// <summary>Bytes in the buffer; at least as many as were asked for.</summary>
+    /// <summary>The buffer's size in bytes, which is at least the requested size.</summary>
     public int Capacity => _bytes.Length;
 
-    /// <summary>True while more than one holder may touch the bytes.</summary>
+    /// <summary>True while the reference count is above 1.</summary>
     public bool IsShared => _holders > 1;
 
     public Span<byte> Span => Bytes();
 
     public Memory<byte> Memory => Bytes();
 
-    /// <summary>Adds a holder: one more <see cref="Release"/> is owed.</summary>
+    /// <summary>Adds a reference, which needs a matching <see cref="Release"/>.</summary>
     public Lease Retain()
     {
         Invariant.Assert(_holders > 0);

@@ -2,7 +2,9 @@ using System;
 
 namespace Testbed.Foundation;
 
-/// <summary>Counts the leaders of one partition, from 0 (KIP-101); -1 is "unknown" on the wire.</summary>
+/// <summary>
+/// The leader epoch of a partition (KIP-101), counted from 0. On the wire, -1 means unknown.
+/// </summary>
 public readonly record struct LeaderEpoch(int Value) : IComparable<LeaderEpoch>
 {
     public static LeaderEpoch None => new(-1);

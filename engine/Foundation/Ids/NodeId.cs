@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>Kafka's node.id: a broker or controller of the cluster, 0 or more; -1 is nobody.</summary>
+/// <summary>The node.id of a broker or controller, 0 or higher. -1 means no node.</summary>
 public readonly record struct NodeId(int Value)
 {
     public static NodeId None => new(-1);

@@ -1,7 +1,7 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Identifies one idempotent producer (KIP-98), handed out in blocks by the controller; -1 is none.
+/// The id of an idempotent producer (KIP-98), or -1 for none. The controller allocates ids in blocks.
 /// </summary>
 public readonly record struct ProducerId(long Value)
 {

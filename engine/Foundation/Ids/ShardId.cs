@@ -1,7 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// One single-threaded island of a node. Nodes have one shard today; the index keeps the seam.
+/// Identifies a shard, the single-threaded event loop of a node. A node has one shard today; the index allows
+/// for more.
 /// </summary>
 public readonly record struct ShardId(NodeId Node, int Index)
 {

@@ -5,13 +5,13 @@ using System.Numerics;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A stream of pseudo-random numbers: xoshiro256** (Blackman and Vigna 2018) seeded by splitmix64. One stream
-/// per named use: what one user draws never moves another's numbers, so a fault can be taken out of a
-/// simulated run without re-rolling the rest. Integers only; not for secrets.
+/// A stream of pseudo-random integers: xoshiro256** (Blackman and Vigna 2018) seeded by splitmix64. Each
+/// purpose has its own named stream, so that removing a fault from a simulated run leaves the other random
+/// values unchanged. Not cryptographically secure.
 /// </summary>
 public sealed class Prng
 {
-    private const int FirstLetterShift = 58;    // an id's text has six bits a letter
+    private const int FirstLetterShift = 58;    // the top six bits are the first base64 character
     private const ulong Dash = 62;
 
     private ulong _a;
@@ -21,7 +21,7 @@ public sealed class Prng
 
     public Prng(ulong seed) => Restart(seed);
 
-    /// <summary>Begins the stream of <paramref name="seed"/>, as a new one would.</summary>
+    /// <summary>Resets the generator to the state of a new instance with this seed.</summary>
     public void Restart(ulong seed)
     {
         var state = seed;
@@ -31,9 +31,7 @@ public sealed class Prng
         _d = SplitMix(ref state);
     }
 
-    /// <summary>
-    /// The stream for <paramref name="use"/> on <paramref name="node"/> under <paramref name="seed"/>.
-    /// </summary>
+    /// <summary>Derives a stream from a seed, a node id and the name of its purpose.</summary>
     public static Prng ForUse(ulong seed, NodeId node, string use) =>
         new(StableHash.Finish(
             StableHash.Add(
@@ -72,12 +70,12 @@ public sealed class Prng
         return first + Below(last - first + 1);
     }
 
-    /// <summary>True <paramref name="times"/> times out of <paramref name="outOf"/>.</summary>
+    /// <summary>Returns true with probability <paramref name="times"/> / <paramref name="outOf"/>.</summary>
     public bool Chance(int times, int outOf) => Below(outOf) < times;
 
     /// <summary>
-    /// A random id of version 4 shape (RFC 9562) that is not one of Kafka's reserved first hundred. Its text
-    /// does not begin with a dash, because Kafka's tools would take it for a flag.
+    /// Returns a random version 4 UUID (RFC 9562), never one of the first hundred ids that Kafka reserves.
+    /// Its text never starts with a dash, because Kafka's tools would parse it as a flag.
     /// </summary>
     public Uuid NextUuid()
     {

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// 64-bit hashes that are the same in every process and on every machine (FNV-1a with a final mix). For keys
-/// of random streams and trace hashes, not against an adversary.
+/// A 64-bit hash that is the same in every process and on every machine (FNV-1a with a final mix). Used to
+/// seed random streams and to hash traces. It does not resist deliberate collisions.
 /// </summary>
 public static class StableHash
 {

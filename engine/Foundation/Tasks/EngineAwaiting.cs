@@ -2,11 +2,12 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Testbed.Foundation;
 
-/// <summary>What all engine awaiters share.</summary>
+/// <summary>A helper for the implementations of <see cref="IEngineAwaiter"/>.</summary>
 internal static class EngineAwaiting
 {
     /// <summary>
-    /// Only builders that know frames may resume them: a delegate would run outside the shard's queue.
+    /// Rejects a delegate continuation, as used by `async Task` methods, because it would run outside the
+    /// shard's queue.
     /// </summary>
     [DoesNotReturn]
     public static void Refuse() =>

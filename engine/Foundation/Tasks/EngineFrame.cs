@@ -4,29 +4,29 @@ using System.Runtime.ExceptionServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// One suspended <see cref="EngineTask"/> method. It resumes only as a unit of work of its shard: every await
-/// is a scheduling point, and a crash that drops the shard's queue drops the frame, without running a finally
-/// block.
+/// The state of a suspended <see cref="EngineTask"/> method. It resumes only through its shard's work queue,
+/// so other work may run at every await. A crash discards the queue and the frame without running finally
+/// blocks.
 /// </summary>
 public abstract class EngineFrame : IWork
 {
-    private IShard? _shard;           // known from the first park on
+    private IShard? _shard;           // set at the first suspension
     private EngineFrame? _waiter;     // the frame that awaits this one; at most one
     private ExceptionDispatchInfo? _error;
 
     internal bool IsDone { get; private set; }
 
-    /// <summary>Goes on with the method after what it awaited.</summary>
+    /// <summary>Resumes the method after an await.</summary>
     public abstract void Run(long token);
 
-    /// <summary>The frame awaits an operation of this shard.</summary>
+    /// <summary>Binds the frame to the shard of the operation that it awaits.</summary>
     internal void ParkOn(IShard shard)
     {
         Invariant.Assert(_shard is null || ReferenceEquals(_shard, shard));
         _shard = shard;
     }
 
-    /// <summary><paramref name="waiter"/> awaits this frame, which is still suspended.</summary>
+    /// <summary>Registers <paramref name="waiter"/> to resume when this suspended frame completes.</summary>
     internal void AwaitedBy(EngineFrame waiter)
     {
         Invariant.Assert(!IsDone);
@@ -49,8 +49,8 @@ public abstract class EngineFrame : IWork
     }
 
     /// <summary>
-    /// The method threw. Whoever awaits it gets the exception; when nobody does, the shard's loop gets it and
-    /// the node stops: a workflow never fails in silence.
+    /// Passes the method's exception to the awaiting frame. If there is none, rethrows into the shard's loop,
+    /// which stops the node. A task therefore never fails silently.
     /// </summary>
     internal void Fail(Exception error)
     {

@@ -1,9 +1,9 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// One operation of the outside world that completes later. Completed exactly once, on its shard; whoever
-/// waits for it is posted to the shard's queue, never run inside <see cref="Complete"/>. A crash simply never
-/// completes it.
+/// An awaitable operation, such as disk I/O, similar to TaskCompletionSource. It is completed exactly once,
+/// on its shard, or never after a crash. The continuation is posted to the shard's queue and never runs
+/// inside <see cref="Complete"/>.
 /// </summary>
 public sealed class EngineOp<T>(IShard shard)
 {
@@ -15,7 +15,7 @@ public sealed class EngineOp<T>(IShard shard)
 
     internal IShard Shard => shard;
 
-    /// <summary>What came of it; only once it has completed.</summary>
+    /// <summary>The result. It may be read only after completion.</summary>
     public T Result
     {
         get
@@ -37,7 +37,9 @@ public sealed class EngineOp<T>(IShard shard)
         }
     }
 
-    /// <summary>Posts <paramref name="work"/> once the operation has completed; at most one waits.</summary>
+    /// <summary>
+    /// Posts <paramref name="work"/> when the operation completes. Only one continuation may be waiting.
+    /// </summary>
     public void Then(IWork work, long token)
     {
         Invariant.Assert(_waiter is null);

@@ -3,14 +3,15 @@ using System.Runtime.CompilerServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// An asynchronous workflow of the engine: boot, recovery, a log's writer. Awaits engine operations and other
-/// engine tasks, nothing else. Not for requests that wait: those are rows with deadlines. It may be awaited
-/// once, or not at all; an exception that nobody awaits stops the node.
+/// The engine's single-threaded replacement for Task, for work such as startup, recovery and log writing. The
+/// method can await only <see cref="EngineOp{T}"/> and other engine tasks. A task may be awaited at most
+/// once, and an exception in a task that is not awaited stops the node. Delayed requests use a
+/// <see cref="DeadlineQueue{T}"/> instead of a task.
 /// </summary>
 [AsyncMethodBuilder(typeof(EngineTaskBuilder))]
 public readonly struct EngineTask
 {
-    private readonly EngineFrame? _frame;    // null: completed without ever waiting
+    private readonly EngineFrame? _frame;    // null if the method completed synchronously
 
     internal EngineTask(EngineFrame? frame) => _frame = frame;
 

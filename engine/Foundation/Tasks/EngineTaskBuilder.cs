@@ -5,8 +5,9 @@ using System.Runtime.ExceptionServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The compiler's hook for `async EngineTask`. Its constraint on awaiters is the first fence: nothing foreign
-/// can be awaited. A method that never suspends costs nothing, and its exception goes straight to its caller.
+/// The async method builder for `async EngineTask`. Its type constraint makes it a compile error to await
+/// anything but engine types. A method that never suspends allocates nothing and throws directly to its
+/// caller.
 /// </summary>
 public struct EngineTaskBuilder
 {
@@ -44,7 +45,7 @@ public struct EngineTaskBuilder
     {
         if (_frame is null)
         {
-            // The machine is copied after _frame is set: the copy must know its own frame.
+            // Set _frame first. The state machine contains this builder, and its copy needs the frame.
             var frame = new MachineFrame<TStateMachine>();
             _frame = frame;
             frame.Machine = stateMachine;

@@ -5,7 +5,7 @@ using System.Runtime.ExceptionServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The compiler's hook for `async EngineTask&lt;T&gt;`; see <see cref="EngineTaskBuilder"/>.
+/// The async method builder for `async EngineTask&lt;T&gt;`; see <see cref="EngineTaskBuilder"/>.
 /// </summary>
 public struct EngineTaskBuilder<TResult>
 {

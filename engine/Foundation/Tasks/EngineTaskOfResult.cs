@@ -2,11 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Testbed.Foundation;
 
-/// <summary>An asynchronous workflow that ends with a value; see <see cref="EngineTask"/>.</summary>
+/// <summary>An <see cref="EngineTask"/> that returns a value.</summary>
 [AsyncMethodBuilder(typeof(EngineTaskBuilder<>))]
 public readonly struct EngineTask<TResult>
 {
-    private readonly EngineFrame<TResult>? _frame;    // null: completed without ever waiting
+    private readonly EngineFrame<TResult>? _frame;    // null if the method completed synchronously
     private readonly TResult _result;
 
     internal EngineTask(EngineFrame<TResult>? frame, TResult result)

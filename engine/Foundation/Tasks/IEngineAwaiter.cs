@@ -3,13 +3,14 @@ using System.Runtime.CompilerServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// What may stand behind `await` in an <see cref="EngineTask"/> method. The builders constrain awaiters to
-/// this interface, so awaiting anything else is compile error CS0315.
+/// An awaiter that is allowed in an <see cref="EngineTask"/> method. The method builders require this
+/// interface, so awaiting anything else is compile error CS0315.
 /// </summary>
 public interface IEngineAwaiter : ICriticalNotifyCompletion
 {
     /// <summary>
-    /// Has <paramref name="frame"/> posted to its shard once what is awaited has completed.
+    /// Called by the method builder on suspension. Posts <paramref name="frame"/> to its shard when the
+    /// awaited operation completes.
     /// </summary>
     void Park(EngineFrame frame);
 }

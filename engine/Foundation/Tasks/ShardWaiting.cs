@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>Waiting for time to pass, in a workflow.</summary>
+/// <summary>Provides the equivalent of Task.Delay for <see cref="EngineTask"/> methods.</summary>
 public static class ShardWaiting
 {
     /// <summary>Completes <paramref name="ms"/> milliseconds from now.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Workflows that wait for the same thing to happen, each no longer than it likes. Being woken says only that
-/// it is time to look again.
+/// An asynchronous condition variable with a deadline per waiter. A woken task must check its condition
+/// again.
 /// </summary>
 public sealed class WaitList : IDeadlineSink<EngineOp<bool>>
 {
@@ -18,7 +18,9 @@ public sealed class WaitList : IDeadlineSink<EngineOp<bool>>
         _deadlines = new DeadlineQueue<EngineOp<bool>>(shard, this);
     }
 
-    /// <summary>Completes with true when it happens, with false at the deadline.</summary>
+    /// <summary>
+    /// Completes with true at the next <see cref="WakeAll"/>, or with false at the deadline.
+    /// </summary>
     public EngineOp<bool> Wait(Instant deadline)
     {
         var wait = new EngineOp<bool>(_shard);
@@ -33,7 +35,7 @@ public sealed class WaitList : IDeadlineSink<EngineOp<bool>>
         return wait;
     }
 
-    /// <summary>It has happened: all who wait now are woken.</summary>
+    /// <summary>Wakes all current waiters.</summary>
     public void WakeAll()
     {
         foreach (var (wait, deadline) in _waits)

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Spreads bytes over time: those that a cleaning reads and writes, that a log is copied with, or that
-/// replicas fetch. Who has spent them waits.
+/// Limits a byte rate, for log cleaning, log copying and replica fetching. The caller reports the bytes that
+/// it has transferred and then pauses. A rate of 0 means unlimited.
 /// </summary>
 public sealed class BytePace(long bytesPerSecond, Instant now)
 {
@@ -12,10 +12,10 @@ public sealed class BytePace(long bytesPerSecond, Instant now)
     private const long BurstMs = 1000;
     private const long RestMs = 100;
 
-    private Instant _paidUntil = now;    // all bytes spent are paid for by time up to here
-    private long _unpaidBytes;           // too few for a millisecond
+    private Instant _paidUntil = now;    // when the average falls back to the allowed rate
+    private long _unpaidBytes;           // remainder worth less than a millisecond
 
-    /// <summary>So many bytes were read or written.</summary>
+    /// <summary>Records bytes that were read or written.</summary>
     public void Spend(int bytes)
     {
         if (bytesPerSecond == 0)
@@ -29,8 +29,7 @@ public sealed class BytePace(long bytesPerSecond, Instant now)
     }
 
     /// <summary>
-    /// Milliseconds to wait before going on. Time in which nothing was done is not saved up for more than a
-    /// second.
+    /// Returns the milliseconds to wait before continuing. Idle time earns at most one second of credit.
     /// </summary>
     public long PauseMs(Instant now)
     {
@@ -41,7 +40,10 @@ public sealed class BytePace(long bytesPerSecond, Instant now)
         return Math.Max(_paidUntil.MsSince(now), 0);
     }
 
-    /// <summary>Waits before going on; at most 100 ms more once <paramref name="isStopped"/>.</summary>
+    /// <summary>
+    /// Waits until the rate allows more bytes. Returns within 100 ms after <paramref name="isStopped"/>
+    /// becomes true.
+    /// </summary>
     public async EngineTask Rest(IShard shard, Func<bool> isStopped)
     {
         while (!isStopped() && PauseMs(shard.Now) is > 0 and var pauseMs)

@@ -1,14 +1,14 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The deadlines of one component's rows behind one armed timer: a timer per request would cost as much as
-/// all else. The timer may ring early (its row is gone by then) and is armed again; it never rings late.
+/// Tracks many deadlines with a single shard timer, because one timer per request would be too expensive. If
+/// the earliest item is removed, the timer fires early and is set again. It is never set too late.
 /// </summary>
 public sealed class DeadlineQueue<T>(IShard shard, IDeadlineSink<T> sink) : IWork
 {
     private readonly EventHeap<T> _rows = new();
     private TimerId _timer;
-    private Instant _armedFor = Instant.Never;    // Never: not armed; otherwise <= every row's deadline
+    private Instant _armedFor = Instant.Never;    // Never if no timer is set; else <= every deadline
 
     public int Count => _rows.Count;
 
@@ -19,7 +19,7 @@ public sealed class DeadlineQueue<T>(IShard shard, IDeadlineSink<T> sink) : IWor
         return handle;
     }
 
-    /// <summary>Takes a row out before its time. False when it has rung or was removed already.</summary>
+    /// <summary>Cancels a deadline. Returns false if it has already expired or been removed.</summary>
     public bool Remove(HeapHandle handle) => _rows.Remove(handle);
 
     public void Run(long token)

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Pauses between attempts, in milliseconds: each twice the one before, up to a largest, and brief again
-/// after a success.
+/// Exponential backoff without jitter, in milliseconds. Each pause doubles, up to a maximum. Call
+/// <see cref="Reset"/> after a success.
 /// </summary>
 public sealed class DoublingPause(long firstMs, long largestMs)
 {

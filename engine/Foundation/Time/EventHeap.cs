@@ -5,13 +5,13 @@ using System.Runtime.CompilerServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Items in order of due time; items due at the same time come out in the order they went in. A 4-ary heap of
-/// 16-byte keys beside a table of slots: sifting moves keys only, and a handle removes its item wherever it
-/// is.
+/// A priority queue ordered by due time, and by insertion order for equal times. It is a 4-ary heap of
+/// 16-byte keys, with the items in a separate slot table. Sifting therefore moves only keys, and any item can
+/// be removed by its handle.
 /// </summary>
 /// <remarks>
-/// A key is (due, order): the lower 24 bits of order name the slot, the 39 above them count the pushes.
-/// Counting restarts whenever the heap is empty, so 2^39 pushes without a pause are the limit.
+/// A key is (due, order). The low 24 bits of order are the slot index, and the next 39 bits are a push
+/// counter. The counter resets when the heap is empty, which must happen at least once in 2^39 pushes.
 /// </remarks>
 public sealed class EventHeap<T>
 {
@@ -20,8 +20,8 @@ public sealed class EventHeap<T>
     private const int SlotMask = (1 << SlotBits) - 1;
     private const long PushesMax = 1L << (63 - SlotBits);
 
-    private Key[] _keys = new Key[16];          // _keys[0.._count) is the heap
-    private Slot[] _slots = new Slot[16];       // slots in use are named by exactly one key
+    private Key[] _keys = new Key[16];          // _keys[0..Count) is the heap
+    private Slot[] _slots = new Slot[16];       // exactly one key refers to each used slot
     private int _slotsUsed;                     // slots ever used; free ones are chained from _freeSlot
     private int _freeSlot = -1;
     private long _pushes;
@@ -61,9 +61,7 @@ public sealed class EventHeap<T>
         return true;
     }
 
-    /// <summary>
-    /// Removes the item behind the handle. False when it has come out or was removed before.
-    /// </summary>
+    /// <summary>Removes the handle's item. Returns false if it was already popped or removed.</summary>
     public bool Remove(HeapHandle handle)
     {
         if (handle.IsNone || handle.Slot >= _slotsUsed || _slots[handle.Slot].Version != handle.Version)
@@ -74,9 +72,7 @@ public sealed class EventHeap<T>
         return true;
     }
 
-    /// <summary>
-    /// Removes all items that match, wherever they are, and tells how many. The others keep their order.
-    /// </summary>
+    /// <summary>Removes all matching items and returns their number. The others keep their order.</summary>
     public int RemoveAll(Predicate<T> matches)
     {
         var kept = 0;
@@ -103,8 +99,8 @@ public sealed class EventHeap<T>
     }
 
     /// <summary>
-    /// Moves the items that match and are due before <paramref name="until"/> to then, behind what is due
-    /// then already, in the order they had. Handles stay good.
+    /// Postpones the matching items that are due before <paramref name="until"/> to that time. They keep
+    /// their order and follow the items already due then. Handles stay valid.
     /// </summary>
     public void Postpone(Predicate<T> matches, Instant until)
     {

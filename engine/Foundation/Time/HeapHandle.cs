@@ -1,7 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Names one item of an <see cref="EventHeap{T}"/>, and nothing once that item has left it.
+/// Identifies an item in an <see cref="EventHeap{T}"/>. After the item is removed, the handle matches
+/// nothing.
 /// </summary>
 public readonly record struct HeapHandle(int Slot, int Version)
 {

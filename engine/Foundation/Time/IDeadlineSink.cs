@@ -1,10 +1,8 @@
 namespace Testbed.Foundation;
 
-/// <summary>Owns rows that wait in a <see cref="DeadlineQueue{T}"/>.</summary>
+/// <summary>Receives the expired items of a <see cref="DeadlineQueue{T}"/>.</summary>
 public interface IDeadlineSink<in T>
 {
-    /// <summary>
-    /// The row's time is up. It is no longer in the queue; calls come in order of deadline.
-    /// </summary>
+    /// <summary>Called by the queue, in deadline order, after it has removed an expired item.</summary>
     void OnDeadline(T row);
 }

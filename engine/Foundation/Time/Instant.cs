@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A point of a shard's monotonic clock, in ticks of 100 ns since the shard's node began. It never goes back
-/// and has nothing to do with the date: timeouts use it, timestamps of records do not.
+/// A time on a shard's monotonic clock, in ticks of 100 ns since the node started. It is unrelated to
+/// wall-clock time, so use it for timeouts and not for record timestamps.
 /// </summary>
 public readonly record struct Instant(long Ticks) : IComparable<Instant>
 {
@@ -12,12 +12,12 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
 
     private const long MsMax = long.MaxValue / TicksPerMs;
 
-    /// <summary>Later than any timer.</summary>
+    /// <summary>A time later than any deadline.</summary>
     public static Instant Never => new(long.MaxValue);
 
     /// <summary>
-    /// This instant and <paramref name="ms"/> milliseconds. Any number is allowed: the result stays within
-    /// <see cref="Never"/> and its negative.
+    /// Adds milliseconds. The result saturates at <see cref="Never"/> and its negative instead of
+    /// overflowing.
     /// </summary>
     public Instant PlusMs(long ms) => ms switch
     {
@@ -40,10 +40,10 @@ public readonly record struct Instant(long Ticks) : IComparable<Instant>
     public static bool operator <=(Instant left, Instant right) => left.Ticks <= right.Ticks;
     public static bool operator >=(Instant left, Instant right) => left.Ticks >= right.Ticks;
 
-    /// <summary>Seconds with microseconds, as traces show time.</summary>
+    /// <summary>Formats the time as in traces: seconds with six decimals.</summary>
     public override string ToString() => $"{Ticks / 10_000_000}.{Ticks % 10_000_000 / 10:D6}";
 
-    /// <summary>The sum, or the end of the range that it would pass.</summary>
+    /// <summary>Adds with saturation.</summary>
     private static long Sum(long ticks, long more) => more >= 0
         ? (ticks > long.MaxValue - more ? long.MaxValue : ticks + more)
         : (ticks < -long.MaxValue - more ? -long.MaxValue : ticks + more);

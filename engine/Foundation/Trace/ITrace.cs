@@ -1,19 +1,20 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The one seam for what the engine has to tell: oracles, the trace hash, metrics and logs all listen here.
-/// Nothing in the engine may depend on who listens.
+/// Receives all events that the engine reports. It feeds logs, metrics, the trace hash and the simulator's
+/// oracles (correctness checkers). The engine's behavior must not depend on the listeners.
 /// </summary>
 public interface ITrace
 {
-    /// <summary>False when nobody listens: then an event need not even be made.</summary>
+    /// <summary>False if there is no listener, so that callers can skip building an event.</summary>
     bool IsListening { get; }
 
     void Emit<T>(in T happened)
         where T : struct, ITraceEvent;
 
     /// <summary>
-    /// A rare branch was reached. A sweep of simulated runs that never reaches a required mark fails.
+    /// Increments a mark, the coverage counter of a rare branch. A sweep (a series of simulated runs) fails
+    /// if it never reaches a required mark.
     /// </summary>
     void Mark(string name);
 }

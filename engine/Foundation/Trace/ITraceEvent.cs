@@ -1,14 +1,16 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A fact the engine reports: elected, appended, truncated, high watermark moved... A small readonly struct
-/// named after what has happened, in the past tense.
+/// An event that the engine reports, such as an election or a truncation. Implement it as a small readonly
+/// struct with a name in the past tense.
 /// </summary>
 public interface ITraceEvent
 {
-    /// <summary>The fact in kebab-case, as trace lines show it: high-watermark-moved.</summary>
+    /// <summary>The name shown in traces, in kebab-case, for example high-watermark-moved.</summary>
     string Name { get; }
 
-    /// <summary>Tells the fields, always all of them and in the same order.</summary>
+    /// <summary>
+    /// Called by listeners to read the event. Must add all fields, always in the same order.
+    /// </summary>
     void Describe(ITraceFields fields);
 }

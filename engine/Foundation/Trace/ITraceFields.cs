@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>Takes the fields of a trace event: to hash, print or count them.</summary>
+/// <summary>Receives the fields of a trace event in order to hash, print or count them.</summary>
 public interface ITraceFields
 {
     void Add(string name, long value);

@@ -6,21 +6,21 @@ public enum CloseReason
     /// <summary>This side closed it.</summary>
     Local,
 
-    /// <summary>The other side closed it after sending all it had.</summary>
+    /// <summary>The peer closed it in an orderly way, after sending all its data.</summary>
     Remote,
 
-    /// <summary>The connection broke: reset by the other side or lost on the way.</summary>
+    /// <summary>The peer reset the connection, or the network dropped it.</summary>
     Reset,
 
-    /// <summary>Nobody listens at the address.</summary>
+    /// <summary>No process is listening at the address.</summary>
     Refused,
 
-    /// <summary>The host name is unknown or no route leads there.</summary>
+    /// <summary>The host name is unknown, or there is no route to the host.</summary>
     Unreachable,
 
-    /// <summary>The deadline passed first.</summary>
+    /// <summary>A deadline expired.</summary>
     Timeout,
 
-    /// <summary>The peer sent bytes that are no message; this side closed it.</summary>
+    /// <summary>This side closed it because the peer sent a malformed message.</summary>
     Malformed,
 }

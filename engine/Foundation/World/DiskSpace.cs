@@ -1,10 +1,10 @@
 namespace Testbed.Foundation;
 
-/// <summary>The file system under a log directory, in bytes.</summary>
-/// <param name="TotalBytes">Its size.</param>
-/// <param name="UsableBytes">What may still be written.</param>
+/// <summary>The capacity of the file system that contains a log directory.</summary>
+/// <param name="TotalBytes">The total size.</param>
+/// <param name="UsableBytes">The space still available for writing.</param>
 public readonly record struct DiskSpace(long TotalBytes, long UsableBytes)
 {
-    /// <summary>Nobody can say.</summary>
+    /// <summary>The value used when the sizes cannot be determined.</summary>
     public static DiskSpace Unknown { get; } = new(-1, -1);
 }

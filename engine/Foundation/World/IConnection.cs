@@ -1,38 +1,39 @@
 namespace Testbed.Foundation;
 
-/// <summary>This side of one open byte stream.</summary>
+/// <summary>The local end of an open connection, real or simulated.</summary>
 public interface IConnection
 {
     NetworkAddress Remote { get; }
 
     /// <summary>
-    /// Bytes sent here that have not left this side yet. Its owner stops reading when they grow too many.
+    /// The bytes queued but not yet sent. The connection's owner stops reading when there are too many.
     /// </summary>
     long UnsentBytes { get; }
 
     /// <summary>
-    /// Queues bytes [<paramref name="start"/>, <paramref name="start"/> + <paramref name="count"/>) of the
-    /// lease and takes over one of its holds. All that is queued in one turn of the loop leaves in as few
-    /// system calls as possible.
+    /// Queues <paramref name="count"/> bytes of the lease from <paramref name="start"/>, and takes over one
+    /// reference to it. Data queued in one iteration of the event loop is sent in as few system calls as
+    /// possible.
     /// </summary>
     void Send(Lease lease, int start, int count);
 
     /// <summary>
-    /// Queues bytes of a file. They are read when they are sent: the range must lie below the file's length
-    /// and must not be overwritten. If the file then cannot be read, the connection is reset.
+    /// Queues a file range. It is read at send time, so it must lie within the file and must not be
+    /// overwritten. A read error resets the connection.
     /// </summary>
     void SendFile(FileRange range);
 
     /// <summary>
-    /// No <see cref="IConnectionSink.OnReceived"/> until reading is resumed: the peer is held back.
+    /// Stops <see cref="IConnectionSink.OnReceived"/> calls until reading is resumed, which applies
+    /// back-pressure to the peer.
     /// </summary>
     void PauseReading();
 
     void ResumeReading();
 
     /// <summary>
-    /// Ends the connection; bytes not sent yet may be lost. The sink's OnClosed follows as a unit of work of
-    /// its own, with this reason.
+    /// Closes the connection; unsent bytes may be lost. <see cref="IConnectionSink.OnClosed"/> follows with
+    /// this reason, never within this call.
     /// </summary>
     void Close(CloseReason reason);
 }

@@ -1,14 +1,14 @@
 namespace Testbed.Foundation;
 
-/// <summary>Takes new connections, accepted or asked for.</summary>
+/// <summary>Receives new incoming and outgoing connections from the network.</summary>
 public interface IConnectionHost
 {
     /// <summary>
-    /// The connection stands; what happens to it from now on is told to the sink that is returned. The token
-    /// is the one given to <see cref="INetwork.Connect"/>, or 0 for an accepted connection.
+    /// Called when a connection is established. Returns the sink for its events. The token is the one passed
+    /// to <see cref="INetwork.Connect"/>, or 0 for an accepted connection.
     /// </summary>
     IConnectionSink OnOpened(IConnection connection, long token);
 
-    /// <summary>The connection asked for under this token will never open.</summary>
+    /// <summary>Called when the connect attempt with this token has failed.</summary>
     void OnConnectFailed(long token, CloseReason reason);
 }

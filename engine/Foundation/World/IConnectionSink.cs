@@ -2,21 +2,23 @@ using System;
 
 namespace Testbed.Foundation;
 
-/// <summary>Hears everything about one open connection. <see cref="OnClosed"/> is the last call.</summary>
+/// <summary>
+/// Receives the events of one connection from the network. <see cref="OnClosed"/> is the last call.
+/// </summary>
 public interface IConnectionSink
 {
     /// <summary>
-    /// Where the next bytes go; never empty. Asked for just before bytes are put there, so that the owner can
-    /// lay a frame together without copying.
+    /// Returns a non-empty buffer for incoming bytes. Called just before each read, so that the sink can
+    /// assemble frames without copying.
     /// </summary>
     Memory<byte> ReceiveBuffer();
 
     /// <summary>
-    /// <paramref name="count"/> bytes, at least one, were put into the buffer asked for last.
+    /// Called after <paramref name="count"/> bytes (at least 1) were read into the last receive buffer.
     /// </summary>
     void OnReceived(int count);
 
-    /// <summary>All that was sent has left this side (after more than nothing had been waiting).</summary>
+    /// <summary>Called when the send queue has become empty.</summary>
     void OnDrained();
 
     void OnClosed(CloseReason reason);

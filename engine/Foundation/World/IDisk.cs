@@ -4,111 +4,114 @@ using System.Collections.Generic;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// One log directory. Paths are relative to it, with '/' between the parts. Every operation completes through
-/// the shard's queue. Operations on one file complete in the order they were asked for; on different files in
-/// any order. Writes survive the process; only synced bytes, and names in synced directories, survive the
-/// machine.
+/// Asynchronous file access to one log directory. Paths are relative to it and use '/' as the separator.
+/// Operations complete through the shard's queue: in call order for one file, and in any order across files.
+/// Writes survive a process crash. Only synced data and the entries of synced directories survive a machine
+/// crash.
 /// </summary>
 /// <remarks>
-/// An operation that finds no free descriptor has done nothing, and is tried again until there is one:
-/// whoever asked for it only waits longer, and never hears of it. Files that are open for later use give way.
+/// An operation that runs out of file descriptors has no effect and is retried until one is free. The caller
+/// sees only a delay. Idle files are closed to free descriptors (see <see cref="IdleCloser"/>).
 /// </remarks>
 public interface IDisk
 {
-    /// <summary>The directory as the settings name it (log.dirs), for messages.</summary>
+    /// <summary>The directory as written in log.dirs, for use in messages.</summary>
     string Name { get; }
 
     /// <summary>
-    /// Names the mount of the directory's volume, uniquely in one run of the machine (see <see
-    /// cref="IShard.BootId"/>). A volume that was mounted again may lack what was not synced before. Empty
-    /// where the system does not tell.
+    /// Identifies the current mount of the directory's volume, uniquely within one boot
+    /// (<see cref="IShard.BootId"/>). A remounted volume may have lost unsynced data. Empty if the operating
+    /// system provides no id.
     /// </summary>
     string MountId { get; }
 
     /// <summary>
-    /// Whether another <see cref="MountId"/> proves that the page cache was dropped. An overlay that is
-    /// mounted again still shows the cached files of the volume below it.
+    /// True if a changed <see cref="MountId"/> proves that the page cache was dropped. A remounted overlay
+    /// file system still shows the cached files of the underlying volume.
     /// </summary>
     bool EndsCacheWithMount => true;
 
     /// <summary>
-    /// Names the files of the directory: another name after a copy has replaced them within the same mount.
+    /// Returns an id that changes when the directory's files are replaced by a copy within the same mount.
     /// </summary>
     EngineOp<string> FilesId();
 
-    /// <summary>Keeps a number under a name for the next process.</summary>
+    /// <summary>Returns a named number that is preserved across process restarts.</summary>
     IKeptNumber Keep(string name);
 
-    /// <summary>
-    /// Names that differ only in case are one name here, as on the usual file systems of macOS and Windows.
-    /// </summary>
+    /// <summary>True if file names are case-insensitive, as is usual on macOS and Windows.</summary>
     bool IgnoresCase { get; }
 
     /// <summary>
-    /// A sync of a file or a directory has failed since this process began. The kernel shows the bytes
-    /// that it could not write until the volume is mounted again, and later syncs of them succeed.
+    /// True if a file or directory sync has failed since the process started. Until the volume is remounted,
+    /// reads still return the data that the kernel failed to write, and later syncs report success.
     /// </summary>
     bool HasFailedSync { get; }
 
-    /// <summary>The engine sets it; the disk posts it after each failed sync.</summary>
+    /// <summary>A callback that the engine sets. The disk posts it after each failed sync.</summary>
     IWork? SyncFailed { get; set; }
 
     /// <summary>
-    /// Closes the files that nobody needs just now. The engine sets it; it is posted when descriptors are
-    /// short.
+    /// A callback that closes idle files. The engine sets it, and the disk posts it when file descriptors run
+    /// out.
     /// </summary>
     IWork? IdleCloser { get; set; }
 
     /// <summary>
-    /// Opens a file for reading and writing. Its directory must exist. For a file that is emptied,
-    /// <paramref name="reserveBytes"/> of the disk are set aside, where the file system can and twice as much
-    /// is free; its length stays 0.
+    /// Opens a file for reading and writing. Its directory must exist. With
+    /// <see cref="OpenMode.CreateEmpty"/>, preallocates <paramref name="reserveBytes"/> if the file system
+    /// supports that and twice as much is free. The file length stays 0.
     /// </summary>
     EngineOp<OpenedFile> Open(string path, OpenMode mode, long reserveBytes = 0);
 
     /// <summary>
-    /// Writes the pieces one after another from <paramref name="offset"/>, at most the file's length. Neither
-    /// the list nor the bytes may change until it completes.
+    /// Writes the pieces consecutively at <paramref name="offset"/>, which must not exceed the file length.
+    /// The list and the bytes must not change until the write completes.
     /// </summary>
     EngineOp<IoResult> Write(IFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces);
 
     EngineOp<IoResult> Read(IFile file, long offset, Memory<byte> into);
 
     /// <summary>
-    /// Makes the file's contents and length survive a power cut. A failure is final: the kernel may have
-    /// dropped what it could not write, so a later success would prove nothing.
+    /// Makes the file's contents and length durable (fsync). Do not retry a failure. The kernel may have
+    /// dropped the unwritten data, so a later success would prove nothing.
     /// </summary>
     EngineOp<IoResult> Sync(IFile file);
 
     /// <summary>
-    /// Cuts the file to <paramref name="length"/> bytes, at most its length. What was set aside behind it is
-    /// given back.
+    /// Truncates the file to <paramref name="length"/> bytes, which must not exceed its length. Frees any
+    /// preallocated space after that.
     /// </summary>
     EngineOp<IoResult> Truncate(IFile file, long length);
 
     /// <summary>
-    /// Gives the handle back; the engine does not touch the file afterwards. Bytes being sent are still sent.
+    /// Closes the file; the caller must not use it again. Ranges already queued on a connection are still
+    /// sent.
     /// </summary>
     void Close(IFile file);
 
     /// <summary>
-    /// Renames a file over what may be there, or a directory to a free name, and syncs the parent directory.
+    /// Renames a file or directory and syncs the parent directory. A file replaces an existing target. For a
+    /// directory, the target must not exist.
     /// </summary>
     EngineOp<IoResult> Rename(string from, string to);
 
-    /// <summary>Deletes a file or an empty directory. NotFound when there is none.</summary>
+    /// <summary>Deletes a file or an empty directory. Returns NotFound if it does not exist.</summary>
     EngineOp<IoResult> Delete(string path);
 
-    /// <summary>Makes a directory and its parents; Ok when it is there already.</summary>
+    /// <summary>Creates a directory and its parents. Returns Ok if it already exists.</summary>
     EngineOp<IoResult> CreateDirectory(string path);
 
     /// <summary>
-    /// Makes the names in a directory (new, renamed, deleted) survive a power cut. "" is the log directory.
+    /// Makes the created, renamed and deleted entries of a directory durable. The path "" is the log
+    /// directory.
     /// </summary>
     EngineOp<IoResult> SyncDirectory(string path);
 
     EngineOp<Listing> List(string directory);
 
-    /// <summary>For people to see; it may have changed by then.</summary>
+    /// <summary>
+    /// Returns the disk space. Use it only for reporting, because it can change at any time.
+    /// </summary>
     EngineOp<DiskSpace> Space();
 }

@@ -1,17 +1,17 @@
 namespace Testbed.Foundation;
 
-/// <summary>An open file of a log directory. Only the disk that opened it can work on it.</summary>
+/// <summary>An open file in a log directory. It is valid only with the disk that opened it.</summary>
 public interface IFile
 {
-    /// <summary>Path inside its log directory, with '/' between the parts.</summary>
+    /// <summary>The path relative to the log directory, with '/' as the separator.</summary>
     string Path { get; }
 
-    /// <summary>Bytes that completed writes have left in the file.</summary>
+    /// <summary>The file length in bytes, counting only completed writes.</summary>
     long Length { get; }
 }
 
 /// <summary>
-/// <paramref name="Count"/> bytes of <paramref name="File"/> from <paramref name="Offset"/>: sent to a
-/// connection without passing through the engine (sendfile(2) in the real world).
+/// A byte range of a file, sent to a connection without being copied through the engine. Real sockets use
+/// sendfile(2).
 /// </summary>
 public readonly record struct FileRange(IFile File, long Offset, int Count);

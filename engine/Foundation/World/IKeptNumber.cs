@@ -1,16 +1,16 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A number that outlives the process, such as the end of a log. Changes are not synced. A busy or broken
-/// disk may miss changes, and after a power cut the number may be any earlier one.
+/// A number that survives a process restart, such as a log end offset. Updates are not synced. A busy or
+/// failing disk may miss updates, and after a power loss the number may have any earlier value.
 /// </summary>
 public interface IKeptNumber
 {
-    /// <summary>The number that the previous process has kept; -1 without one.</summary>
+    /// <summary>The value that the previous process stored; -1 if there is none.</summary>
     long Before { get; }
 
     void Set(long number);
 
-    /// <summary>The next process finds nothing.</summary>
+    /// <summary>Deletes the number, so that the next process finds none.</summary>
     void Forget();
 }

@@ -1,18 +1,18 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Byte streams, ordered per connection, as TCP has them. Framing, pipelining and back-pressure are the
-/// engine's. All calls of hosts and sinks come on the owning shard, each as its own unit of work.
+/// Provides TCP-like connections, real or simulated. The engine handles framing, pipelining and
+/// back-pressure. Every callback runs on the owning shard as a separate work item.
 /// </summary>
 public interface INetwork
 {
     /// <summary>
-    /// Accepts connections at <paramref name="at"/> for as long as the shard lives; port 0 takes any.
+    /// Accepts connections at <paramref name="at"/> for the lifetime of the shard. Port 0 picks a free port.
     /// </summary>
     ListenResult Listen(NetworkAddress at, IConnectionHost host);
 
     /// <summary>
-    /// Opens a connection; the host hears of success or failure by <paramref name="token"/>, never within
+    /// Starts connecting. The host receives the outcome with <paramref name="token"/> later, never within
     /// this call.
     /// </summary>
     void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline);

@@ -3,52 +3,51 @@ using System.Collections.Generic;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// One single-threaded island, and all the engine ever sees of the outside world. Everything the engine owns
-/// hangs off exactly one shard; a crash drops the shard with all its queued work and timers, and nothing of
-/// the engine runs afterwards. What a dead shard is still asked to do is refused.
+/// A single-threaded event loop, and the engine's only access to time, randomness, network and disks. Every
+/// engine object belongs to exactly one shard. A crash discards the shard's queued work and timers, and no
+/// engine code runs afterwards. A crashed shard rejects further operations.
 /// </summary>
 public interface IShard
 {
     ShardId Id { get; }
 
-    /// <summary>Monotonic time; the same during one unit of work.</summary>
+    /// <summary>The monotonic time. It does not advance while a work item runs.</summary>
     Instant Now { get; }
 
     /// <summary>
-    /// The date, in milliseconds since 1970-01-01 UTC. May jump either way: only for timestamps.
+    /// The wall-clock time in Unix milliseconds. It may jump in either direction, so use it only for
+    /// timestamps.
     /// </summary>
     long WallMs { get; }
 
     /// <summary>
-    /// Names this run of the machine's kernel. While it and <see cref="IDisk.MountId"/> stay the same, the
-    /// page cache has all that programs have written to a disk, synced or not. Empty where the system does
-    /// not tell.
+    /// Identifies the current boot of the machine. While this id and <see cref="IDisk.MountId"/> are
+    /// unchanged, the page cache preserves even unsynced writes. Empty if the operating system provides no
+    /// id.
     /// </summary>
     string BootId { get; }
 
     INetwork Network { get; }
 
-    /// <summary>One disk per log directory, in the order of the settings.</summary>
+    /// <summary>One disk per log directory, in the configured order.</summary>
     IReadOnlyList<IDisk> Disks { get; }
 
     IBuffers Buffers { get; }
 
     ITrace Trace { get; }
 
-    /// <summary>The random stream of one named use; the same name gives the same stream.</summary>
+    /// <summary>Returns the random stream for a named purpose. The same name gives the same stream.</summary>
     Prng Random(string use);
 
-    /// <summary>
-    /// Runs <paramref name="work"/> later on this shard, after what is already queued. Never at once.
-    /// </summary>
+    /// <summary>Queues <paramref name="work"/> after the work already queued. Never runs it inline.</summary>
     void Post(IWork work, long token);
 
     /// <summary>
-    /// Runs <paramref name="work"/> once, at <paramref name="due"/> or as soon after as the shard gets to it.
-    /// One timer per component, not per request: see <see cref="DeadlineQueue{T}"/>.
+    /// Runs <paramref name="work"/> once, at <paramref name="due"/> or as soon as possible afterwards. For
+    /// per-request deadlines, use a <see cref="DeadlineQueue{T}"/> instead.
     /// </summary>
     TimerId SetTimer(Instant due, IWork work, long token);
 
-    /// <summary>False when the timer has rung or was cancelled before.</summary>
+    /// <summary>Cancels a timer. Returns false if it has already fired or been cancelled.</summary>
     bool Cancel(TimerId timer);
 }

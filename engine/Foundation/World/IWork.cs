@@ -1,7 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Something a shard runs later: one reusable object and a number, instead of a closure per call.
+/// A work item that a shard runs after a post or a timer. A reusable object plus a token avoids allocating a
+/// closure per call.
 /// </summary>
 public interface IWork
 {

@@ -1,8 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Outcome of a disk operation. <paramref name="Count"/> is the bytes read, which is less than asked for only
-/// at the end of the file; 0 for operations that move no bytes.
+/// The result of a disk operation. <paramref name="Count"/> is the number of bytes read, which is less than
+/// requested only at the end of the file. It is 0 for operations that transfer no bytes.
 /// </summary>
 public readonly record struct IoResult(IoStatus Status, int Count = 0)
 {

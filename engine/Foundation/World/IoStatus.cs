@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>What came of a disk operation.</summary>
+/// <summary>The status of a completed disk operation.</summary>
 public enum IoStatus
 {
     Ok,
@@ -8,11 +8,11 @@ public enum IoStatus
     /// <summary>No such file or directory.</summary>
     NotFound,
 
-    /// <summary>The file system is full (or a quota is used up). What is there stays readable.</summary>
+    /// <summary>The file system is full, or a quota is exceeded. Existing data stays readable.</summary>
     NoSpace,
 
     /// <summary>
-    /// The device failed. Of a write or sync: the file's contents are unknown; never try over it.
+    /// The device failed. After a failed write or sync the file's contents are unknown, so never retry.
     /// </summary>
     Failed,
 }

@@ -1,7 +1,7 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Outcome of <see cref="INetwork.Listen"/>. <paramref name="Port"/> is the port really bound, which matters
-/// when port 0 asked for any; 0 unless <paramref name="Status"/> is Listening.
+/// The result of <see cref="INetwork.Listen"/>. <paramref name="Port"/> is the bound port, which matters if
+/// port 0 was requested. It is 0 after a failure.
 /// </summary>
 public readonly record struct ListenResult(ListenStatus Status, int Port);

@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>What came of an attempt to listen.</summary>
+/// <summary>The status of an attempt to listen.</summary>
 public enum ListenStatus
 {
     Listening,

@@ -3,9 +3,9 @@ using System.Collections.Generic;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// What is in a directory: names in ordinal order, those of directories ending with '/'; of each its size in
-/// bytes and when its contents were changed last, in milliseconds since 1970 by the machine's clock (both 0
-/// for a directory).
+/// The entries of a directory, as parallel lists. Names are in ordinal order, and directory names end with
+/// '/'. Sizes are in bytes, and modification times in Unix milliseconds by the machine's clock. Both are 0
+/// for a directory.
 /// </summary>
 public readonly record struct Listing(
     IoStatus Status,

@@ -6,9 +6,9 @@ public enum OpenMode
     /// <summary>The file must exist.</summary>
     Existing,
 
-    /// <summary>An empty file is made when there is none.</summary>
+    /// <summary>Creates an empty file if none exists.</summary>
     OpenOrCreate,
 
-    /// <summary>An empty file, whatever was there before.</summary>
+    /// <summary>Creates an empty file, discarding any existing contents.</summary>
     CreateEmpty,
 }

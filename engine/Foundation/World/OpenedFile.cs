@@ -1,6 +1,4 @@
 namespace Testbed.Foundation;
 
-/// <summary>
-/// Outcome of opening a file; <paramref name="File"/> is there exactly when the status is Ok.
-/// </summary>
+/// <summary>The result of opening a file. <paramref name="File"/> is null unless the status is Ok.</summary>
 public readonly record struct OpenedFile(IoStatus Status, IFile? File);

@@ -1,4 +1,4 @@
 namespace Testbed.Foundation;
 
-/// <summary>A timer set on a shard; default is none.</summary>
+/// <summary>Identifies a timer of a shard. The default value means no timer.</summary>
 public readonly record struct TimerId(int Slot, int Version);

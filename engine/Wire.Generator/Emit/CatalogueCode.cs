@@ -5,7 +5,8 @@ using Testbed.Wire.Generator.Schema;
 namespace Testbed.Wire.Generator.Emit;
 
 /// <summary>
-/// The source files that list all messages: the enum of API keys, and the switches over keys and types.
+/// Generates the catalogue of all messages: the ApiKey enum, and the switches that map API keys and record
+/// types to classes.
 /// </summary>
 internal static class CatalogueCode
 {

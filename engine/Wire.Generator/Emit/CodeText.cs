@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Testbed.Wire.Generator.Emit;
 
-/// <summary>C# being written, line by line, with the indentation kept.</summary>
+/// <summary>Builds C# source line by line and tracks the indentation.</summary>
 internal sealed class CodeText
 {
     private const int SpacesPerLevel = 4;

@@ -2,7 +2,7 @@ using Testbed.Wire.Generator.Schema;
 
 namespace Testbed.Wire.Generator.Emit;
 
-/// <summary>The C# for what a field's type and versions say: types, defaults, conditions.</summary>
+/// <summary>Generates the C# fragments for a field: its type, default value and version conditions.</summary>
 internal static class FieldCode
 {
     /// <summary>The property's type, with a question mark where it can be null.</summary>
@@ -12,19 +12,21 @@ internal static class FieldCode
         return field.IsNullable && field.Primitive != "records" ? type + "?" : type;
     }
 
-    /// <summary>The type of one element, or of the field when it is no array.</summary>
+    /// <summary>The element type of an array field, or else the field's own type.</summary>
     public static string ElementOf(FieldSchema field) =>
         field.Struct?.ClassName ?? Primitive.Find(field.Primitive!)!.Type;
 
-    /// <summary>A single struct that is never null: its object is made on demand.</summary>
+    /// <summary>
+    /// True for a non-nullable, non-array struct field, which is allocated on first access.
+    /// </summary>
     public static bool IsLazy(FieldSchema field) =>
         field.Struct is not null && !field.IsArray && !field.IsNullable;
 
-    /// <summary>The field behind a property whose object is made on demand.</summary>
+    /// <summary>The name of the backing field of a lazily allocated property.</summary>
     public static string BehindOf(FieldSchema field) =>
         "_" + char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
 
-    /// <summary>What the property is set to at first, or null when C# does that.</summary>
+    /// <summary>The property's initializer, or null if the C# default is correct.</summary>
     public static string? InitialOf(FieldSchema field)
     {
         if (field.IsNullByDefault)
@@ -72,9 +74,10 @@ internal static class FieldCode
         };
     }
 
-    /// <summary>The condition on `version` that holds where <paramref name="range"/> does; null: always
-    /// within
-    /// <paramref name="parent"/>.</summary>
+    /// <summary>
+    /// Returns a C# condition that tests whether `version` is in <paramref name="range"/>. Returns null if
+    /// that is true for every version of <paramref name="parent"/>.
+    /// </summary>
     public static string? Condition(VersionRange range, VersionRange parent)
     {
         var from = range.Low > parent.Low;
@@ -90,7 +93,8 @@ internal static class FieldCode
     }
 
     /// <summary>
-    /// True, false or the local `flexible`, whichever holds in all of <paramref name="versions"/>.
+    /// Returns the expression `true` if all of <paramref name="versions"/> are flexible, `false` if none is,
+    /// and otherwise the local variable `flexible`.
     /// </summary>
     public static string Flexible(VersionRange versions, VersionRange flexible)
     {

@@ -3,7 +3,7 @@ using Testbed.Wire.Generator.Schema;
 
 namespace Testbed.Wire.Generator.Emit;
 
-/// <summary>Writes the Read method of a class.</summary>
+/// <summary>Generates the Read method of a message or struct class.</summary>
 internal sealed class ReadCode(CodeText code, VersionRange flexible)
 {
     private readonly SmallestSize _smallest = new(flexible);
@@ -120,7 +120,10 @@ internal sealed class ReadCode(CodeText code, VersionRange flexible)
         return field.IsNullable ? Nullable(field, nullable, never) : never;
     }
 
-    /// <summary>The first expression where null is allowed, the second where not.</summary>
+    /// <summary>
+    /// Returns an expression that uses <paramref name="nullable"/> in the field's nullable versions and
+    /// <paramref name="never"/> in the others.
+    /// </summary>
     private static string Nullable(FieldSchema field, string nullable, string never) =>
         FieldCode.Condition(field.Nullable, field.Versions) is { } condition
             ? $"{condition} ? {nullable} : {never}"

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Wire.Generator.Emit;
 
-/// <summary>Puts neighbouring fields with the same condition on the version under one `if`.</summary>
+/// <summary>Groups the code of adjacent fields with the same version condition under one `if`.</summary>
 internal sealed class Sections(CodeText code)
 {
     private readonly List<Action> _bodies = [];
@@ -11,7 +11,8 @@ internal sealed class Sections(CodeText code)
     private string? _condition;
 
     /// <summary>
-    /// Null for a condition: always. <paramref name="otherwise"/>: a statement for when it does not hold.
+    /// Adds a field's code. A null condition is always true. <paramref name="otherwise"/> is a statement for
+    /// the else branch.
     /// </summary>
     public void Add(string? condition, Action? body, string? otherwise = null)
     {

@@ -4,8 +4,8 @@ using Testbed.Wire.Generator.Schema;
 namespace Testbed.Wire.Generator.Emit;
 
 /// <summary>
-/// The fewest bytes that one element of an array takes in any version, at least 1: a count is refused before
-/// anything is allocated when that many elements cannot follow.
+/// Computes the minimum encoded size of an array element over all versions, at least 1 byte. The reader uses
+/// it to reject an impossible element count before allocating.
 /// </summary>
 internal sealed class SmallestSize(VersionRange flexible)
 {

@@ -3,7 +3,7 @@ using Testbed.Wire.Generator.Schema;
 
 namespace Testbed.Wire.Generator.Emit;
 
-/// <summary>Writes the Write method of a class, and IsDefault where somebody asks.</summary>
+/// <summary>Generates the Write method of a class and, where needed, its IsAtDefault method.</summary>
 internal sealed class WriteCode(CodeText code, VersionRange flexible)
 {
     public void Emit(StructSchema type, bool isMessage)
@@ -38,7 +38,8 @@ internal sealed class WriteCode(CodeText code, VersionRange flexible)
     }
 
     /// <summary>
-    /// An untagged field where the version has it; what must hold of any field where it has not.
+    /// Emits the write of an untagged field. For versions that lack a non-ignorable field, tagged or not,
+    /// emits a check that it has its default value.
     /// </summary>
     private void AddField(Sections sections, StructSchema type, FieldSchema field)
     {

@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// Reads one field's line: `Name: type[]? vRANGE tag N = default nullable vRANGE ignorable plain`, everything
-/// after the type being optional, in this order and each once.
+/// Parses a field line: `Name: type[]? vRANGE tag N = default nullable vRANGE ignorable plain`. The
+/// attributes after the type are optional. Each may appear once, in this order.
 /// </summary>
 internal sealed class FieldParser(SourceLine line, VersionRange parent)
 {
@@ -12,7 +12,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
 
     private readonly string[] _words = line.Words;
     private int _next;
-    private int _rank = -1;    // place in the order of the attribute read last
+    private int _rank = -1;    // index in Order of the last attribute read
 
     public FieldSchema Parse(out string typeName)
     {

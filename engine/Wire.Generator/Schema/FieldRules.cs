@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Testbed.Wire.Generator.Schema;
 
-/// <summary>What must hold of a field whose line has been read.</summary>
+/// <summary>Validates a parsed field: its name, tag, attributes and default.</summary>
 internal static class FieldRules
 {
     public static void Check(SourceLine line, FieldSchema field, StructSchema parent, MessageHeading heading)

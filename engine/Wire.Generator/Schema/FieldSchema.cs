@@ -1,16 +1,16 @@
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// One field of a message or struct, as its line says; version ranges are cut to those of its parent.
+/// One parsed field of a message or struct. Its version ranges are limited to its parent's.
 /// </summary>
 internal sealed class FieldSchema
 {
-    /// <summary>Line in the file, from zero.</summary>
+    /// <summary>The zero-based line number in the schema file.</summary>
     public int Line { get; set; }
 
     public string Name { get; set; } = "";
 
-    /// <summary>A primitive's name in the notation (`int32`), or null for a struct.</summary>
+    /// <summary>The primitive type's name in the schema, such as `int32`, or null for a struct.</summary>
     public string? Primitive { get; set; }
 
     /// <summary>The struct, or null for a primitive.</summary>
@@ -21,19 +21,19 @@ internal sealed class FieldSchema
     /// <summary>Versions that have the field.</summary>
     public VersionRange Versions { get; set; }
 
-    /// <summary>Versions in which it may be null; empty when never.</summary>
+    /// <summary>The versions in which the field may be null; empty if there are none.</summary>
     public VersionRange Nullable { get; set; } = VersionRange.Empty;
 
-    /// <summary>Tag number, or -1 for a field at a fixed place.</summary>
+    /// <summary>The tag number, or -1 for an untagged field.</summary>
     public int Tag { get; set; } = -1;
 
-    /// <summary>Default as written (`-1`, `true`, `null`), or null for the type's own.</summary>
+    /// <summary>The default as written (`-1`, `true`, `null`), or null to use the type's default.</summary>
     public string? Default { get; set; }
 
-    /// <summary>May be dropped when a version that lacks the field is written.</summary>
+    /// <summary>True if the value may be dropped when writing a version that lacks the field.</summary>
     public bool IsIgnorable { get; set; }
 
-    /// <summary>Keeps its int16 length in flexible versions too.</summary>
+    /// <summary>True for a string that keeps its int16 length prefix in flexible versions.</summary>
     public bool IsPlain { get; set; }
 
     public bool IsNullable => !Nullable.IsEmpty;

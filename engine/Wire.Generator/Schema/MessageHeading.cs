@@ -2,8 +2,10 @@ using System;
 
 namespace Testbed.Wire.Generator.Schema;
 
-/// <summary>What stands above the fields: enough for the catalogue. Compared by value, so that it is made
-/// again only when a heading changes.</summary>
+/// <summary>
+/// The lines of a schema file above the fields, which are the input of <see cref="CatalogueCode"/>. Compared
+/// by value, so that the catalogue is regenerated only when a heading changes.
+/// </summary>
 internal sealed class MessageHeading : IEquatable<MessageHeading>
 {
     public MessageKind Kind { get; set; }
@@ -15,7 +17,9 @@ internal sealed class MessageHeading : IEquatable<MessageHeading>
 
     public VersionRange Versions { get; set; } = VersionRange.Empty;
 
-    /// <summary>Flexible versions, to the highest; empty when none is.</summary>
+    /// <summary>
+    /// The range from the first flexible version to the highest; empty if none is flexible.
+    /// </summary>
     public VersionRange Flexible { get; set; } = VersionRange.Empty;
 
     public bool IsNewestUnstable { get; set; }

@@ -1,7 +1,7 @@
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// What a message is for: decides which interface its class has and which table of the catalogue lists it.
+/// The kind of a message. It selects the interface of the generated class and the lookup table that lists it.
 /// </summary>
 internal enum MessageKind
 {

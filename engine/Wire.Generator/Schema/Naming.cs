@@ -4,13 +4,13 @@ using System.Collections.Generic;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// The one rule for class names: a struct's class is the message's name followed by the struct's; where the
-/// struct's name begins with the message's name, or with that name without its last word, this part is not
-/// said twice. FetchRequest: FetchTopic is FetchRequestTopic, ReplicaState is FetchRequestReplicaState.
+/// The naming rules for generated code. A struct's class name is the message name plus the struct name. If
+/// the struct name starts with the message name, with or without its last word, that prefix is not repeated.
+/// In FetchRequest, FetchTopic becomes FetchRequestTopic and ReplicaState becomes FetchRequestReplicaState.
 /// </summary>
 internal static class Naming
 {
-    /// <summary>Members of every generated class, which no field may be called.</summary>
+    /// <summary>The member names of generated classes, which fields must not use.</summary>
     private static readonly HashSet<string> Taken = new(StringComparer.Ordinal)
     {
         "Api", "RecordType", "LowestVersion", "HighestVersion", "FirstFlexibleVersion", "UnknownTags",
@@ -27,7 +27,9 @@ internal static class Naming
         return message + (Rest(name, message) ?? Rest(name, stem) ?? name);
     }
 
-    /// <summary>Letters and digits, the first a capital.</summary>
+    /// <summary>
+    /// True if the text has only ASCII letters and digits and starts with a capital letter.
+    /// </summary>
     public static bool IsName(string text)
     {
         if (text.Length == 0 || text[0] is < 'A' or > 'Z')

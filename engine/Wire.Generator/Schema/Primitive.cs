@@ -3,11 +3,11 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// A primitive of the notation: its C# type, and the names of the methods that read and write it.
+/// A primitive type of the schema language, with its C# type and its read and write methods.
 /// </summary>
 internal sealed class Primitive
 {
-    /// <summary>All of them. Size 0: a length stands before the bytes.</summary>
+    /// <summary>All primitive types. Size 0 means that the value has a length prefix.</summary>
     private static readonly Primitive[] All =
     [
         new("bool", "bool", "Bool", 1),
@@ -40,10 +40,10 @@ internal sealed class Primitive
     /// <summary>The C# type, without a question mark.</summary>
     public string Type { get; }
 
-    /// <summary>What follows Read and Write in the names of the reader's and writer's methods.</summary>
+    /// <summary>The suffix of the WireReader and WireWriter methods, such as Int32 in ReadInt32.</summary>
     public string Method { get; }
 
-    /// <summary>Bytes on the wire, or zero when a length stands before them.</summary>
+    /// <summary>The encoded size in bytes, or 0 for a length-prefixed type.</summary>
     public int Size { get; }
 
     public bool HasLength => Size == 0;

@@ -2,9 +2,9 @@ using System;
 
 namespace Testbed.Wire.Generator.Schema;
 
-/// <summary>A schema file that does not say what it must. Becomes a compile error at that line.</summary>
+/// <summary>An error in a schema file. It is reported as a compile error at its line.</summary>
 internal sealed class SchemaException(int line, string text) : Exception(text)
 {
-    /// <summary>Line in the file, from zero.</summary>
+    /// <summary>The zero-based line number in the schema file.</summary>
     public int Line { get; } = line;
 }

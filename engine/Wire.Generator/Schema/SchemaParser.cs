@@ -2,9 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Wire.Generator.Schema;
 
-/// <summary>
-/// Reads a schema file in the notation of engine/Wire/Schemas/README.md; refuses what breaks its rules.
-/// </summary>
+/// <summary>Parses and validates a schema file. See engine/Wire/Schemas/README.md for the syntax.</summary>
 internal sealed class SchemaParser
 {
     private readonly SourceLines _lines;
@@ -17,7 +15,7 @@ internal sealed class SchemaParser
         _heading = heading;
     }
 
-    /// <summary>Throws <see cref="SchemaException"/>, which names the line.</summary>
+    /// <summary>Parses one file. Throws <see cref="SchemaException"/> at the first invalid line.</summary>
     public static MessageSchema Parse(string text, string fileName)
     {
         var lines = new SourceLines(text);

@@ -5,7 +5,7 @@ namespace Testbed.Wire.Generator.Schema;
 /// <summary>A line of a schema file without its indentation.</summary>
 internal sealed class SourceLine(int number, int level, string content)
 {
-    /// <summary>From zero.</summary>
+    /// <summary>The zero-based line number.</summary>
     public int Number { get; } = number;
 
     /// <summary>Depth of indentation, from zero.</summary>

@@ -2,9 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Wire.Generator.Schema;
 
-/// <summary>
-/// The lines of a schema file that say something, with their numbers; comments and blank ones left out.
-/// </summary>
+/// <summary>Iterates over the lines of a schema file, skipping comments and blank lines.</summary>
 internal sealed class SourceLines
 {
     private const int SpacesPerLevel = 2;

@@ -3,7 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// A struct of a message (or the message itself): its fields in wire order, tagged ones by number.
+/// A message or one of its structs. Untagged fields are encoded in list order, and tagged fields by tag
+/// number.
 /// </summary>
 internal sealed class StructSchema(string name, string className, VersionRange versions)
 {
@@ -13,17 +14,17 @@ internal sealed class StructSchema(string name, string className, VersionRange v
     /// <summary>Name of the class that is generated.</summary>
     public string ClassName { get; } = className;
 
-    /// <summary>Versions in which it can occur.</summary>
+    /// <summary>The message versions in which the struct can occur.</summary>
     public VersionRange Versions { get; } = versions;
 
     public List<FieldSchema> Fields { get; } = [];
 
     /// <summary>
-    /// True when a field holds one of it, so that somebody asks whether it is at its default.
+    /// True if a non-array field has this type, so that the class needs an IsAtDefault method.
     /// </summary>
     public bool IsCompared { get; private set; }
 
-    /// <summary>False while its fields are being read: it cannot contain itself.</summary>
+    /// <summary>False while the fields are being parsed, which prevents recursive structs.</summary>
     public bool IsComplete { get; set; }
 
     public void Compare()

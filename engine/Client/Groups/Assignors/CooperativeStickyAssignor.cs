@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Members keep what they have, as far as no other could have two partitions fewer and read one of them.
-/// Partitions that change hands are given to nobody until the former reader has let go (KIP-54, KIP-429).
+/// Leaves each partition with its owner, unless another subscriber has at least two partitions fewer. A
+/// partition that moves stays unassigned until its previous owner has revoked it (KIP-54, KIP-429).
 /// </summary>
 public sealed class CooperativeStickyAssignor : IAssignor
 {
@@ -38,8 +38,8 @@ public sealed class CooperativeStickyAssignor : IAssignor
     }
 
     /// <summary>
-    /// Who reads what. Of two that claim a partition, the one of the later generation does; of the same
-    /// generation neither can be believed.
+    /// Finds the current owner of each partition. If two members claim a partition, the higher generation
+    /// wins. With equal generations, neither does.
     /// </summary>
     private static SortedDictionary<TopicPartition, string> Owners(IReadOnlyList<MemberSubscription> members)
     {
@@ -92,8 +92,8 @@ public sealed class CooperativeStickyAssignor : IAssignor
     }
 
     /// <summary>
-    /// Moves partitions to members that have at least two fewer. False when there was nothing to move; that
-    /// comes, as each move makes the sum of the squares smaller.
+    /// Moves partitions to members that have at least two fewer. Returns false if nothing moved. Repeated
+    /// calls terminate, because each move lowers the sum of the squared partition counts.
     /// </summary>
     private static bool Level(
         SortedDictionary<string, List<MemberSubscription>> readers,
@@ -119,11 +119,11 @@ public sealed class CooperativeStickyAssignor : IAssignor
     private static string Least(List<MemberSubscription> readers, Dictionary<string, int> counts) =>
         readers.MinBy(reader => counts[reader.MemberId])!.MemberId;
 
-    /// <summary>What somebody else still reads is left out.</summary>
+    /// <summary>Builds the assignment, omitting partitions that another member still owns.</summary>
     private static SortedDictionary<string, List<TopicPartition>> WithoutMoves(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<TopicPartition, string> assigned)
     {
-        var holders = new Dictionary<TopicPartition, string?>();    // null: several
+        var holders = new Dictionary<TopicPartition, string?>();    // null: several members claim it
         foreach (var member in members)
         {
             foreach (var partition in member.Owned.Distinct())

@@ -3,21 +3,28 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>A way of sharing partitions among the members of a group: a pure function.</summary>
+/// <summary>A strategy for assigning partitions to group members. It must be a pure function.</summary>
 public interface IAssignor
 {
-    /// <summary>How members name it to each other; the same name means the same rules everywhere.</summary>
+    /// <summary>
+    /// The protocol name in JoinGroup. The same name must mean the same rules in all clients.
+    /// </summary>
     string Name { get; }
 
     /// <summary>
-    /// Members keep their partitions while they are shared anew; one that changes hands is given to nobody
-    /// first, and to its next reader once the former one has let go (KIP-429).
+    /// True if members keep their partitions during a rebalance. A partition that moves stays unassigned
+    /// until its previous owner has revoked it (KIP-429).
     /// </summary>
     bool IsCooperative { get; }
 
-    /// <summary>The partitions of each member, by member id; everybody is in it.</summary>
-    /// <param name="members">In any order.</param>
-    /// <param name="partitionCounts">Of all topics that exist; others get no partitions.</param>
+    /// <summary>
+    /// Called by the group leader during a rebalance. Returns the partitions by member id, with an entry for
+    /// every member.
+    /// </summary>
+    /// <param name="members">The subscriptions of all members, in any order.</param>
+    /// <param name="partitionCounts">
+    /// The partition count of each existing topic. Other topics are not assigned.
+    /// </param>
     SortedDictionary<string, List<TopicPartition>> Assign(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts);
 }

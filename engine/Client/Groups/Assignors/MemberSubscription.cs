@@ -3,13 +3,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>What a member tells whoever shares out the partitions.</summary>
+/// <summary>The subscription of one member, which is the input to partition assignment.</summary>
 public sealed record MemberSubscription(string MemberId, string? InstanceId, IReadOnlyList<string> Topics)
 {
-    /// <summary>The partitions that it reads and goes on reading; none unless it is cooperative.</summary>
+    /// <summary>
+    /// The partitions that the member keeps during a rebalance; empty unless it is cooperative.
+    /// </summary>
     public IReadOnlyList<TopicPartition> Owned { get; init; } = [];
 
-    /// <summary>The generation in which it got them; -1 for a member that had none.</summary>
+    /// <summary>The generation in which the owned partitions were assigned; -1 if there are none.</summary>
     public int Generation { get; init; } = -1;
 
     /// <summary>client.rack; null for none.</summary>

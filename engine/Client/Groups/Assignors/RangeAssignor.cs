@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Each topic by itself: its partitions in a row, cut into as many ranges as it has readers; the first ones
-/// are longer by one where it does not come out even. Topics of the same size are cut alike, so that one
-/// member has the same partitions of all of them. Racks make no difference.
+/// Splits each topic into one contiguous range of partitions per subscriber. If the split is uneven, the
+/// first members get one partition more. Topics of equal size are split alike, so that a member gets the same
+/// partition numbers of each. Racks are ignored.
 /// </summary>
 public sealed class RangeAssignor : IAssignor
 {

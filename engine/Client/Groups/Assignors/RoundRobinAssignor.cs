@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Deals the partitions of all topics out in a row, one to each member; who does not read the topic is passed
-/// over.
+/// Assigns the partitions of all topics to the members in turn, skipping members that do not subscribe to the
+/// topic.
 /// </summary>
 public sealed class RoundRobinAssignor : IAssignor
 {

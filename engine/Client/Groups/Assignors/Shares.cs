@@ -5,12 +5,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Client;
 
-/// <summary>What assignors have in common.</summary>
+/// <summary>Helper methods for the assignors.</summary>
 internal static class Shares
 {
     /// <summary>
-    /// Kafka's order: by instance, so that the parts stay the same when instances come back under other
-    /// member ids; those without one come last, by member id.
+    /// Sorts members as Kafka does. Static members come first, by instance id, so that their assignments
+    /// survive a change of member id. The others follow by member id.
     /// </summary>
     public static List<MemberSubscription> InOrder(IReadOnlyList<MemberSubscription> members)
     {
@@ -25,7 +25,7 @@ internal static class Shares
         return ordered;
     }
 
-    /// <summary>Everybody, with nothing.</summary>
+    /// <summary>Returns an empty assignment for every member.</summary>
     public static SortedDictionary<string, List<TopicPartition>> None(
         IReadOnlyList<MemberSubscription> members)
     {
@@ -37,7 +37,7 @@ internal static class Shares
         return shares;
     }
 
-    /// <summary>Who reads each topic that exists, in Kafka's order of members.</summary>
+    /// <summary>Returns the subscribers of each existing topic, sorted by <see cref="InOrder"/>.</summary>
     public static SortedDictionary<string, List<MemberSubscription>> Readers(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts)
     {
