@@ -192,7 +192,7 @@ internal ref struct Inflater
         }
     }
 
-    private bool TryMatch(int symbol, int behind, out int length, out int distance)
+    private bool TryMatch(int symbol, int historyBytes, out int length, out int distance)
     {
         length = distance = 0;
         if (symbol >= LiteralCount)
@@ -209,7 +209,7 @@ internal ref struct Inflater
         }
         distance = DeflateTables.DistanceBase[distanceSymbol]
             + (int)_input.Take(DeflateTables.DistanceExtraBits[distanceSymbol]);
-        return !_input.IsPastEnd && distance <= behind;
+        return !_input.IsPastEnd && distance <= historyBytes;
     }
 
     private static void CopyMatch(Span<byte> window, int at, int length, int distance)

@@ -94,7 +94,7 @@ internal static unsafe class ZstdCodec
         scoped ref ReadOnlySpan<byte> input, out ReadOnlySpan<byte> frame)
     {
         frame = default;
-        if (input.Length < HeaderBytesMin || !IsFrameForEverybody(input))
+        if (input.Length < HeaderBytesMin || !IsSupportedFrame(input))
         {
             return false;
         }
@@ -113,7 +113,7 @@ internal static unsafe class ZstdCodec
     }
 
     /// <summary>False for legacy zstd frames, and for windows larger than Java consumers accept.</summary>
-    private static bool IsFrameForEverybody(ReadOnlySpan<byte> input)
+    private static bool IsSupportedFrame(ReadOnlySpan<byte> input)
     {
         var magic = BinaryPrimitives.ReadUInt32LittleEndian(input);
         if (magic != Magic)

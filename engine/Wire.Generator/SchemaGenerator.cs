@@ -47,8 +47,8 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         }
         catch (SchemaException problem)
         {
-            var place = new LinePosition(problem.Line, 0);
-            var location = Location.Create(path, default, new LinePositionSpan(place, place));
+            var position = new LinePosition(problem.Line, 0);
+            var location = Location.Create(path, default, new LinePositionSpan(position, position));
             output.ReportDiagnostic(Diagnostic.Create(Malformed, location, problem.Message));
         }
     }
@@ -69,18 +69,18 @@ public sealed class SchemaGenerator : IIncrementalGenerator
     private static void EmitCatalogue(
         SourceProductionContext output, ImmutableArray<MessageHeading?> headings)
     {
-        var sound = ImmutableArray.CreateBuilder<MessageHeading>();
+        var valid = ImmutableArray.CreateBuilder<MessageHeading>();
         foreach (var heading in headings)
         {
-            if (heading is not null && !IsTwice(output, sound, heading))
+            if (heading is not null && !IsTwice(output, valid, heading))
             {
-                sound.Add(heading);
+                valid.Add(heading);
             }
         }
-        if (sound.Count > 0)
+        if (valid.Count > 0)
         {
-            output.AddSource("ApiKey.g.cs", SourceText.From(CatalogueCode.ApiKeys(sound), Encoding.UTF8));
-            output.AddSource("Schemas.g.cs", SourceText.From(CatalogueCode.Switches(sound), Encoding.UTF8));
+            output.AddSource("ApiKey.g.cs", SourceText.From(CatalogueCode.ApiKeys(valid), Encoding.UTF8));
+            output.AddSource("Schemas.g.cs", SourceText.From(CatalogueCode.Switches(valid), Encoding.UTF8));
         }
     }
 

@@ -33,7 +33,7 @@ public sealed class Admin(ClusterClient cluster)
             [.. topics.Select(static topic => topic.Name)],
             (names, leftMs) => new CreateTopicsRequest
             {
-                TimeoutMs = OfBroker(leftMs),
+                TimeoutMs = BrokerTimeoutMs(leftMs),
                 ValidateOnly = validateOnly,
                 Topics = [.. topics.Where(topic => names.Contains(topic.Name)).Select(Write)],
             },
@@ -47,7 +47,7 @@ public sealed class Admin(ClusterClient cluster)
         _changes.Make<DeleteTopicsResponse>(
             names,
             static (names, leftMs) =>
-                new DeleteTopicsRequest { TimeoutMs = OfBroker(leftMs), TopicNames = [.. names] },
+                new DeleteTopicsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), TopicNames = [.. names] },
             static response => response.Responses.ConvertAll(
                 static it => new TopicOutcome(it.Name!, it.ErrorCode, it.ErrorMessage)),
             new RequestTerms(timeoutMs, VersionMax: DeleteVersionMax));
@@ -62,7 +62,7 @@ public sealed class Admin(ClusterClient cluster)
             [id.ToString()],
             (_, leftMs) => new DeleteTopicsRequest
             {
-                TimeoutMs = OfBroker(leftMs),
+                TimeoutMs = BrokerTimeoutMs(leftMs),
                 Topics = [new DeleteTopicsRequestDeleteTopicState { Name = null, TopicId = id }],
             },
             response => response.Responses.ConvertAll(
@@ -91,7 +91,8 @@ public sealed class Admin(ClusterClient cluster)
         };
         return _changes.Make<CreatePartitionsResponse>(
             [topic],
-            (_, leftMs) => new CreatePartitionsRequest { TimeoutMs = OfBroker(leftMs), Topics = [grown] },
+            (_, leftMs) =>
+                new CreatePartitionsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), Topics = [grown] },
             static response => response.Results.ConvertAll(
                 static it => new TopicOutcome(it.Name, it.ErrorCode, it.ErrorMessage)),
             new RequestTerms(timeoutMs));
@@ -205,7 +206,7 @@ public sealed class Admin(ClusterClient cluster)
             PartitionIndex = partition.Partition,
             Offset = beforeOffset,
         });
-        var request = new DeleteRecordsRequest { TimeoutMs = OfBroker(leftMs), Topics = [topic] };
+        var request = new DeleteRecordsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), Topics = [topic] };
         var node = leader.Leader.Node;
         var outcome = await cluster.Send<DeleteRecordsResponse>(node, request, new RequestTerms(leftMs));
         if (!outcome.TryResponse(out var response))
@@ -228,7 +229,7 @@ public sealed class Admin(ClusterClient cluster)
     /// Returns the timeout to put in a request. It is 10% below the client's timeout, so that the broker's
     /// response arrives in time.
     /// </summary>
-    private static int OfBroker(long timeoutMs) => (int)(timeoutMs - timeoutMs / 10);
+    private static int BrokerTimeoutMs(long timeoutMs) => (int)(timeoutMs - timeoutMs / 10);
 
     private static CreateTopicsRequestCreatableTopic Write(NewTopic topic)
     {

@@ -41,13 +41,13 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         {
             RequestStatus.TimedOut => "no broker answered in time",
             RequestStatus.Unsupported => "the broker does not serve this request in any version known here",
-            RequestStatus.Closed => Words(outcome.Reason),
+            RequestStatus.Closed => Describe(outcome.Reason),
             _ => null,
         };
         return Failed(outcome.Error, message);
     }
 
-    private static string Words(CloseReason reason) => reason switch
+    private static string Describe(CloseReason reason) => reason switch
     {
         CloseReason.Refused => "nobody listens there",
         CloseReason.Unreachable => "the host name is unknown or no route leads there",

@@ -50,10 +50,10 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
         {
             return AdminResult<QuorumDescription>.Refused(response.ErrorCode, response.ErrorMessage);
         }
-        var told = response.Topics[0].Partitions[0];
-        return told.ErrorCode == ErrorCode.None
-            ? AdminResult<QuorumDescription>.Ok(Read(told, response.Nodes))
-            : AdminResult<QuorumDescription>.Refused(told.ErrorCode, told.ErrorMessage);
+        var quorum = response.Topics[0].Partitions[0];
+        return quorum.ErrorCode == ErrorCode.None
+            ? AdminResult<QuorumDescription>.Ok(Read(quorum, response.Nodes))
+            : AdminResult<QuorumDescription>.Refused(quorum.ErrorCode, quorum.ErrorMessage);
     }
 
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
@@ -88,12 +88,12 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
     }
 
     private static QuorumDescription Read(
-        DescribeQuorumResponsePartitionData told, List<DescribeQuorumResponseNode> nodes) => new(
-        new NodeId(told.LeaderId),
-        new LeaderEpoch(told.LeaderEpoch),
-        new Offset(told.HighWatermark),
-        told.CurrentVoters.ConvertAll(voter => Read(voter, nodes)),
-        told.Observers.ConvertAll(observer => Read(observer, nodes)));
+        DescribeQuorumResponsePartitionData quorum, List<DescribeQuorumResponseNode> nodes) => new(
+        new NodeId(quorum.LeaderId),
+        new LeaderEpoch(quorum.LeaderEpoch),
+        new Offset(quorum.HighWatermark),
+        quorum.CurrentVoters.ConvertAll(voter => Read(voter, nodes)),
+        quorum.Observers.ConvertAll(observer => Read(observer, nodes)));
 
     private static QuorumReplica Read(
         DescribeQuorumResponseReplicaState replica, List<DescribeQuorumResponseNode> nodes)

@@ -35,10 +35,10 @@ internal sealed class GroupAdmin(ClusterClient cluster)
             {
                 return AdminResult<IReadOnlyList<GroupListing>>.Refused(response.ErrorCode);
             }
-            foreach (var told in response.Groups)
+            foreach (var entry in response.Groups)
             {
-                groups[told.GroupId] =
-                    new GroupListing(told.GroupId, told.ProtocolType, told.GroupState, told.GroupType);
+                groups[entry.GroupId] =
+                    new GroupListing(entry.GroupId, entry.ProtocolType, entry.GroupState, entry.GroupType);
             }
         }
         return AdminResult<IReadOnlyList<GroupListing>>.Ok([.. groups.Values]);
@@ -55,16 +55,16 @@ internal sealed class GroupAdmin(ClusterClient cluster)
             var request = new DeleteGroupsRequest { GroupsNames = [groupId] };
             var answer = await coordinator.Send<DeleteGroupsResponse>(
                 request, new RequestTerms(cluster.LeftMs(deadline)));
-            var told = answer.Response?.Results.Find(one => one.GroupId == groupId);
-            var error = told?.ErrorCode ?? answer.Error;
+            var entry = answer.Response?.Results.Find(one => one.GroupId == groupId);
+            var error = entry?.ErrorCode ?? answer.Error;
             coordinator.OnAnswered(error);
 
             // Do not retry after a lost response. If the group was deleted, the retry would report
             // GROUP_ID_NOT_FOUND.
-            var isUnknown = told is null && answer.WasSent;
+            var isUnknown = entry is null && answer.WasSent;
             if (isUnknown || !await cluster.PauseToRetry(error, backoff, deadline))
             {
-                return new GroupOutcome(groupId, error, told?.ErrorMessage);
+                return new GroupOutcome(groupId, error, entry?.ErrorMessage);
             }
         }
     }

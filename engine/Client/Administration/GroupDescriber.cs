@@ -30,7 +30,9 @@ internal sealed class GroupDescriber(ClusterClient cluster)
             coordinator.OnAnswered(found.Error);
             if (!await cluster.PauseToRetry(found.Error, backoff, deadline))
             {
-                return found.IsOk ? AdminResult<GroupDescription>.Ok(Place(found.Value, coordinator)) : found;
+                return found.IsOk
+                    ? AdminResult<GroupDescription>.Ok(WithCoordinator(found.Value, coordinator))
+                    : found;
             }
         }
     }
@@ -45,10 +47,10 @@ internal sealed class GroupDescriber(ClusterClient cluster)
         {
             return AdminResult<GroupDescription>.Failed(answer.Error);
         }
-        var told = response.Groups[0];
-        return told.ErrorCode == ErrorCode.None
-            ? AdminResult<GroupDescription>.Ok(Read(told))
-            : AdminResult<GroupDescription>.Refused(told.ErrorCode, told.ErrorMessage);
+        var group = response.Groups[0];
+        return group.ErrorCode == ErrorCode.None
+            ? AdminResult<GroupDescription>.Ok(Read(group))
+            : AdminResult<GroupDescription>.Refused(group.ErrorCode, group.ErrorMessage);
     }
 
     private async EngineTask<AdminResult<GroupDescription>> DescribeClassic(
@@ -61,54 +63,54 @@ internal sealed class GroupDescriber(ClusterClient cluster)
         {
             return AdminResult<GroupDescription>.Failed(answer.Error);
         }
-        var told = response.Groups[0];
-        var error = told.ErrorCode == ErrorCode.None && told.GroupState == Dead
+        var group = response.Groups[0];
+        var error = group.ErrorCode == ErrorCode.None && group.GroupState == Dead
             ? ErrorCode.GroupIdNotFound
-            : told.ErrorCode;
+            : group.ErrorCode;
         return error == ErrorCode.None
-            ? AdminResult<GroupDescription>.Ok(Read(told))
-            : AdminResult<GroupDescription>.Refused(error, told.ErrorMessage);
+            ? AdminResult<GroupDescription>.Ok(Read(group))
+            : AdminResult<GroupDescription>.Refused(error, group.ErrorMessage);
     }
 
-    private GroupDescription Place(GroupDescription group, CoordinatorLink coordinator)
+    private GroupDescription WithCoordinator(GroupDescription group, CoordinatorLink coordinator)
     {
         cluster.Metadata.TryAddress(coordinator.Node, out var address);
         return group with { Coordinator = coordinator.Node, Address = address };
     }
 
-    private static GroupDescription Read(DescribeGroupsResponseDescribedGroup told)
+    private static GroupDescription Read(DescribeGroupsResponseDescribedGroup group)
     {
-        var areConsumers = told.ProtocolType is ConsumerProtocol.ProtocolType;
-        var members = told.Members.ConvertAll(member => new GroupMemberDescription(
+        var areConsumers = group.ProtocolType is ConsumerProtocol.ProtocolType;
+        var members = group.Members.ConvertAll(member => new GroupMemberDescription(
             member.MemberId,
             member.GroupInstanceId,
             member.ClientId,
             member.ClientHost,
             (areConsumers ? ConsumerProtocol.ReadAssignment(member.MemberAssignment) : null) ?? []));
         return new GroupDescription(
-            told.GroupId, GroupDescription.Classic, told.GroupState, told.ProtocolData, members);
+            group.GroupId, GroupDescription.Classic, group.GroupState, group.ProtocolData, members);
     }
 
-    private static GroupDescription Read(ConsumerGroupDescribeResponseDescribedGroup told)
+    private static GroupDescription Read(ConsumerGroupDescribeResponseDescribedGroup group)
     {
-        var members = told.Members.ConvertAll(member => new GroupMemberDescription(
+        var members = group.Members.ConvertAll(member => new GroupMemberDescription(
             member.MemberId, member.InstanceId, member.ClientId, member.ClientHost, Read(member.Assignment))
         {
             Epoch = member.MemberEpoch,
             Target = Read(member.TargetAssignment),
         });
         return new GroupDescription(
-            told.GroupId, GroupDescription.Consumer, told.GroupState, told.AssignorName, members)
+            group.GroupId, GroupDescription.Consumer, group.GroupState, group.AssignorName, members)
         {
-            Epoch = told.GroupEpoch,
-            AssignmentEpoch = told.AssignmentEpoch,
+            Epoch = group.GroupEpoch,
+            AssignmentEpoch = group.AssignmentEpoch,
         };
     }
 
-    private static List<TopicPartition> Read(ConsumerGroupDescribeResponseAssignment told)
+    private static List<TopicPartition> Read(ConsumerGroupDescribeResponseAssignment group)
     {
         var partitions = new List<TopicPartition>();
-        foreach (var topic in told.TopicPartitions)
+        foreach (var topic in group.TopicPartitions)
         {
             var name = topic.TopicName;
             partitions.AddRange(topic.Partitions.ConvertAll(index => new TopicPartition(name, index)));

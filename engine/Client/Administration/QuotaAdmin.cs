@@ -69,10 +69,10 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
         {
             return AdminResult<IReadOnlyList<QuotaPart>>.NoAnswer(outcome);
         }
-        var told = response.Entries[0];
-        return told.ErrorCode == ErrorCode.None
+        var result = response.Entries[0];
+        return result.ErrorCode == ErrorCode.None
             ? AdminResult<IReadOnlyList<QuotaPart>>.Ok(entity)
-            : AdminResult<IReadOnlyList<QuotaPart>>.Refused(told.ErrorCode, told.ErrorMessage);
+            : AdminResult<IReadOnlyList<QuotaPart>>.Refused(result.ErrorCode, result.ErrorMessage);
     }
 
     private static QuotaDescription Read(DescribeClientQuotasResponseEntryData entry) => new(

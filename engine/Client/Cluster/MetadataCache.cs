@@ -17,7 +17,7 @@ public sealed class MetadataCache
     private readonly SortedDictionary<int, NetworkAddress> _brokers = [];
     private readonly SortedDictionary<string, TopicMetadata> _topics = new(StringComparer.Ordinal);
     private readonly TopicUses _uses = new();
-    private long _questionsAsked;
+    private long _requestCount;
 
     /// <summary>The cluster id; empty until a broker has reported it.</summary>
     public string ClusterId { get; private set; } = "";
@@ -74,7 +74,7 @@ public sealed class MetadataCache
     {
         if (_topics.TryGetValue(topic, out var known))
         {
-            known.MarkStale(_questionsAsked);
+            known.MarkStale(_requestCount);
         }
     }
 
@@ -113,27 +113,27 @@ public sealed class MetadataCache
     /// Updates the cache from a response. Returns false if the response did not help: a stale topic is
     /// unchanged, or a topic has an error or lacks a leader.
     /// </summary>
-    internal bool Apply(MetadataResponse answer, long number, Instant now)
+    internal bool Apply(MetadataResponse response, long number, Instant now)
     {
         UpdatedAt = now;
-        ClusterId = answer.ClusterId ?? "";
-        Controller = new NodeId(answer.ControllerId);
+        ClusterId = response.ClusterId ?? "";
+        Controller = new NodeId(response.ControllerId);
         _brokers.Clear();
-        foreach (var broker in answer.Brokers)
+        foreach (var broker in response.Brokers)
         {
             _brokers[broker.NodeId] = new NetworkAddress(broker.Host, broker.Port);
         }
         var isUseful = true;
-        foreach (var topic in answer.Topics)
+        foreach (var topic in response.Topics)
         {
             if (topic.Name is { } name)
             {
                 var before = _topics.GetValueOrDefault(name);
-                var told = new TopicMetadata(name, topic, before, number);
-                isUseful &= told.HasAllLeaders
-                    && (before is not { IsStale: true } || told.IsNewerThan(before));
-                _topics[name] = told;
-                if (told.Error == ErrorCode.None)
+                var received = new TopicMetadata(name, topic, before, number);
+                isUseful &= received.HasAllLeaders
+                    && (before is not { IsStale: true } || received.IsNewerThan(before));
+                _topics[name] = received;
+                if (received.Error == ErrorCode.None)
                 {
                     _uses.OnFound(name);
                 }
@@ -147,7 +147,7 @@ public sealed class MetadataCache
 
     private MetadataRequest NewQuestion(List<string> topics, bool mayCreate, out long number)
     {
-        number = ++_questionsAsked;
+        number = ++_requestCount;
         var request = new MetadataRequest { Topics = [], AllowAutoTopicCreation = mayCreate };
         foreach (var topic in topics)
         {

@@ -20,8 +20,8 @@ internal sealed class MetadataUpdater
     private readonly BrokerChoice _brokers;
     private readonly Backoff _backoff;
     private readonly WaitList _waits;
-    private Instant _mayAskAt;
-    private bool _isAsking;
+    private Instant _mayRefreshAt;
+    private bool _isRefreshing;
     private bool _isClosed;
 
     public MetadataUpdater(
@@ -50,10 +50,10 @@ internal sealed class MetadataUpdater
     public EngineOp<bool> Refresh(Instant deadline)
     {
         var wait = _waits.Wait(deadline);
-        if (!_isAsking && !_isClosed)
+        if (!_isRefreshing && !_isClosed)
         {
-            _isAsking = true;
-            _ = AskOnce();
+            _isRefreshing = true;
+            _ = RefreshOnce();
         }
         return wait;
     }
@@ -69,11 +69,11 @@ internal sealed class MetadataUpdater
     /// Runs one refresh. Topics known to be missing get a separate request, because auto-creation applies to
     /// all topics of a request and would recreate a deleted topic.
     /// </summary>
-    private async EngineTask AskOnce()
+    private async EngineTask RefreshOnce()
     {
-        if (_shard.Now < _mayAskAt)
+        if (_shard.Now < _mayRefreshAt)
         {
-            await _shard.Delay(_mayAskAt.MsSince(_shard.Now) + 1);
+            await _shard.Delay(_mayRefreshAt.MsSince(_shard.Now) + 1);
         }
         var idleTicks = _options.MetadataMaxIdleMs * Instant.TicksPerMs;
         _cache.DropIdle(usedBefore: new Instant(_shard.Now.Ticks - idleTicks));
@@ -92,29 +92,29 @@ internal sealed class MetadataUpdater
             var asked = _brokers.Current();
             var connection = _pool.Get(asked, ConnectionLane.Prompt);
             var outcome = await connection.Send<MetadataResponse>(request, terms);
-            TakeAnswer(outcome, number, asked);
+            HandleResponse(outcome, number, asked);
             missing = MissingTopics();
             isDone = _isClosed || isCreation || LastError != ErrorCode.None || missing.Count == 0;
             isCreation = true;
         }
-        _isAsking = false;
+        _isRefreshing = false;
         _waits.WakeAll();
     }
 
     private List<string> MissingTopics() =>
         _options.AllowAutoTopicCreation ? _cache.MissingTopics() : [];
 
-    private void TakeAnswer(RequestOutcome<MetadataResponse> outcome, long number, NetworkAddress asked)
+    private void HandleResponse(RequestOutcome<MetadataResponse> outcome, long number, NetworkAddress asked)
     {
         if (outcome.Status != RequestStatus.TimedOut || outcome.WasSent)
         {
             LastFailure = outcome.Status == RequestStatus.Closed ? outcome.Reason : null;
         }
-        LastError = outcome.TryResponse(out var answer) ? answer.ErrorCode : outcome.Error;
-        if (answer is not null && LastError == ErrorCode.None)
+        LastError = outcome.TryResponse(out var response) ? response.ErrorCode : outcome.Error;
+        if (response is not null && LastError == ErrorCode.None)
         {
             _brokers.OnAnswered();
-            if (_cache.Apply(answer, number, _shard.Now))
+            if (_cache.Apply(response, number, _shard.Now))
             {
                 _brokers.OnUseful();
             }
@@ -123,7 +123,7 @@ internal sealed class MetadataUpdater
                 _brokers.OnUseless(_shard.Now);
             }
             _backoff.Reset();
-            _mayAskAt = _shard.Now.PlusMs(_options.RetryBackoffMs);
+            _mayRefreshAt = _shard.Now.PlusMs(_options.RetryBackoffMs);
             _pool.CloseUnusedExcept(_brokers.Candidates());
             return;
         }
@@ -131,6 +131,6 @@ internal sealed class MetadataUpdater
         {
             _cache.ForgetBrokers();
         }
-        _mayAskAt = _brokers.OnFailed(asked) ? _shard.Now.PlusMs(_backoff.NextMs()) : _shard.Now;
+        _mayRefreshAt = _brokers.OnFailed(asked) ? _shard.Now.PlusMs(_backoff.NextMs()) : _shard.Now;
     }
 }

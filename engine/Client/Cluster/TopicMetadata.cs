@@ -14,10 +14,11 @@ public sealed class TopicMetadata
     private readonly SortedDictionary<int, PartitionMetadata> _partitions = [];
 
     /// <summary>
-    /// Merges a Metadata response with the previous cache entry. <paramref name="question"/> is the sequence
+    /// Merges a Metadata response with the previous cache entry. <paramref name="requestNumber"/> is the
     /// number of the request.
     /// </summary>
-    internal TopicMetadata(string name, MetadataResponseTopic topic, TopicMetadata? before, long question)
+    internal TopicMetadata(
+        string name, MetadataResponseTopic topic, TopicMetadata? before, long requestNumber)
     {
         Name = name;
         Id = topic.TopicId;
@@ -31,7 +32,7 @@ public sealed class TopicMetadata
             // Keep the known partitions, so that the producer can still choose partitions for records.
             (Id, _partitions) = (before.Id, before._partitions);
         }
-        StaleSince = before is not null && before.StaleSince >= question ? before.StaleSince : NotStale;
+        StaleSince = before is not null && before.StaleSince >= requestNumber ? before.StaleSince : NotStale;
     }
 
     public string Name { get; }
@@ -66,7 +67,7 @@ public sealed class TopicMetadata
         || _partitions.Values.Any(partition =>
             before.TryPartition(partition.Index, out var known) && partition.Epoch > known.Epoch);
 
-    internal void MarkStale(long questionsAsked) => StaleSince = questionsAsked;
+    internal void MarkStale(long requestCount) => StaleSince = requestCount;
 
     internal void Put(PartitionMetadata partition) => _partitions[partition.Index] = partition;
 
@@ -74,13 +75,13 @@ public sealed class TopicMetadata
     /// Returns the entry with the higher leader epoch, because a lagging broker may report an old leader.
     /// Epochs are compared only if the topic id is unchanged.
     /// </summary>
-    private PartitionMetadata Newer(PartitionMetadata told, TopicMetadata? before)
+    private PartitionMetadata Newer(PartitionMetadata received, TopicMetadata? before)
     {
         var isSameTopic = before is not null && before.Id == Id;
-        return isSameTopic && before!.TryPartition(told.Index, out var known) && told.Epoch < known.Epoch
-            && told.Epoch != LeaderEpoch.None
+        return isSameTopic && before!.TryPartition(received.Index, out var known)
+            && received.Epoch < known.Epoch && received.Epoch != LeaderEpoch.None
             ? known
-            : told;
+            : received;
     }
 
     private static PartitionMetadata Read(MetadataResponsePartition partition) => new(

@@ -80,7 +80,7 @@ internal sealed class BrokerChannel : IConnectionSink
         {
             while (!_isEnded && _assembler.TryTake(out var frame))
             {
-                TakeAnswer(frame);
+                HandleResponse(frame);
             }
         }
         catch (MalformedMessageException)
@@ -125,7 +125,7 @@ internal sealed class BrokerChannel : IConnectionSink
     /// Completes the oldest request. Copies the response out of the pooled buffer, so that the caller may
     /// keep its byte fields. The request cannot have timed out, because a timeout closes the channel.
     /// </summary>
-    private void TakeAnswer(Frame frame)
+    private void HandleResponse(Frame frame)
     {
         var bytes = frame.Memory.ToArray();
         frame.Buffer.Release();

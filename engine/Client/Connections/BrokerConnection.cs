@@ -109,7 +109,7 @@ public sealed class BrokerConnection :
             return;
         }
         var channel = _channel;
-        FallBack(CloseReason.Local);
+        ResetToIdle(CloseReason.Local);
         _state = State.Closed;
         CancelWake();
         channel?.Close(CloseReason.Local);
@@ -125,7 +125,7 @@ public sealed class BrokerConnection :
         }
         _channel = channel;
         _state = State.Negotiating;
-        AskVersions(ApiCatalogue.Of(ApiKey.ApiVersions).HighestStableVersion);
+        RequestVersions(ApiCatalogue.Of(ApiKey.ApiVersions).HighestStableVersion);
         return channel;
     }
 
@@ -133,7 +133,7 @@ public sealed class BrokerConnection :
     {
         if (_state == State.Connecting && token == _attempt)
         {
-            FallBack(reason);
+            ResetToIdle(reason);
         }
     }
 
@@ -159,7 +159,7 @@ public sealed class BrokerConnection :
     {
         if (ReferenceEquals(channel, _channel))
         {
-            FallBack(reason);
+            ResetToIdle(reason);
         }
     }
 
@@ -174,8 +174,8 @@ public sealed class BrokerConnection :
         {
             _shard.Trace.Mark("client.versions-fallback");
             var older = (short)(askedVersion - 1);
-            var isTold = new BrokerVersions(response).TryPick(ApiKey.ApiVersions, older, out var next);
-            AskVersions(isTold ? next : (short)0);
+            var isListed = new BrokerVersions(response).TryPick(ApiKey.ApiVersions, older, out var next);
+            RequestVersions(isListed ? next : (short)0);
         }
         else
         {
@@ -320,20 +320,20 @@ public sealed class BrokerConnection :
         }
     }
 
-    private void AskVersions(short version)
+    private void RequestVersions(short version)
     {
         var request = new ApiVersionsRequest
         {
             ClientSoftwareName = _options.SoftwareName,
             ClientSoftwareVersion = _options.SoftwareVersion,
         };
-        var question = new VersionsQuestion(request, new RequestTerms(_options.SetupTimeoutMs), this);
-        SetDeadline(question, _shard.Now.PlusMs(_options.SetupTimeoutMs));
-        _channel!.Send(question, version);
+        var pending = new VersionsQuestion(request, new RequestTerms(_options.SetupTimeoutMs), this);
+        SetDeadline(pending, _shard.Now.PlusMs(_options.SetupTimeoutMs));
+        _channel!.Send(pending, version);
     }
 
     /// <summary>Returns to the idle state and fails all pending requests, oldest first.</summary>
-    private void FallBack(CloseReason reason)
+    private void ResetToIdle(CloseReason reason)
     {
         var channel = _channel;
         _channel = null;

@@ -14,9 +14,9 @@ internal sealed class AbortedTransactions
     private readonly Queue<FetchResponseAbortedTransaction> _toCome;    // sorted by first offset
     private readonly HashSet<long> _open = [];    // producers inside an aborted transaction
 
-    public AbortedTransactions(List<FetchResponseAbortedTransaction>? told)
+    public AbortedTransactions(List<FetchResponseAbortedTransaction>? aborted)
     {
-        var sorted = new List<FetchResponseAbortedTransaction>(told ?? []);
+        var sorted = new List<FetchResponseAbortedTransaction>(aborted ?? []);
         sorted.Sort((left, right) => left.FirstOffset != right.FirstOffset
             ? left.FirstOffset.CompareTo(right.FirstOffset)
             : left.ProducerId.CompareTo(right.ProducerId));

@@ -9,9 +9,9 @@ namespace Testbed.Client;
 /// <param name="id">The topic and partition.</param>
 /// <param name="position">The offset to start at; None if it is not known yet.</param>
 /// <param name="backoff">The backoff between failed fetches.</param>
-/// <param name="isOneTopics">True if the position becomes invalid when the topic is recreated.</param>
+/// <param name="isBoundToTopicId">True if the position becomes invalid when the topic is recreated.</param>
 internal sealed class AssignedPartition(
-    TopicPartition id, Offset position, Backoff backoff, bool isOneTopics = false)
+    TopicPartition id, Offset position, Backoff backoff, bool isBoundToTopicId = false)
 {
     // How long a preferred read replica is used before going back to the leader (metadata.max.age.ms).
     private const long ReplicaMaxMs = 300_000;
@@ -85,7 +85,7 @@ internal sealed class AssignedPartition(
     public bool IsOf(Uuid topicId)
     {
         TopicId = TopicId.IsZero ? topicId : TopicId;
-        return !isOneTopics || topicId.IsZero || TopicId == topicId;
+        return !isBoundToTopicId || topicId.IsZero || TopicId == topicId;
     }
 
     /// <summary>

@@ -38,15 +38,15 @@ internal sealed class BatchDecoder(IBuffers buffers)
                 : ErrorCode.CorruptMessage;
         }
         var isPlain = batch.Attributes.CodecId == (int)CompressionCodec.None;
-        var home = isPlain ? bytes[BatchLayout.Records..] : records.ToArray();
+        var body = isPlain ? bytes[BatchLayout.Records..] : records.ToArray();
         var countBefore = into.Count;
-        var reader = new RecordReader(home.Span, batch.RecordsCount);
+        var reader = new RecordReader(body.Span, batch.RecordsCount);
         while (reader.TryRead(out var record))
         {
             var offset = new Offset(batch.OffsetOf(record));
             if (offset >= from)
             {
-                into.Add(Read(batch, record, offset, home));
+                into.Add(Read(batch, record, offset, body));
             }
         }
         if (reader.Fault != RecordFault.None)
@@ -77,38 +77,38 @@ internal sealed class BatchDecoder(IBuffers buffers)
             var offset = new Offset(batch.OffsetOf(record));
             if (offset >= from)
             {
-                var home = reader.Encoded.ToArray();
-                var isCopied = new RecordReader(home, recordsCount: 1).TryRead(out record);
+                var body = reader.Encoded.ToArray();
+                var isCopied = new RecordReader(body, recordsCount: 1).TryRead(out record);
                 if (!isCopied)
                 {
                     reader.Dispose();
                     return ErrorCode.MessageTooLarge;    // the record does not fit in an array
                 }
-                into.Add(Read(batch, record, offset, home));
-                sizeBytes += home.Length;
+                into.Add(Read(batch, record, offset, body));
+                sizeBytes += body.Length;
             }
         }
         isWhole = reader.ReadCount == batch.RecordsCount;
-        var isSound = reader is { Fault: RecordFault.None, Status: DecompressStatus.Ok };
+        var isValid = reader is { Fault: RecordFault.None, Status: DecompressStatus.Ok };
         reader.Dispose();
         _scratch.Release();
-        if (!isSound)
+        if (!isValid)
         {
             into.RemoveRange(countBefore, into.Count - countBefore);
         }
-        return isSound ? ErrorCode.None : ErrorCode.CorruptMessage;
+        return isValid ? ErrorCode.None : ErrorCode.CorruptMessage;
     }
 
     private static ConsumedRecord Read(
-        in RecordBatch batch, in RecordView record, Offset offset, ReadOnlyMemory<byte> home) => new(
+        in RecordBatch batch, in RecordView record, Offset offset, ReadOnlyMemory<byte> body) => new(
             offset,
             batch.TimestampOf(record),
             batch.Attributes.TimestampType,
-            Find(record.Key, home),
-            Find(record.Value, home),
-            Headers(record, home));
+            Find(record.Key, body),
+            Find(record.Value, body),
+            Headers(record, body));
 
-    private static ConsumedHeader[] Headers(in RecordView record, ReadOnlyMemory<byte> home)
+    private static ConsumedHeader[] Headers(in RecordView record, ReadOnlyMemory<byte> body)
     {
         if (record.Headers.Count == 0)
         {
@@ -118,7 +118,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
         var i = 0;
         foreach (var header in record.Headers)
         {
-            headers[i++] = new ConsumedHeader(Encoding.UTF8.GetString(header.Key), Find(header.Value, home));
+            headers[i++] = new ConsumedHeader(Encoding.UTF8.GetString(header.Key), Find(header.Value, body));
         }
         return headers;
     }
@@ -126,14 +126,14 @@ internal sealed class BatchDecoder(IBuffers buffers)
     /// <summary>
     /// Converts a span to the matching slice of the memory that contains it, without copying.
     /// </summary>
-    private static ReadOnlyMemory<byte>? Find(OptionalBytes bytes, ReadOnlyMemory<byte> home)
+    private static ReadOnlyMemory<byte>? Find(OptionalBytes bytes, ReadOnlyMemory<byte> body)
     {
         if (bytes.IsNull)
         {
             return null;
         }
-        return home.Span.Overlaps(bytes.Bytes, out var start)
-            ? home.Slice(start, bytes.Bytes.Length)
+        return body.Span.Overlaps(bytes.Bytes, out var start)
+            ? body.Slice(start, bytes.Bytes.Length)
             : ReadOnlyMemory<byte>.Empty;
     }
 }

@@ -37,14 +37,14 @@ internal sealed class FetchCall(Fetcher fetcher, NodeId node, FetchSession sessi
             IsolationLevel = (sbyte)options.Isolation,
             RackId = options.Rack ?? "",
         };
-        var wishes = new List<FetchWish>(_parts.Count);
+        var fetches = new List<FetchWish>(_parts.Count);
         var versionMax = short.MaxValue;
         foreach (var part in _parts)
         {
-            wishes.Add(part.Wish(options.PartitionBytesMax));
+            fetches.Add(part.Wish(options.PartitionBytesMax));
             versionMax = part.Leader.TopicId.IsZero ? NamesVersionMax : versionMax;
         }
-        session.Fill(request, wishes);
+        session.Fill(request, fetches);
         _isIncremental = session.IsIncremental;
         var terms = new RequestTerms(options.RequestTimeoutMs + options.FetchWaitMs, VersionMin, versionMax)
         {

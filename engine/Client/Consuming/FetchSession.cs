@@ -13,7 +13,7 @@ public sealed class FetchSession
 {
     private const int NewEpoch = 0;
 
-    private Dictionary<TopicPartition, FetchWish> _told = [];
+    private Dictionary<TopicPartition, FetchWish> _cached = [];
     private IReadOnlyList<FetchWish> _inOrder = [];    // the same entries, in request order
     private int _id;
     private int _epoch = NewEpoch;
@@ -25,10 +25,10 @@ public sealed class FetchSession
     /// Fills the request so that the session covers exactly these partitions. Passing the same list instance
     /// again means that nothing has changed, so callers must create a new list for any change.
     /// </summary>
-    public void Fill(FetchRequest request, IReadOnlyList<FetchWish> wishes)
+    public void Fill(FetchRequest request, IReadOnlyList<FetchWish> fetches)
     {
-        var isSame = ReferenceEquals(wishes, _inOrder);
-        if (!isSame && IsAboutNewTopic(wishes))
+        var isSame = ReferenceEquals(fetches, _inOrder);
+        if (!isSame && HasRecreatedTopic(fetches))
         {
             Restart();
         }
@@ -38,24 +38,24 @@ public sealed class FetchSession
         {
             return;
         }
-        var told = new Dictionary<TopicPartition, FetchWish>(wishes.Count);
-        foreach (var wish in wishes)
+        var cached = new Dictionary<TopicPartition, FetchWish>(fetches.Count);
+        foreach (var fetch in fetches)
         {
-            told.Add(wish.Id, wish);
-            if (!_told.TryGetValue(wish.Id, out var last) || last != wish)
+            cached.Add(fetch.Id, fetch);
+            if (!_cached.TryGetValue(fetch.Id, out var last) || last != fetch)
             {
-                Name(request, wish);
+                Name(request, fetch);
             }
         }
         foreach (var last in _inOrder)
         {
-            if (!told.ContainsKey(last.Id))
+            if (!cached.ContainsKey(last.Id))
             {
                 Forget(request, last);
             }
         }
-        _told = told;
-        _inOrder = wishes;
+        _cached = cached;
+        _inOrder = fetches;
     }
 
     /// <summary>Advances or resets the session. Pass null if the last request got no response.</summary>
@@ -84,11 +84,11 @@ public sealed class FetchSession
     /// True if a topic id has changed. The session must then restart, because a broker that identifies topics
     /// by name would mistake the recreated topic for the old one.
     /// </summary>
-    private bool IsAboutNewTopic(IReadOnlyList<FetchWish> wishes)
+    private bool HasRecreatedTopic(IReadOnlyList<FetchWish> fetches)
     {
-        foreach (var wish in wishes)
+        foreach (var fetch in fetches)
         {
-            if (_told.TryGetValue(wish.Id, out var last) && last.TopicId != wish.TopicId)
+            if (_cached.TryGetValue(fetch.Id, out var last) && last.TopicId != fetch.TopicId)
             {
                 return true;
             }
@@ -99,28 +99,28 @@ public sealed class FetchSession
     private void Restart()
     {
         _epoch = NewEpoch;
-        _told = [];
+        _cached = [];
         _inOrder = [];
     }
 
-    private static void Name(FetchRequest request, in FetchWish wish)
+    private static void Name(FetchRequest request, in FetchWish fetch)
     {
-        var name = wish.Id.Topic;
+        var name = fetch.Id.Topic;
         var topic = request.Topics.Find(other => other.Topic == name);
         if (topic is null)
         {
-            topic = new FetchRequestTopic { Topic = name, TopicId = wish.TopicId };
+            topic = new FetchRequestTopic { Topic = name, TopicId = fetch.TopicId };
             request.Topics.Add(topic);
         }
         topic.Partitions.Add(new FetchRequestPartition
         {
-            Partition = wish.Id.Partition,
-            CurrentLeaderEpoch = wish.LeaderEpoch.Value,
-            LastFetchedEpoch = wish.LastFetchedEpoch.Value,
-            LogStartOffset = wish.LogStart.Value,
-            FetchOffset = wish.From.Value,
-            PartitionMaxBytes = wish.BytesMax,
-            CompactedEnd = wish.CompactedEnd.Value,
+            Partition = fetch.Id.Partition,
+            CurrentLeaderEpoch = fetch.LeaderEpoch.Value,
+            LastFetchedEpoch = fetch.LastFetchedEpoch.Value,
+            LogStartOffset = fetch.LogStart.Value,
+            FetchOffset = fetch.From.Value,
+            PartitionMaxBytes = fetch.BytesMax,
+            CompactedEnd = fetch.CompactedEnd.Value,
         });
     }
 

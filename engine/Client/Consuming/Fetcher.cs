@@ -72,7 +72,7 @@ internal sealed class Fetcher : IWork
             part.Partition.IsInFlight = false;
             if (part.IsCurrent)
             {
-                TakeAnswer(call, part);
+                HandleResponse(call, part);
             }
         }
         _arrivals.WakeAll();
@@ -140,7 +140,7 @@ internal sealed class Fetcher : IWork
         }
     }
 
-    private void TakeAnswer(FetchCall call, FetchPart part)
+    private void HandleResponse(FetchCall call, FetchPart part)
     {
         if (!call.Outcome.TryResponse(out var response))
         {
@@ -161,9 +161,9 @@ internal sealed class Fetcher : IWork
             part.Partition.OnSentTo(new NodeId(data.PreferredReadReplica), part.Leader, _cluster.Shard.Now);
             return;
         }
-        if (data is { ErrorCode: ErrorCode.None, DivergingEpoch: { EndOffset: >= 0 } parting })
+        if (data is { ErrorCode: ErrorCode.None, DivergingEpoch: { EndOffset: >= 0 } divergence })
         {
-            OnTruncated(part, parting);
+            OnTruncated(part, divergence);
             return;
         }
         if (data is { ErrorCode: ErrorCode.None })
@@ -180,20 +180,20 @@ internal sealed class Fetcher : IWork
     private static bool IsThrottled(FetchResponse response) =>
         response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: > 0, Responses.Count: 0 };
 
-    private void OnTruncated(FetchPart part, FetchResponseEpochEndOffset parting)
+    private void OnTruncated(FetchPart part, FetchResponseEpochEndOffset divergence)
     {
         if (ReturnToLeader(part))
         {
             return;
         }
         _cluster.Shard.Trace.Mark("client.log-truncated");
-        if (_options.StopsWhereTruncated && parting.EndOffset < part.Partition.Position.Value)
+        if (_options.StopsWhereTruncated && divergence.EndOffset < part.Partition.Position.Value)
         {
             part.Partition.OnFailed(ErrorCode.OffsetOutOfRange);
         }
         else
         {
-            part.Partition.OnTruncated(new Offset(parting.EndOffset), new LeaderEpoch(parting.Epoch));
+            part.Partition.OnTruncated(new Offset(divergence.EndOffset), new LeaderEpoch(divergence.Epoch));
         }
     }
 
@@ -218,8 +218,8 @@ internal sealed class Fetcher : IWork
         {
             return;
         }
-        var isNews = _cluster.KnownLeader(part.Partition.Id).Leader != part.Leader;
-        if (ProduceVerdicts.IsAboutMetadata(error) && !isNews)
+        var isNewLeader = _cluster.KnownLeader(part.Partition.Id).Leader != part.Leader;
+        if (ProduceVerdicts.IsAboutMetadata(error) && !isNewLeader)
         {
             _cluster.MarkStale(part.Partition.Id.Topic);
         }

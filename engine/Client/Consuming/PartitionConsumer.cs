@@ -41,7 +41,7 @@ public sealed class PartitionConsumer
 
     /// <summary>Assigns a partition that is not fetched until a seek sets its position.</summary>
     internal void AssignWithoutPosition(TopicPartition partition) =>
-        Add(partition, Offset.None, isOneTopics: true);
+        Add(partition, Offset.None, isBoundToTopicId: true);
 
     /// <summary>Stops reading the partition. Returns false if it was not assigned.</summary>
     public bool Unassign(TopicPartition partition)
@@ -110,7 +110,7 @@ public sealed class PartitionConsumer
         var poll = ConsumerPoll.Nothing;
         while (!_isClosed && !TryTake(out poll) && isThereTime && !_isInterrupted)
         {
-            isThereTime = await WaitForNews(deadline);
+            isThereTime = await WaitForFetch(deadline);
         }
         _isInterrupted = false;
         _isPolling = false;
@@ -156,11 +156,11 @@ public sealed class PartitionConsumer
         _fetcher.Release();
     }
 
-    private void Add(TopicPartition partition, Offset from, bool isOneTopics = false)
+    private void Add(TopicPartition partition, Offset from, bool isBoundToTopicId = false)
     {
         Invariant.Assert(Find(partition) is null);
         _partitions.Add(new AssignedPartition(
-            partition, from, _cluster.NewBackoff("client.fetch-retry"), isOneTopics));
+            partition, from, _cluster.NewBackoff("client.fetch-retry"), isBoundToTopicId));
     }
 
     private AssignedPartition? Find(TopicPartition id) => _partitions.Find(partition => partition.Id == id);
@@ -168,7 +168,7 @@ public sealed class PartitionConsumer
     /// <summary>
     /// Starts fetches and waits for a response or the end of a backoff. Returns false at the deadline.
     /// </summary>
-    private async EngineTask<bool> WaitForNews(Instant deadline)
+    private async EngineTask<bool> WaitForFetch(Instant deadline)
     {
         _fetcher.Start(_partitions);
         if (_partitions.Exists(static partition => partition is { HasSomething: true, IsPaused: false }))
@@ -221,8 +221,8 @@ public sealed class PartitionConsumer
             partition.OnRead(position, fetched.LastEpoch ?? partition.LastEpoch);
             End(partition, fetched, error);
         }
-        var told = records.Count == 0 ? TakeError(partition) : ErrorCode.None;
-        return new ConsumerPoll(partition.Id, told, records, partition.Position, readableEnd);
+        var reported = records.Count == 0 ? TakeError(partition) : ErrorCode.None;
+        return new ConsumerPoll(partition.Id, reported, records, partition.Position, readableEnd);
     }
 
     private static void End(AssignedPartition partition, FetchedBytes fetched, ErrorCode error)

@@ -13,10 +13,10 @@ internal sealed class AssignedPartitions : IEquatable<AssignedPartitions>
 
     public static AssignedPartitions None => new();
 
-    public static AssignedPartitions Read(ConsumerGroupHeartbeatResponseAssignment told)
+    public static AssignedPartitions Read(ConsumerGroupHeartbeatResponseAssignment assignment)
     {
         var all = new AssignedPartitions();
-        foreach (var topic in told.TopicPartitions)
+        foreach (var topic in assignment.TopicPartitions)
         {
             all._byTopic[topic.TopicId] = [.. topic.Partitions.Order()];
         }

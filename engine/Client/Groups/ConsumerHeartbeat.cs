@@ -8,9 +8,9 @@ namespace Testbed.Client;
 internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOptions options)
 {
     private const short VersionMin = 1;        // client-generated member ids; Kafka 4.0
-    private const int PatienceMs = 5_000;      // after this, the coordinator is looked up again
-    private const int Leaves = -1;             // the member epoch for leaving the group
-    private const int LeavesForAWhile = -2;    // for a static member, which keeps its partitions
+    private const int TimeoutMs = 5_000;       // after this, the coordinator is looked up again
+    private const int LeaveEpoch = -1;         // the member epoch for leaving the group
+    private const int StaticLeaveEpoch = -2;   // for a static member, which keeps its partitions
 
     public IReadOnlyList<string> Topics { get; set; } = [];
 
@@ -38,11 +38,11 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
             request.TopicPartitions = Owned.Write();
         }
         return coordinator.Send<ConsumerGroupHeartbeatResponse>(
-            request, new RequestTerms(PatienceMs, VersionMin));
+            request, new RequestTerms(TimeoutMs, VersionMin));
     }
 
     public EngineTask SayGoodbye(GroupMember member) => coordinator.Tell<ConsumerGroupHeartbeatResponse>(
-        From(member, member.InstanceId is null ? Leaves : LeavesForAWhile),
+        From(member, member.InstanceId is null ? LeaveEpoch : StaticLeaveEpoch),
         new RequestTerms(GroupMembership.GoodbyeMs, VersionMin),
         static response => response.ErrorCode);
 

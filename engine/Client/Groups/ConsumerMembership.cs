@@ -24,14 +24,14 @@ internal sealed class ConsumerMembership(
     ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, Action onNews)
     : GroupMembership(cluster, coordinator, options, onNews)
 {
-    private const int Joins = 0;            // the member epoch for joining
+    private const int JoinEpoch = 0;        // the member epoch for joining
 
     private readonly ConsumerHeartbeat _heartbeat = new(coordinator, options);
-    private readonly WaitList _news = new(cluster.Shard);
+    private readonly WaitList _wakeUps = new(cluster.Shard);
     private AssignedPartitions? _target;    // the latest assignment from the coordinator
     private AssignedPartitions? _named;     // topic names resolved; ready for the consumer
     private AssignedPartitions? _taken;     // being applied by the consumer
-    private bool _hasNews;                  // a change or a failure requires a full heartbeat
+    private bool _needsFull;                // a change or a failure requires a full heartbeat
     private int _intervalMs;
 
     public override bool KeepsPartitions => true;
@@ -48,7 +48,7 @@ internal sealed class ConsumerMembership(
     public override void OnTaken(bool hasGivenUp)
     {
         _heartbeat.Owned = _taken!.With(_target ?? AssignedPartitions.None);
-        Tell();
+        HeartbeatNow();
     }
 
     public override void OnRefused(GroupMember member, ErrorCode error)
@@ -70,13 +70,13 @@ internal sealed class ConsumerMembership(
         if (Member.IsInGeneration)
         {
             _target = null;    // deliver the assignment again; the consumer may have revoked part of it
-            Tell();
+            HeartbeatNow();
             return;
         }
         BeginRound();
         var id = Member.Id.Length > 0 ? Member.Id : Shard.Random("client.member").NextUuid().ToString();
-        Member = Member with { Id = id, Generation = Joins };
-        (_target, _hasNews, _heartbeat.Owned) = (null, true, AssignedPartitions.None);
+        Member = Member with { Id = id, Generation = JoinEpoch };
+        (_target, _needsFull, _heartbeat.Owned) = (null, true, AssignedPartitions.None);
         _ = Beat(Round);
     }
 
@@ -99,10 +99,10 @@ internal sealed class ConsumerMembership(
         }
     }
 
-    private void Tell()
+    private void HeartbeatNow()
     {
-        _hasNews = true;
-        _news.WakeAll();
+        _needsFull = true;
+        _wakeUps.WakeAll();
     }
 
     /// <summary>Sends heartbeats until the member leaves or is removed from the group.</summary>
@@ -117,13 +117,13 @@ internal sealed class ConsumerMembership(
             }
             else if (!await BeatOnce(round))
             {
-                _hasNews = true;
+                _needsFull = true;
                 await Shard.Delay(backoff.NextMs());
             }
-            else if (!_hasNews)
+            else if (!_needsFull)
             {
                 backoff.Reset();
-                await _news.Wait(Shard.Now.PlusMs(_intervalMs));
+                await _wakeUps.Wait(Shard.Now.PlusMs(_intervalMs));
             }
         }
     }
@@ -131,8 +131,8 @@ internal sealed class ConsumerMembership(
     /// <summary>Sends one heartbeat. Returns false if it must be retried.</summary>
     private async EngineTask<bool> BeatOnce(long round)
     {
-        var isWhole = _hasNews;
-        _hasNews = false;
+        var isWhole = _needsFull;
+        _needsFull = false;
         var answer = await _heartbeat.Send(Member, isWhole);
         if (round != Round || Cluster.IsClosed)
         {
@@ -142,7 +142,7 @@ internal sealed class ConsumerMembership(
         Coordinator.OnAnswered(error);
         if (error == ErrorCode.None)
         {
-            Hear(response!);
+            HandleResponse(response!);
         }
         else if (!error.IsRetriable())
         {
@@ -151,19 +151,19 @@ internal sealed class ConsumerMembership(
         return !error.IsRetriable();
     }
 
-    private void Hear(ConsumerGroupHeartbeatResponse response)
+    private void HandleResponse(ConsumerGroupHeartbeatResponse response)
     {
         Member = Member with { Generation = response.MemberEpoch };
         IsJoining = false;
         _intervalMs = response.HeartbeatIntervalMs;
-        if (response.Assignment is { } told && AssignedPartitions.Read(told) is var target
+        if (response.Assignment is { } assigned && AssignedPartitions.Read(assigned) is var target
             && !target.Equals(_target))
         {
             _target = target;
             // Report the partitions as owned already, because the consumer may start reading them at any
             // time.
             _heartbeat.Owned = _heartbeat.Owned.With(target);
-            _ = Name(target, Round);
+            _ = ResolveNames(target, Round);
         }
     }
 
@@ -171,7 +171,7 @@ internal sealed class ConsumerMembership(
     /// Resolves the topic ids of an assignment to names and passes it to the consumer. Stops if a newer
     /// assignment arrives first.
     /// </summary>
-    private async EngineTask Name(AssignedPartitions target, long round)
+    private async EngineTask ResolveNames(AssignedPartitions target, long round)
     {
         var backoff = Cluster.NewBackoff("client.topic-id-retry");
         while (round == Round && ReferenceEquals(target, _target) && !Cluster.IsClosed)

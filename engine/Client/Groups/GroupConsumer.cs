@@ -173,7 +173,7 @@ public sealed class GroupConsumer
         {
             await _pollEnds.Wait(Instant.Never);
         }
-        await GiveUp(_partitions.All, _membership.TakeLoss());
+        await Revoke(_partitions.All, _membership.TakeLoss());
         await Commit([], _options.CommitTimeoutMs);    // waits for earlier asynchronous commits
         await _membership.Leave("the consumer is being closed");
         _reader.Close();
@@ -213,7 +213,7 @@ public sealed class GroupConsumer
     {
         if (_membership.TakeLoss())
         {
-            await GiveUp(_partitions.All, isLost: true);
+            await Revoke(_partitions.All, isLost: true);
         }
         if (_membership.TakeAssignment() is { } assignment)
         {
@@ -222,7 +222,7 @@ public sealed class GroupConsumer
         if (_membership.NeedsJoin && !_membership.IsJoining)
         {
             var isKept = _membership.KeepsPartitions;
-            await GiveUp([.. _partitions.All.Where(one => !isKept || !_topics.Contains(one.Topic))]);
+            await Revoke([.. _partitions.All.Where(one => !isKept || !_topics.Contains(one.Topic))]);
             if (!_membership.IsLost && !_isClosed)
             {
                 _membership.Join(_topics, _partitions.All, _reading.Rack);
@@ -238,7 +238,7 @@ public sealed class GroupConsumer
     {
         var revoked = _partitions.All.Except(assignment).ToList();
         var added = assignment.Except(_partitions.All).ToList();
-        await GiveUp(revoked);
+        await Revoke(revoked);
         if (_membership.IsLost)
         {
             return;
@@ -248,7 +248,7 @@ public sealed class GroupConsumer
         await _calls.OnAssigned(added);
     }
 
-    private async EngineTask GiveUp(IReadOnlyList<TopicPartition> partitions, bool isLost = false)
+    private async EngineTask Revoke(IReadOnlyList<TopicPartition> partitions, bool isLost = false)
     {
         if (partitions.Count == 0)
         {

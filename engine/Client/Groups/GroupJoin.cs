@@ -39,8 +39,8 @@ internal sealed class GroupJoin(
         }
         member = member with { Id = joined.MemberId, Generation = joined.GenerationId };
         sizes.Forget();
-        var shares = joined.Leader == member.Id ? await Share(joined) : [];
-        return await Sync(member, joined, joined.SkipAssignment ? [] : shares);
+        var assignments = joined.Leader == member.Id ? await RunAssignor(joined) : [];
+        return await Sync(member, joined, joined.SkipAssignment ? [] : assignments);
     }
 
     private JoinGroupRequest Request(GroupMember member, MemberSubscription self, string reason)
@@ -63,7 +63,7 @@ internal sealed class GroupJoin(
         };
     }
 
-    private async EngineTask<List<SyncGroupRequestAssignment>> Share(JoinGroupResponse joined)
+    private async EngineTask<List<SyncGroupRequestAssignment>> RunAssignor(JoinGroupResponse joined)
     {
         var members = joined.Members.ConvertAll(static one =>
             ConsumerProtocol.ReadSubscription(one.MemberId, one.GroupInstanceId, one.Metadata)
@@ -74,16 +74,16 @@ internal sealed class GroupJoin(
         var assignor = options.Assignors.First(one => one.Name == joined.ProtocolName);
         return
         [
-            .. assignor.Assign(members, found).Select(share => new SyncGroupRequestAssignment
+            .. assignor.Assign(members, found).Select(entry => new SyncGroupRequestAssignment
             {
-                MemberId = share.Key,
-                Assignment = ConsumerProtocol.Write(cluster.Shard.Buffers, share.Value),
+                MemberId = entry.Key,
+                Assignment = ConsumerProtocol.Write(cluster.Shard.Buffers, entry.Value),
             }),
         ];
     }
 
     private async EngineTask<JoinOutcome> Sync(
-        GroupMember member, JoinGroupResponse joined, List<SyncGroupRequestAssignment> shares)
+        GroupMember member, JoinGroupResponse joined, List<SyncGroupRequestAssignment> assignments)
     {
         var request = new SyncGroupRequest
         {
@@ -93,7 +93,7 @@ internal sealed class GroupJoin(
             GroupInstanceId = member.InstanceId,
             ProtocolType = ConsumerProtocol.ProtocolType,
             ProtocolName = joined.ProtocolName,
-            Assignments = shares,
+            Assignments = assignments,
         };
         var answer = await coordinator.Send<SyncGroupResponse>(
             request, new RequestTerms(options.PatienceMs, SyncVersionMin), ConnectionLane.Membership);

@@ -107,8 +107,10 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
         {
             return CommittedOffsets.Failed(answer.Error);
         }
-        var told = response.Groups.Find(one => one.GroupId == coordinator.GroupId);
-        return told is null ? CommittedOffsets.Failed(ErrorCode.UnknownServerError) : Read(told, group);
+        var reported = response.Groups.Find(one => one.GroupId == coordinator.GroupId);
+        return reported is null
+            ? CommittedOffsets.Failed(ErrorCode.UnknownServerError)
+            : Read(reported, group);
     }
 
     private List<OffsetFetchRequestTopics> Topics(IReadOnlyList<TopicPartition> partitions)
@@ -131,17 +133,17 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
         return [.. topics.Values];
     }
 
-    private CommittedOffsets Read(OffsetFetchResponseGroup told, OffsetFetchRequestGroup asked)
+    private CommittedOffsets Read(OffsetFetchResponseGroup reported, OffsetFetchRequestGroup asked)
     {
-        coordinator.OnAnswered(told.ErrorCode);
+        coordinator.OnAnswered(reported.ErrorCode);
         var offsets = new SortedDictionary<TopicPartition, OffsetAndMetadata>();
         var unknown = new List<TopicPartition>();
-        var error = told.ErrorCode;
-        foreach (var topic in told.Topics)
+        var error = reported.ErrorCode;
+        foreach (var topic in reported.Topics)
         {
-            var wish = asked.Topics?.Find(one =>
+            var requested = asked.Topics?.Find(one =>
                 topic.Name.Length > 0 ? one.Name == topic.Name : one.TopicId == topic.TopicId);
-            var name = topic.Name.Length > 0 ? topic.Name : wish?.Name ?? "";
+            var name = topic.Name.Length > 0 ? topic.Name : requested?.Name ?? "";
             foreach (var one in topic.Partitions)
             {
                 if (one.ErrorCode == ErrorCode.UnknownTopicId)
@@ -158,7 +160,7 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
                         new LeaderEpoch(one.CommittedLeaderEpoch),
                         one.Metadata ?? "")
                     {
-                        TopicId = wish?.TopicId ?? Uuid.Zero,
+                        TopicId = requested?.TopicId ?? Uuid.Zero,
                     };
                 }
             }
@@ -205,16 +207,16 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
                 : request.Topics.Find(asked => asked.TopicId == topic.TopicId)?.Name ?? "";
             foreach (var one in topic.Partitions)
             {
-                var told = one.ErrorCode == ErrorCode.UnknownTopicId
+                var reported = one.ErrorCode == ErrorCode.UnknownTopicId
                     ? ErrorCode.UnknownTopicOrPartition
                     : one.ErrorCode;
-                mayBeStored |= told == ErrorCode.None || MayHideSuccess(told);
-                if (told != ErrorCode.None)
+                mayBeStored |= reported == ErrorCode.None || MayHideSuccess(reported);
+                if (reported != ErrorCode.None)
                 {
-                    refused.Add(new(new TopicPartition(name, one.PartitionIndex), told));
+                    refused.Add(new(new TopicPartition(name, one.PartitionIndex), reported));
                     // A group-level error takes precedence over an unknown topic.
                     var isFirst = error is ErrorCode.None or ErrorCode.UnknownTopicOrPartition;
-                    error = isFirst ? told : error;
+                    error = isFirst ? reported : error;
                 }
             }
         }

@@ -27,7 +27,7 @@ internal sealed class MemberCommits(
     {
         var deadline = cluster.Shard.Now.PlusMs(options.CommitTimeoutMs);
         return InTurn(deadline, async member =>
-            Hear(member, await offsets.CommitOnce(member, positions, deadline)));
+            ReportError(member, await offsets.CommitOnce(member, positions, deadline)));
     }
 
     private async EngineTask<CommitResult> InTurn(
@@ -47,7 +47,7 @@ internal sealed class MemberCommits(
         return result;
     }
 
-    private CommitResult Hear(GroupMember member, CommitResult result)
+    private CommitResult ReportError(GroupMember member, CommitResult result)
     {
         if (membership.TakesPart)
         {
@@ -79,7 +79,7 @@ internal sealed class MemberCommits(
         var mayBeStored = false;
         while (true)
         {
-            var result = Hear(member, await offsets.Commit(member, positions, deadline));
+            var result = ReportError(member, await offsets.Commit(member, positions, deadline));
             mayBeStored |= result.MayBeStored;
             // Retry after STALE_MEMBER_EPOCH, because the next heartbeat brings the new member epoch.
             if (result.Error != ErrorCode.StaleMemberEpoch || cluster.Shard.Now >= deadline)

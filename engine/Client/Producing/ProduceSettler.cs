@@ -88,7 +88,7 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
                 _owner.OnSettled(batch, Success(batch, answer));
                 break;
             case ProduceVerdict.Retry or ProduceVerdict.Split or ProduceVerdict.OutOfSequence when IsClosed:
-                partition.OnRefused(batch, isForGood: false);
+                partition.OnRefused(batch, isPermanent: false);
                 _owner.OnSettled(batch, Failure(batch, ProduceStatus.Closed, answer.ErrorCode));
                 break;
             case ProduceVerdict.Retry:

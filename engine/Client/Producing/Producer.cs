@@ -17,12 +17,12 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     private readonly ProduceSender _sender;
     private readonly DeadlineQueue<ProducerAlarm> _alarms;
     private readonly Dictionary<TopicPartition, ProducerPartition> _partitions = [];
-    private readonly Queue<(ProducerBatch Batch, ProduceResult First)> _untold = new();
+    private readonly Queue<(ProducerBatch Batch, ProduceResult First)> _unreported = new();
     private readonly Queue<(IProduceListener Listener, long Token, ProduceResult Result)> _rejected = new();
     private readonly WaitList _roomWaits;
     private readonly WaitList _idleWaits;
     private long _bufferedBytes;      // size of the records in incomplete batches
-    private bool _isTellingPosted;
+    private bool _isReportPosted;
     private bool _isClosed;
 
     public Producer(ClusterClient cluster, ProducerOptions options)
@@ -77,7 +77,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         if (!TryChoose(record, out var partition, out var rejection))
         {
             _rejected.Enqueue((listener, token, rejection));
-            PostTelling();
+            PostReport();
             return;
         }
         var owner = PartitionOf(partition);
@@ -104,7 +104,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     {
         foreach (var partition in _sender.Listed)
         {
-            Ripen(partition.Open);
+            MarkReady(partition.Open);
         }
         _sender.PostTurn();
         return Wait(_idleWaits, UnsettledCount == 0, deadline);
@@ -127,8 +127,8 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
 
     void IWork.Run(long token)
     {
-        _isTellingPosted = false;
-        while (_untold.TryDequeue(out var settled))
+        _isReportPosted = false;
+        while (_unreported.TryDequeue(out var settled))
         {
             UnsettledCount -= settled.Batch.RecordCount;
             settled.Batch.Tell(settled.First);
@@ -152,7 +152,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         _bufferedBytes -= batch.BufferedBytes;
         if (!batch.IsTold)
         {
-            TellLater(batch, first);
+            ReportLater(batch, first);
         }
         if (HasRoom)
         {
@@ -167,7 +167,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         var batch = row.Batch;
         if (row.IsLinger)
         {
-            Ripen(batch);
+            MarkReady(batch);
         }
         else
         {
@@ -261,7 +261,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     private void SetDeliveryAlarm(ProducerBatch batch) =>
         batch.DeliveryRow = _alarms.Add(batch.DeliverBy, new ProducerAlarm(batch, IsLinger: false));
 
-    private static void Ripen(ProducerBatch? batch)
+    private static void MarkReady(ProducerBatch? batch)
     {
         if (batch is not null)
         {
@@ -281,21 +281,21 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         }
         else
         {
-            TellLater(batch, result);
+            ReportLater(batch, result);
         }
     }
 
-    private void TellLater(ProducerBatch batch, in ProduceResult first)
+    private void ReportLater(ProducerBatch batch, in ProduceResult first)
     {
-        _untold.Enqueue((batch, first));
-        PostTelling();
+        _unreported.Enqueue((batch, first));
+        PostReport();
     }
 
-    private void PostTelling()
+    private void PostReport()
     {
-        if (!_isTellingPosted)
+        if (!_isReportPosted)
         {
-            _isTellingPosted = true;
+            _isReportPosted = true;
             _shard.Post(this, 0);
         }
     }

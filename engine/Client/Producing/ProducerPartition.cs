@@ -61,9 +61,9 @@ internal sealed class ProducerPartition
     /// </summary>
     private bool HasRoomBehind(ProducerBatch oldest) => !oldest.IsTold && _sequence.HasRoomBehind(oldest);
 
-    private bool HasSendable => _sent.IsRetrying || _fresh.Count > 0 || IsOpenRipe;
+    private bool HasSendable => _sent.IsRetrying || _fresh.Count > 0 || IsOpenReady;
 
-    private bool IsOpenRipe => Open is { } open && (open.IsRipe || _options.LingerMs == 0 || _filler.IsFull);
+    private bool IsOpenReady => Open is { } open && (open.IsRipe || _options.LingerMs == 0 || _filler.IsFull);
 
     /// <summary>Appends a record to the open batch. Starts a new batch if the record does not fit.</summary>
     public ProducerBatch Append(in ProducerRecord record, long timestampMs)
@@ -173,7 +173,7 @@ internal sealed class ProducerPartition
     }
 
     /// <inheritdoc cref="SentBatches.OnRefused"/>
-    public void OnRefused(ProducerBatch batch, bool isForGood) => _sent.OnRefused(batch, isForGood);
+    public void OnRefused(ProducerBatch batch, bool isPermanent) => _sent.OnRefused(batch, isPermanent);
 
     /// <summary>Called when the broker has rejected the batch because the producer is fenced.</summary>
     public void OnFenced(ProducerBatch batch) => _sent.OnFenced(batch);

@@ -79,7 +79,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         Land(batch);
         if (batch.IsTold)
         {
-            GiveUp(batch);
+            Abandon(batch);
         }
         CloseGap();
     }
@@ -103,13 +103,13 @@ internal sealed class SentBatches(ProducerSequence sequence)
 
     /// <summary>Removes a rejected batch that will not be retried.</summary>
     /// <param name="batch">A batch in flight.</param>
-    /// <param name="isForGood">
+    /// <param name="isPermanent">
     /// True if no copy of the batch can ever be stored, because none exists or it would be rejected too.
     /// </param>
-    public void OnRefused(ProducerBatch batch, bool isForGood)
+    public void OnRefused(ProducerBatch batch, bool isPermanent)
     {
         Land(batch);
-        Leave(batch, isForGood);
+        RemoveFailed(batch, isPermanent);
         CloseGap();
     }
 
@@ -122,7 +122,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         HasGap = true;
         _isFenced = true;
         Land(batch);
-        Leave(batch);
+        RemoveFailed(batch);
         CloseGap();
     }
 
@@ -130,7 +130,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     public void OnExpired(ProducerBatch batch)
     {
         Invariant.Assert(batch.State == BatchState.Waiting);
-        Leave(batch);
+        RemoveFailed(batch);
         CloseGap();
     }
 
@@ -138,7 +138,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     public void TakeWaiting(List<ProducerBatch> into)
     {
         var waiting = _batches.FindAll(batch => batch.State == BatchState.Waiting);
-        waiting.ForEach(batch => Leave(batch));
+        waiting.ForEach(batch => RemoveFailed(batch));
         into.AddRange(waiting);
         CloseGap();
     }
@@ -180,16 +180,16 @@ internal sealed class SentBatches(ProducerSequence sequence)
         }
         else if (HasGap)
         {
-            _batches.FindAll(static waiting => waiting.MayBeStored).ForEach(GiveUp);
+            _batches.FindAll(static waiting => waiting.MayBeStored).ForEach(Abandon);
         }
         else if (_gapAt == NoGap || _batches.Exists(static waiting => waiting.MayBeStored))
         {
             return;
         }
-        StartAnew();
+        ResetSequence();
     }
 
-    private void StartAnew()
+    private void ResetSequence()
     {
         if (_isFenced)
         {
@@ -210,16 +210,16 @@ internal sealed class SentBatches(ProducerSequence sequence)
 
     private void ForgetGap() => (_gapAt, _isRefused) = (NoGap, false);
 
-    private void GiveUp(ProducerBatch batch)
+    private void Abandon(ProducerBatch batch)
     {
-        Leave(batch);
+        RemoveFailed(batch);
         _lost.Enqueue(batch);
     }
 
     /// <summary>
     /// Removes a batch that failed or whose outcome is unknown, and records the possible gap.
     /// </summary>
-    private void Leave(ProducerBatch batch, bool isRefused = false)
+    private void RemoveFailed(ProducerBatch batch, bool isRefused = false)
     {
         if (sequence.IsCurrent(batch.Identity))
         {

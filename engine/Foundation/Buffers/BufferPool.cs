@@ -16,7 +16,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     private const int SmallestLog2 = 8;
     private const int ClassCount = 32 - SmallestLog2;
 
-    private readonly Stack<Lease>[] _free = NewShelves();
+    private readonly Stack<Lease>[] _free = NewBuckets();
     private long _retainedBytes;    // total capacity of the free buffers; <= retainedBytesMax
 
     public int OutstandingCount { get; private set; }
@@ -24,10 +24,10 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     public Lease Rent(int sizeBytes)
     {
         Invariant.Assert(sizeBytes >= 0);
-        var shelf = ShelfOf(sizeBytes);
-        if (!_free[shelf].TryPop(out var lease))
+        var bucket = BucketOf(sizeBytes);
+        if (!_free[bucket].TryPop(out var lease))
         {
-            lease = new Lease(this, new byte[1 << (shelf + SmallestLog2)]);
+            lease = new Lease(this, new byte[1 << (bucket + SmallestLog2)]);
         }
         else
         {
@@ -53,11 +53,11 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         if (_retainedBytes + bytes.Length <= retainedBytesMax)
         {
             _retainedBytes += bytes.Length;
-            _free[ShelfOf(bytes.Length)].Push(lease);
+            _free[BucketOf(bytes.Length)].Push(lease);
         }
     }
 
-    private static int ShelfOf(int sizeBytes)
+    private static int BucketOf(int sizeBytes)
     {
         var log2 = sizeBytes <= 1 << SmallestLog2
             ? SmallestLog2
@@ -66,13 +66,13 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         return log2 - SmallestLog2;
     }
 
-    private static Stack<Lease>[] NewShelves()
+    private static Stack<Lease>[] NewBuckets()
     {
-        var shelves = new Stack<Lease>[ClassCount];
-        for (var i = 0; i < shelves.Length; i++)
+        var buckets = new Stack<Lease>[ClassCount];
+        for (var i = 0; i < buckets.Length; i++)
         {
-            shelves[i] = new Stack<Lease>();
+            buckets[i] = new Stack<Lease>();
         }
-        return shelves;
+        return buckets;
     }
 }

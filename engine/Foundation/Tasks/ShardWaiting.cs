@@ -6,13 +6,13 @@ public static class ShardWaiting
     /// <summary>Completes <paramref name="ms"/> milliseconds from now.</summary>
     public static EngineOp<bool> Delay(this IShard shard, long ms)
     {
-        var rung = new EngineOp<bool>(shard);
-        shard.SetTimer(shard.Now.PlusMs(ms), new Alarm(rung), 0);
-        return rung;
+        var elapsed = new EngineOp<bool>(shard);
+        shard.SetTimer(shard.Now.PlusMs(ms), new Alarm(elapsed), 0);
+        return elapsed;
     }
 
-    private sealed class Alarm(EngineOp<bool> rung) : IWork
+    private sealed class Alarm(EngineOp<bool> elapsed) : IWork
     {
-        public void Run(long token) => rung.Complete(true);
+        public void Run(long token) => elapsed.Complete(true);
     }
 }

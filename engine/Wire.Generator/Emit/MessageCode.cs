@@ -64,9 +64,9 @@ internal static class MessageCode
         var type = FieldCode.TypeOf(field);
         if (FieldCode.IsLazy(field))
         {
-            var behind = FieldCode.BehindOf(field);
-            code.Line($"private {type}? {behind};");
-            var body = $"{{ get => {behind} ??= new(); set => {behind} = value; }}";
+            var backing = FieldCode.BehindOf(field);
+            code.Line($"private {type}? {backing};");
+            var body = $"{{ get => {backing} ??= new(); set => {backing} = value; }}";
             code.Line($"public {type} {field.Name} {body}");
             return;
         }

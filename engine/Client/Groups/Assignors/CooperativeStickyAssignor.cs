@@ -23,15 +23,15 @@ public sealed class CooperativeStickyAssignor : IAssignor
         foreach (var (partition, owner) in Owners(members))
         {
             if (partition.Partition < partitionCounts.GetValueOrDefault(partition.Topic)
-                && readers.TryGetValue(partition.Topic, out var those)
-                && those.Exists(reader => reader.MemberId == owner))
+                && readers.TryGetValue(partition.Topic, out var subscribers)
+                && subscribers.Exists(reader => reader.MemberId == owner))
             {
                 assigned[partition] = owner;
                 counts[owner]++;
             }
         }
-        DealRest(readers, partitionCounts, assigned, counts);
-        while (Level(readers, assigned, counts))
+        AssignRest(readers, partitionCounts, assigned, counts);
+        while (Balance(readers, assigned, counts))
         {
         }
         return WithoutMoves(members, assigned);
@@ -70,20 +70,20 @@ public sealed class CooperativeStickyAssignor : IAssignor
         return owners;
     }
 
-    private static void DealRest(
+    private static void AssignRest(
         SortedDictionary<string, List<MemberSubscription>> readers,
         SortedDictionary<string, int> partitionCounts,
         SortedDictionary<TopicPartition, string> assigned,
         Dictionary<string, int> counts)
     {
-        foreach (var (topic, those) in readers)
+        foreach (var (topic, subscribers) in readers)
         {
             for (var index = 0; index < partitionCounts[topic]; index++)
             {
                 var partition = new TopicPartition(topic, index);
                 if (!assigned.ContainsKey(partition))
                 {
-                    var reader = Least(those, counts);
+                    var reader = Least(subscribers, counts);
                     assigned.Add(partition, reader);
                     counts[reader]++;
                 }
@@ -95,7 +95,7 @@ public sealed class CooperativeStickyAssignor : IAssignor
     /// Moves partitions to members that have at least two fewer. Returns false if nothing moved. Repeated
     /// calls terminate, because each move lowers the sum of the squared partition counts.
     /// </summary>
-    private static bool Level(
+    private static bool Balance(
         SortedDictionary<string, List<MemberSubscription>> readers,
         SortedDictionary<TopicPartition, string> assigned,
         Dictionary<string, int> counts)
@@ -131,14 +131,14 @@ public sealed class CooperativeStickyAssignor : IAssignor
                 holders[partition] = holders.ContainsKey(partition) ? null : member.MemberId;
             }
         }
-        var shares = Shares.None(members);
+        var assignments = Shares.None(members);
         foreach (var (partition, owner) in assigned)
         {
             if (!holders.TryGetValue(partition, out var holder) || holder == owner)
             {
-                shares[owner].Add(partition);
+                assignments[owner].Add(partition);
             }
         }
-        return shares;
+        return assignments;
     }
 }

@@ -17,7 +17,7 @@ public sealed class RangeAssignor : IAssignor
     public SortedDictionary<string, List<TopicPartition>> Assign(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts)
     {
-        var shares = Shares.None(members);
+        var assignments = Shares.None(members);
         foreach (var (topic, readers) in Shares.Readers(members, partitionCounts))
         {
             var (size, longerCount) = int.DivRem(partitionCounts[topic], readers.Count);
@@ -27,10 +27,10 @@ public sealed class RangeAssignor : IAssignor
                 var end = next + size + (i < longerCount ? 1 : 0);
                 for (; next < end; next++)
                 {
-                    shares[readers[i].MemberId].Add(new TopicPartition(topic, next));
+                    assignments[readers[i].MemberId].Add(new TopicPartition(topic, next));
                 }
             }
         }
-        return shares;
+        return assignments;
     }
 }

@@ -18,7 +18,7 @@ public sealed class RoundRobinAssignor : IAssignor
     public SortedDictionary<string, List<TopicPartition>> Assign(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts)
     {
-        var shares = Shares.None(members);
+        var assignments = Shares.None(members);
         var circle = Shares.InOrder(members);
         var turn = 0;
         foreach (var (topic, _) in Shares.Readers(members, partitionCounts))
@@ -29,10 +29,10 @@ public sealed class RoundRobinAssignor : IAssignor
                 {
                     turn++;
                 }
-                shares[circle[turn % circle.Count].MemberId].Add(new TopicPartition(topic, index));
+                assignments[circle[turn % circle.Count].MemberId].Add(new TopicPartition(topic, index));
                 turn++;
             }
         }
-        return shares;
+        return assignments;
     }
 }

@@ -29,12 +29,12 @@ internal static class Shares
     public static SortedDictionary<string, List<TopicPartition>> None(
         IReadOnlyList<MemberSubscription> members)
     {
-        var shares = new SortedDictionary<string, List<TopicPartition>>(StringComparer.Ordinal);
+        var assignments = new SortedDictionary<string, List<TopicPartition>>(StringComparer.Ordinal);
         foreach (var member in members)
         {
-            shares.Add(member.MemberId, []);
+            assignments.Add(member.MemberId, []);
         }
-        return shares;
+        return assignments;
     }
 
     /// <summary>Returns the subscribers of each existing topic, sorted by <see cref="InOrder"/>.</summary>
@@ -50,12 +50,12 @@ internal static class Shares
                 {
                     continue;
                 }
-                if (!readers.TryGetValue(topic, out var those))
+                if (!readers.TryGetValue(topic, out var subscribers))
                 {
-                    those = [];
-                    readers.Add(topic, those);
+                    subscribers = [];
+                    readers.Add(topic, subscribers);
                 }
-                those.Add(member);
+                subscribers.Add(member);
             }
         }
         return readers;
