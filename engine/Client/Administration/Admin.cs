@@ -254,3 +254,6 @@ public sealed class Admin(ClusterClient cluster)
         return written;
     }
 }
+
+/// <summary>The result of DeleteRecords: the partition's new log start offset, or an error.</summary>
+public sealed record DeletedRecords(TopicPartition Partition, ErrorCode Error, Offset Begin);

@@ -165,3 +165,23 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
                 new ConfigSynonym(synonym.Name, synonym.Value, (ConfigSource)synonym.Source)),
         }));
 }
+
+/// <summary>The types of resources that have settings. The numbers are Kafka's.</summary>
+public enum ConfigResource : sbyte
+{
+    Topic = 2,
+
+    /// <summary>A broker, named by node id. The empty name means the cluster-wide defaults.</summary>
+    Broker = 4,
+
+    /// <summary>A subscription to client metrics (KIP-714).</summary>
+    ClientMetrics = 16,
+
+    Group = 32,
+}
+
+/// <summary>A change to one setting. A null value deletes the override.</summary>
+public readonly record struct ConfigChange(string Name, string? Value);
+
+/// <summary>The result of changing the settings of one resource.</summary>
+public sealed record ConfigOutcome(string Name, ErrorCode Error, string? Message);

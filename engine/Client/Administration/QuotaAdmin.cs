@@ -79,3 +79,21 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
         entry.Entity.ConvertAll(static part => new QuotaPart(part.EntityType, part.EntityName)),
         entry.Values.ConvertAll(static value => KeyValuePair.Create(value.Key, value.Value)));
 }
+
+/// <summary>One component of a quota entity (KIP-546).</summary>
+/// <param name="Type">The entity type: user, client-id or ip.</param>
+/// <param name="Name">
+/// The entity name, or null for the default, which applies to entities without quotas of their own.
+/// </param>
+public readonly record struct QuotaPart(string Type, string? Name)
+{
+    /// <summary>Matches any name in a describe request. <see cref="Name"/> is then null.</summary>
+    public bool IsAny { get; init; }
+}
+
+/// <summary>A change to one quota. A null value removes the quota.</summary>
+public readonly record struct QuotaChange(string Name, double? Value);
+
+/// <summary>The quotas of a user, a client id, a pair of both, or an IP address, in response order.</summary>
+public sealed record QuotaDescription(
+    IReadOnlyList<QuotaPart> Entity, IReadOnlyList<KeyValuePair<string, double>> Quotas);

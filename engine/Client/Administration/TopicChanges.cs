@@ -68,3 +68,6 @@ internal sealed class TopicChanges(ClusterClient cluster)
         return failed;
     }
 }
+
+/// <summary>The result of a change to one topic.</summary>
+public sealed record TopicOutcome(string Name, ErrorCode Error, string? Message);

@@ -177,3 +177,24 @@ public sealed class MetadataCache
         return _brokers.ContainsKey(leader.Value);
     }
 }
+
+/// <summary>The metadata of a topic, or the error of looking it up.</summary>
+public readonly record struct TopicLookup(ErrorCode Error, TopicMetadata? Topic)
+{
+    [MemberNotNullWhen(true, nameof(Topic))]
+    public bool IsFound => Error == ErrorCode.None && Topic is not null;
+}
+
+/// <summary>The leader of a partition, or why none is known.</summary>
+public readonly record struct LeaderLookup(ErrorCode Error, PartitionLeader Leader)
+{
+    public bool IsFound => Error == ErrorCode.None;
+
+    internal static LeaderLookup Failed(ErrorCode error) =>
+        new(error, new PartitionLeader(NodeId.None, LeaderEpoch.None, Uuid.Zero));
+}
+
+/// <summary>
+/// The leader of a partition, as cached by this client. The topic id is zero if the broker reports none.
+/// </summary>
+public readonly record struct PartitionLeader(NodeId Node, LeaderEpoch Epoch, Uuid TopicId);

@@ -92,3 +92,14 @@ public sealed class TopicMetadata
         partition.ReplicaNodes,
         partition.IsrNodes);
 }
+
+/// <summary>
+/// The cached metadata of one partition. The leader is <see cref="NodeId.None"/> while there is none.
+/// </summary>
+public sealed record PartitionMetadata(
+    int Index,
+    ErrorCode Error,
+    NodeId Leader,
+    LeaderEpoch Epoch,
+    IReadOnlyList<int> Replicas,
+    IReadOnlyList<int> Isr);

@@ -30,3 +30,9 @@ internal sealed class VersionsQuestion(
     protected override void OnFailed(RequestStatus status, CloseReason reason) =>
         Invariant.Assert(status != RequestStatus.Unsupported);
 }
+
+/// <summary>Receives the response to a <see cref="VersionsQuestion"/>.</summary>
+internal interface IVersionsListener
+{
+    void OnVersions(ApiVersionsResponse response, short askedVersion);
+}

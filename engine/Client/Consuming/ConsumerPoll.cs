@@ -1,6 +1,8 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
+using Testbed.Wire.Records;
 
 namespace Testbed.Client;
 
@@ -31,3 +33,15 @@ public readonly record struct ConsumerPoll(
 
     internal static ConsumerPoll Failed(ErrorCode error) => Nothing with { Error = error };
 }
+
+/// <summary>A record returned by a poll. Its bytes are not pooled, so callers may keep them.</summary>
+public readonly record struct ConsumedRecord(
+    Offset Offset,
+    long TimestampMs,
+    TimestampType TimestampType,
+    ReadOnlyMemory<byte>? Key,
+    ReadOnlyMemory<byte>? Value,
+    IReadOnlyList<ConsumedHeader> Headers);
+
+/// <summary>A header of a consumed record.</summary>
+public readonly record struct ConsumedHeader(string Key, ReadOnlyMemory<byte>? Value);

@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics.CodeAnalysis;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -124,5 +125,20 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         }
         _node = cluster.Metadata.TryAddress(node, out _) ? node : NodeId.None;
         return _node == NodeId.None ? ErrorCode.CoordinatorNotAvailable : ErrorCode.None;
+    }
+}
+
+/// <summary>
+/// The result of a request to the group coordinator. The error says why there is no response. The caller must
+/// check the error codes inside a response.
+/// </summary>
+internal readonly record struct CoordinatorAnswer<TResponse>(
+    ErrorCode Error, TResponse? Response, bool WasSent)
+    where TResponse : class, IResponse<TResponse>
+{
+    public bool TryResponse([NotNullWhen(true)] out TResponse? response)
+    {
+        response = Response;
+        return response is not null;
     }
 }

@@ -233,3 +233,31 @@ internal sealed class GroupOffsets(ClusterClient cluster, CoordinatorLink coordi
         ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.RequestTimedOut
         or ErrorCode.UnknownServerError;
 }
+
+/// <summary>The result of an offset commit.</summary>
+/// <param name="Error">None if all offsets were committed, otherwise the first error.</param>
+/// <param name="MayBeStored">True if some or all offsets may have been committed despite the error.</param>
+public readonly record struct CommitResult(ErrorCode Error, bool MayBeStored)
+{
+    public bool IsOk => Error == ErrorCode.None;
+
+    /// <summary>The partitions that the coordinator rejected; empty if no response arrived.</summary>
+    public IReadOnlyList<KeyValuePair<TopicPartition, ErrorCode>> Refused { get; init; } = [];
+}
+
+/// <summary>
+/// The committed offsets of a group. Partitions without a committed offset are omitted. Empty after an error.
+/// </summary>
+public readonly record struct CommittedOffsets(
+    ErrorCode Error, SortedDictionary<TopicPartition, OffsetAndMetadata> Offsets)
+{
+    public bool IsOk => Error == ErrorCode.None;
+
+    /// <summary>
+    /// The partitions whose topic id the coordinator does not know, because the topic was deleted or
+    /// recreated.
+    /// </summary>
+    internal IReadOnlyList<TopicPartition> Unknown { get; init; } = [];
+
+    internal static CommittedOffsets Failed(ErrorCode error) => new(error, []);
+}

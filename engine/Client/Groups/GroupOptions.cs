@@ -71,3 +71,34 @@ public sealed record GroupOptions
     /// <summary>The timeout of commits that have no explicit timeout, including those on close.</summary>
     public int CommitTimeoutMs { get; init; } = 30_000;
 }
+
+/// <summary>group.protocol: the rebalance protocol of a group.</summary>
+public enum GroupProtocol
+{
+    /// <summary>All members rejoin for a rebalance, and one of them computes the assignment.</summary>
+    Classic,
+
+    /// <summary>
+    /// The coordinator computes the assignment, without a group-wide barrier (KIP-848; Kafka 4.0).
+    /// </summary>
+    Consumer,
+}
+
+/// <summary>auto.offset.reset: selects the start position if there is no valid committed offset.</summary>
+public enum OffsetReset
+{
+    /// <summary>Start after the newest record.</summary>
+    Latest,
+
+    /// <summary>Start at the log start offset.</summary>
+    Earliest,
+
+    /// <summary>
+    /// Start at the first record that is no older than <see cref="GroupOptions.OffsetResetAgeMs"/>, or else
+    /// after the newest record (KIP-1106).
+    /// </summary>
+    ByDuration,
+
+    /// <summary>Do not reset. A poll returns OFFSET_OUT_OF_RANGE, and fetching stops until a seek.</summary>
+    None,
+}

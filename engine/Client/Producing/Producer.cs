@@ -300,3 +300,6 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         }
     }
 }
+
+/// <summary>A deadline of a batch: the end of its linger time, or its delivery timeout.</summary>
+internal readonly record struct ProducerAlarm(ProducerBatch Batch, bool IsLinger);

@@ -46,3 +46,26 @@ public sealed record ProducerOptions
 
     public KeylessPartitions Keyless { get; init; }
 }
+
+/// <summary>acks: selects when the broker responds to a Produce request. The numbers are Kafka's.</summary>
+public enum Acks : short
+{
+    /// <summary>All in-sync replicas have the records.</summary>
+    All = -1,
+
+    /// <summary>The broker sends no response, so the outcome and the offsets are unknown.</summary>
+    None = 0,
+
+    /// <summary>The leader has the records.</summary>
+    Leader = 1,
+}
+
+/// <summary>The partitioning strategy for records without a key.</summary>
+public enum KeylessPartitions
+{
+    /// <summary>Fills a batch for one partition, then switches to a random partition (KIP-794).</summary>
+    Sticky,
+
+    /// <summary>Sends each record to the next partition in turn.</summary>
+    RoundRobin,
+}

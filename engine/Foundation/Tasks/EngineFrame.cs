@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 
 namespace Testbed.Foundation;
@@ -67,4 +68,36 @@ public abstract class EngineFrame : IWork
         Invariant.Assert(IsDone);
         _error?.Throw();
     }
+}
+
+/// <summary>A suspended method that returns a value.</summary>
+public abstract class EngineFrame<TResult> : EngineFrame
+{
+    internal TResult Result { get; private set; } = default!;
+
+    internal void Finish(TResult result)
+    {
+        Result = result;
+        Finish();
+    }
+}
+
+/// <summary>
+/// The frame of a method without a result: its state machine, moved to the heap at the first suspension.
+/// </summary>
+internal sealed class MachineFrame<TStateMachine> : EngineFrame
+    where TStateMachine : IAsyncStateMachine
+{
+    public TStateMachine Machine = default!;
+
+    public override void Run(long token) => Machine.MoveNext();
+}
+
+/// <summary>The frame of a method with a result.</summary>
+internal sealed class MachineFrame<TStateMachine, TResult> : EngineFrame<TResult>
+    where TStateMachine : IAsyncStateMachine
+{
+    public TStateMachine Machine = default!;
+
+    public override void Run(long token) => Machine.MoveNext();
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
 namespace Testbed.Foundation;
@@ -13,4 +14,16 @@ public interface IEngineAwaiter : ICriticalNotifyCompletion
     /// awaited operation completes.
     /// </summary>
     void Park(EngineFrame frame);
+}
+
+/// <summary>A helper for the implementations of <see cref="IEngineAwaiter"/>.</summary>
+internal static class EngineAwaiting
+{
+    /// <summary>
+    /// Rejects a delegate continuation, as used by `async Task` methods, because it would run outside the
+    /// shard's queue.
+    /// </summary>
+    [DoesNotReturn]
+    public static void Refuse() =>
+        throw new InvariantException("an engine operation is awaited only in an EngineTask method");
 }

@@ -46,3 +46,10 @@ public sealed class DeadlineQueue<T>(IShard shard, IDeadlineSink<T> sink) : IWor
         _timer = shard.SetTimer(_armedFor, this, 0);
     }
 }
+
+/// <summary>Receives the expired items of a <see cref="DeadlineQueue{T}"/>.</summary>
+public interface IDeadlineSink<in T>
+{
+    /// <summary>Called by the queue, in deadline order, after it has removed an expired item.</summary>
+    void OnDeadline(T row);
+}

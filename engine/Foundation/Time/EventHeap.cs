@@ -245,3 +245,14 @@ public sealed class EventHeap<T>
         public int Version;     // never 0; changes when the slot is freed
     }
 }
+
+/// <summary>
+/// Identifies an item in an <see cref="EventHeap{T}"/>. After the item is removed, the handle matches
+/// nothing.
+/// </summary>
+public readonly record struct HeapHandle(int Slot, int Version)
+{
+    public static HeapHandle None => default;
+
+    public bool IsNone => Version == 0;
+}

@@ -18,3 +18,26 @@ public interface ITrace
     /// </summary>
     void Mark(string name);
 }
+
+/// <summary>
+/// An event that the engine reports, such as an election or a truncation. Implement it as a small readonly
+/// struct with a name in the past tense.
+/// </summary>
+public interface ITraceEvent
+{
+    /// <summary>The name shown in traces, in kebab-case, for example high-watermark-moved.</summary>
+    string Name { get; }
+
+    /// <summary>
+    /// Called by listeners to read the event. Must add all fields, always in the same order.
+    /// </summary>
+    void Describe(ITraceFields fields);
+}
+
+/// <summary>Receives the fields of a trace event in order to hash, print or count them.</summary>
+public interface ITraceFields
+{
+    void Add(string name, long value);
+
+    void Add(string name, string value);
+}

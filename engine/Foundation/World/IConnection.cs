@@ -1,3 +1,5 @@
+using System;
+
 namespace Testbed.Foundation;
 
 /// <summary>The local end of an open connection, real or simulated.</summary>
@@ -36,4 +38,26 @@ public interface IConnection
     /// this reason, never within this call.
     /// </summary>
     void Close(CloseReason reason);
+}
+
+/// <summary>
+/// Receives the events of one connection from the network. <see cref="OnClosed"/> is the last call.
+/// </summary>
+public interface IConnectionSink
+{
+    /// <summary>
+    /// Returns a non-empty buffer for incoming bytes. Called just before each read, so that the sink can
+    /// assemble frames without copying.
+    /// </summary>
+    Memory<byte> ReceiveBuffer();
+
+    /// <summary>
+    /// Called after <paramref name="count"/> bytes (at least 1) were read into the last receive buffer.
+    /// </summary>
+    void OnReceived(int count);
+
+    /// <summary>Called when the send queue has become empty.</summary>
+    void OnDrained();
+
+    void OnClosed(CloseReason reason);
 }

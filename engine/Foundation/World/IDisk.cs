@@ -115,3 +115,39 @@ public interface IDisk
     /// </summary>
     EngineOp<DiskSpace> Space();
 }
+
+/// <summary>How a file is opened.</summary>
+public enum OpenMode
+{
+    /// <summary>The file must exist.</summary>
+    Existing,
+
+    /// <summary>Creates an empty file if none exists.</summary>
+    OpenOrCreate,
+
+    /// <summary>Creates an empty file, discarding any existing contents.</summary>
+    CreateEmpty,
+}
+
+/// <summary>The result of opening a file. <paramref name="File"/> is null unless the status is Ok.</summary>
+public readonly record struct OpenedFile(IoStatus Status, IFile? File);
+
+/// <summary>
+/// The entries of a directory, as parallel lists. Names are in ordinal order, and directory names end with
+/// '/'. Sizes are in bytes, and modification times in Unix milliseconds by the machine's clock. Both are 0
+/// for a directory.
+/// </summary>
+public readonly record struct Listing(
+    IoStatus Status,
+    IReadOnlyList<string> Names,
+    IReadOnlyList<long> Sizes,
+    IReadOnlyList<long> ModifiedMs);
+
+/// <summary>The capacity of the file system that contains a log directory.</summary>
+/// <param name="TotalBytes">The total size.</param>
+/// <param name="UsableBytes">The space still available for writing.</param>
+public readonly record struct DiskSpace(long TotalBytes, long UsableBytes)
+{
+    /// <summary>The value used when the sizes cannot be determined.</summary>
+    public static DiskSpace Unknown { get; } = new(-1, -1);
+}

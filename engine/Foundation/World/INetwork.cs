@@ -17,3 +17,31 @@ public interface INetwork
     /// </summary>
     void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline);
 }
+
+/// <summary>Receives new incoming and outgoing connections from the network.</summary>
+public interface IConnectionHost
+{
+    /// <summary>
+    /// Called when a connection is established. Returns the sink for its events. The token is the one passed
+    /// to <see cref="INetwork.Connect"/>, or 0 for an accepted connection.
+    /// </summary>
+    IConnectionSink OnOpened(IConnection connection, long token);
+
+    /// <summary>Called when the connect attempt with this token has failed.</summary>
+    void OnConnectFailed(long token, CloseReason reason);
+}
+
+/// <summary>
+/// The result of <see cref="INetwork.Listen"/>. <paramref name="Port"/> is the bound port, which matters if
+/// port 0 was requested. It is 0 after a failure.
+/// </summary>
+public readonly record struct ListenResult(ListenStatus Status, int Port);
+
+/// <summary>The status of an attempt to listen.</summary>
+public enum ListenStatus
+{
+    Listening,
+    AddressInUse,
+    AddressUnavailable,
+    PermissionDenied,
+}

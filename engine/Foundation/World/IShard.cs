@@ -51,3 +51,6 @@ public interface IShard
     /// <summary>Cancels a timer. Returns false if it has already fired or been cancelled.</summary>
     bool Cancel(TimerId timer);
 }
+
+/// <summary>Identifies a timer of a shard. The default value means no timer.</summary>
+public readonly record struct TimerId(int Slot, int Version);

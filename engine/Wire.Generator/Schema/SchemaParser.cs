@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 
 namespace Testbed.Wire.Generator.Schema;
@@ -104,4 +105,11 @@ internal sealed class SchemaParser
         declared.IsComplete = true;
         return declared;
     }
+}
+
+/// <summary>An error in a schema file. It is reported as a compile error at its line.</summary>
+internal sealed class SchemaException(int line, string text) : Exception(text)
+{
+    /// <summary>The zero-based line number in the schema file.</summary>
+    public int Line { get; } = line;
 }

@@ -1,6 +1,0 @@
-using Testbed.Wire;
-
-namespace Testbed.Client;
-
-/// <summary>The result of a change to one group.</summary>
-public sealed record GroupOutcome(string Id, ErrorCode Error, string? Message);
