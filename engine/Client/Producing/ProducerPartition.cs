@@ -59,7 +59,7 @@ internal sealed class ProducerPartition
     /// True if another batch may follow the oldest one in flight. A batch that expired in flight must get its
     /// response first, because it may leave a sequence gap.
     /// </summary>
-    private bool HasRoomBehind(ProducerBatch oldest) => !oldest.IsTold && _sequence.HasRoomBehind(oldest);
+    private bool HasRoomAfter(ProducerBatch oldest) => !oldest.IsTold && _sequence.HasRoomBehind(oldest);
 
     private bool HasSendable => _sent.IsRetrying || _fresh.Count > 0 || IsOpenReady;
 
@@ -108,7 +108,7 @@ internal sealed class ProducerPartition
             return InFlightCount == 0;
         }
         var inFlightMax = _sequence.IsRemembered(now) ? _options.InFlightMax : 1;
-        return InFlightCount < inFlightMax && (_sent.Count == 0 || HasRoomBehind(_sent.Oldest));
+        return InFlightCount < inFlightMax && (_sent.Count == 0 || HasRoomAfter(_sent.Oldest));
     }
 
     /// <summary>
