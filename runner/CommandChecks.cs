@@ -7,23 +7,23 @@ using System.Linq;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Runs the checks of a command, which compare flags with each other, after each flag has passed its own. The
-/// library runs them first, and throws when one of them reads a flag without its value or with a wrong one.
+/// Runs a command's validators, which compare flags with each other, after each flag has been validated.
+/// System.CommandLine would run them first, and throws if they read a missing or invalid value.
 /// </summary>
 internal sealed class CommandChecks
 {
     private readonly Dictionary<Command, List<Action<CommandResult>>> _checks = [];
 
-    /// <summary>Takes the checks from a command and all below it.</summary>
+    /// <summary>Takes over the validators of the root command and all its subcommands.</summary>
     public CommandChecks(Command root) => TakeFrom(root);
 
-    /// <summary>All that is wrong with the command line, in words.</summary>
+    /// <summary>Returns the error messages for the command line; empty if it is valid.</summary>
     public IReadOnlyList<string> Mistakes(ParseResult parsed)
     {
         var command = parsed.CommandResult;
         if (parsed.Errors.Count > 0 || parsed.Action != command.Command.Action)
         {
-            return [.. parsed.Errors.Select(static error => error.Message)];    // none for --help
+            return [.. parsed.Errors.Select(static error => error.Message)];    // empty for --help
         }
         foreach (var check in _checks[command.Command])
         {

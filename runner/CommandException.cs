@@ -3,16 +3,16 @@ using System;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A command cannot do what it was asked to do. The message is for its user: what went wrong, and what helps.
-/// Ends the program with <see cref="ExitCode.Failed"/>, or with <paramref name="exitCode"/>.
+/// An expected failure of a command. The message tells the user what went wrong and what to do. The program
+/// exits with <paramref name="exitCode"/>, by default <see cref="ExitCode.Failed"/>.
 /// </summary>
 public sealed class CommandException(string message, int exitCode = ExitCode.Failed) : Exception(message)
 {
     public int ExitCode => exitCode;
 
     /// <summary>
-    /// For commands that end with <see cref="ExitCode.Failed"/> when they have found something: nothing was
-    /// looked at.
+    /// Creates a failure with the usage exit code, for a command that could not run. Simulation commands use
+    /// it, because for them <see cref="ExitCode.Failed"/> means that a check has failed.
     /// </summary>
     public static CommandException NothingRun(string message) => new(message, Runner.ExitCode.Usage);
 }

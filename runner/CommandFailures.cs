@@ -6,8 +6,8 @@ using System.Threading.Tasks;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Turns whatever ends a command early into one line on standard error and an exit code. Only a bug has its
-/// exception named.
+/// Turns an exception from a command into one line on standard error and an exit code. The line names the
+/// exception type only for unexpected exceptions, which are bugs.
 /// </summary>
 internal sealed class CommandFailures(string command, TextWriter error)
 {
@@ -41,7 +41,7 @@ internal sealed class CommandFailures(string command, TextWriter error)
         }
     }
 
-    /// <summary>Types and messages, from the exception inwards, on one line.</summary>
+    /// <summary>Formats the exception and its inner exceptions on one line.</summary>
     private static string Words(Exception failure)
     {
         var words = new StringBuilder();
@@ -62,7 +62,7 @@ internal sealed class CommandFailures(string command, TextWriter error)
         }
         catch (IOException)
         {
-            // Nobody can be told; the exit code is left.
+            // Standard error cannot be written. The exit code still reports the failure.
         }
         return exitCode;
     }

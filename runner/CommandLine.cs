@@ -10,7 +10,7 @@ using Testbed.Runner.Commands;
 
 namespace Testbed.Runner;
 
-/// <summary>All commands, and what is the same for each: help, the version, errors and exit codes.</summary>
+/// <summary>Registers all commands and handles help, the version, errors and exit codes for them.</summary>
 public static class CommandLine
 {
     private const string Description = """
@@ -36,21 +36,22 @@ public static class CommandLine
         """;
 
     /// <summary>
-    /// An argument that begins with @ is an argument: the library would read the file of that name instead.
+    /// Turns off response files. Otherwise System.CommandLine would treat an argument that starts with @ as a
+    /// file to read.
     /// </summary>
     private static ParserConfiguration Parsing { get; } = new() { ResponseFileTokenReplacer = null };
 
-    /// <summary>Runs the command that the arguments name, and tells the exit code.</summary>
+    /// <summary>Runs the command that the arguments name and returns its exit code.</summary>
     /// <param name="args">The command line without the program's name.</param>
-    /// <param name="output">What the command reads and where it prints.</param>
+    /// <param name="output">The command's input, output and error streams.</param>
     /// <param name="stop">
-    /// Asks the command to end, as Ctrl-C does. Where the process is the command's own, signals do.
+    /// Asks the command to stop, like Ctrl-C. A command that owns the process uses signals instead.
     /// </param>
     public static Task<int> Run(
         IReadOnlyList<string> args, Output output, CancellationToken stop = default) =>
         new CommandFailures("testbed", output.Error).Catch(() => RunCommand(args, output, stop));
 
-    /// <summary>Parses the arguments and lists their mistakes in words.</summary>
+    /// <summary>Parses the arguments. Returns the result and any usage error messages.</summary>
     public static (ParseResult Parsed, IReadOnlyList<string> Mistakes) Parse(
         IReadOnlyList<string> args, Output output)
     {
@@ -76,7 +77,8 @@ public static class CommandLine
     }
 
     /// <summary>
-    /// A command that waits hears of signals; one that only computes has nothing to finish and ends by them.
+    /// Invokes the command. Asynchronous commands receive signals as a cancellation. Synchronous commands
+    /// need no cleanup, so a signal simply terminates them.
     /// </summary>
     private static async Task<int> Invoke(ParseResult parsed, Output output, CancellationToken stop)
     {
@@ -85,7 +87,8 @@ public static class CommandLine
         var configuration = new InvocationConfiguration
         {
             EnableDefaultExceptionHandler = false,
-            ProcessTerminationTimeout = null,    // the library's own handling of signals would cut us off
+            // System.CommandLine's signal handler would abort a slow shutdown.
+            ProcessTerminationTimeout = null,
             Output = output.Text,
             Error = output.Error,
         };
@@ -98,7 +101,7 @@ public static class CommandLine
         return Task.FromResult(ExitCode.Ok);
     }
 
-    /// <summary>One line per command: the only place that names them all.</summary>
+    /// <summary>Builds the command tree. This is the only list of all top-level commands.</summary>
     private static RootCommand Root(Output output)
     {
         var root = new RootCommand(Description)
@@ -121,8 +124,8 @@ public static class CommandLine
     }
 
     /// <summary>
-    /// A word where a command is expected; null when there is none. With --help the library would print the
-    /// help of all commands and end with 0.
+    /// Returns the unknown word given in place of a command, or null. Without this check, an unknown command
+    /// with --help would print the general help and exit with 0.
     /// </summary>
     private static string? UnknownCommand(ParseResult parsed) =>
         parsed.CommandResult.Command.Subcommands.Count > 0
@@ -140,7 +143,7 @@ public static class CommandLine
         return ExitCode.Usage;
     }
 
-    /// <summary>The command as it was typed, without flags.</summary>
+    /// <summary>Returns the command and subcommand names, such as "sim run".</summary>
     private static string Path(ParseResult parsed)
     {
         var names = new List<string>();

@@ -4,8 +4,8 @@ using System.Text;
 namespace Testbed.Runner;
 
 /// <summary>
-/// The process's standard error. Text that cannot be written, because its terminal is closed or its disk is
-/// full, is lost: no command may fail or stop serving because of that.
+/// Wraps standard error and ignores write failures, such as a closed terminal or a full disk. Such a failure
+/// must not fail a command or stop a broker.
 /// </summary>
 internal sealed class ErrorText(TextWriter inner) : TextWriter
 {
@@ -24,7 +24,7 @@ internal sealed class ErrorText(TextWriter inner) : TextWriter
         }
         catch (IOException)
         {
-            // There is no other place to tell.
+            // The failure cannot be reported anywhere else.
         }
     }
 
@@ -36,7 +36,7 @@ internal sealed class ErrorText(TextWriter inner) : TextWriter
         }
         catch (IOException)
         {
-            // As above.
+            // The failure cannot be reported anywhere else.
         }
     }
 }

@@ -1,19 +1,19 @@
 namespace Testbed.Runner;
 
-/// <summary>What the program ends with, for shells and scripts.</summary>
+/// <summary>The exit codes of the program.</summary>
 public static class ExitCode
 {
     public const int Ok = 0;
 
-    /// <summary>It was asked for properly and did not work.</summary>
+    /// <summary>The command line was valid, but the command failed.</summary>
     public const int Failed = 1;
 
     /// <summary>
-    /// It was asked for wrongly: a flag is unknown, missing or does not fit, or settings are no good. Of a
-    /// simulation also that it could not be run, so that a broken promise is the only thing that gives 1.
+    /// A flag is unknown, missing or invalid, or the settings are invalid. A simulation that cannot be run
+    /// also uses this code, so that code 1 means a broken promise (a failed check).
     /// </summary>
     public const int Usage = 2;
 
-    /// <summary>Ctrl-C came before the end (128 + SIGINT, as shells have it).</summary>
+    /// <summary>Ctrl-C interrupted the command (128 + SIGINT, the shell convention).</summary>
     public const int Interrupted = 130;
 }

@@ -4,15 +4,15 @@ using System.CommandLine.Parsing;
 
 namespace Testbed.Runner;
 
-/// <summary>Which flags go together: the same rules, in the same words, for all commands.</summary>
+/// <summary>Validates combinations of flags, with the same error messages for all commands.</summary>
 internal static class FlagRules
 {
-    /// <summary>True when the flag was typed, and not to say no.</summary>
+    /// <summary>Returns true if the user gave the flag. A boolean flag set to false does not count.</summary>
     public static bool IsGiven(CommandResult result, Option flag) =>
         result.GetResult(flag) is not (null or OptionResult { Implicit: true })
         && (flag is not Option<bool> isOn || result.GetValue(isOn));
 
-    /// <summary>Each of the verbs needs the flag.</summary>
+    /// <summary>Adds an error for each action flag (verb) that is given without the needed flag.</summary>
     public static void Require(CommandResult result, Option needed, params Option<bool>[] verbs)
     {
         foreach (var verb in verbs)
@@ -24,7 +24,7 @@ internal static class FlagRules
         }
     }
 
-    /// <summary>The flag makes no sense without one of the others.</summary>
+    /// <summary>Adds an error if the flag is given without any of the other flags.</summary>
     public static void Allow(CommandResult result, Option flag, params Option[] others)
     {
         if (!IsGiven(result, flag))
@@ -43,7 +43,7 @@ internal static class FlagRules
         result.AddError($"{flag.Name} goes with {string.Join(" or ", names)} only.");
     }
 
-    /// <summary>The flags contradict each other.</summary>
+    /// <summary>Adds an error if both flags are given.</summary>
     public static void Exclude(CommandResult result, Option one, Option other)
     {
         if (IsGiven(result, one) && IsGiven(result, other))
@@ -52,7 +52,7 @@ internal static class FlagRules
         }
     }
 
-    /// <summary>True when exactly one of the flags was typed; otherwise the result has an error.</summary>
+    /// <summary>Returns true if exactly one of the flags is given; otherwise adds an error.</summary>
     public static bool RequireOne(CommandResult result, params Option[] flags)
     {
         var names = new List<string>();

@@ -6,18 +6,18 @@ using System.Threading;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Ctrl-C, SIGTERM and SIGHUP as a token, for commands that have something to finish. The first signal asks
-/// the command to end and gives it all the time that takes. Another one ends the process at once, unless it
-/// is the same one again: `timeout` sends it to the process, and then to its group.
+/// Turns Ctrl-C, SIGTERM and SIGHUP into a cancellation token. The first signal asks the command to stop,
+/// with no time limit. A later SIGINT or SIGTERM terminates the process. Signals within 500 ms of the first
+/// are ignored, because `timeout` signals the process and then its process group.
 /// </summary>
 internal sealed class Interruption : IDisposable
 {
     private static readonly TimeSpan EchoMax = TimeSpan.FromMilliseconds(500);
 
-    // Never disposed: a signal may come while everything else ends.
+    // Never disposed, because a signal may arrive during shutdown.
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration[] _registrations;
-    private long _firstAt;    // 0 before; handlers of two signals may run at once
+    private long _firstAt;    // time of the first signal, or 0; handlers may run concurrently
 
     public Interruption()
     {
@@ -25,29 +25,30 @@ internal sealed class Interruption : IDisposable
         [
             PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal),
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal),
-            PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal),    // `nohup` keeps it from coming
+            PosixSignalRegistration.Create(PosixSignal.SIGHUP, OnSignal),    // not delivered under `nohup`
         ];
     }
 
     public CancellationToken Token => _source.Token;
 
     /// <summary>
-    /// For a process whose parent ends it: a Ctrl-C at the terminal reaches both, and only the parent
-    /// decides.
+    /// Ignores Ctrl-C in a child process. The terminal sends it to both parent and child, but the parent
+    /// decides when the child stops.
     /// </summary>
     public static IDisposable Ignored() =>
         PosixSignalRegistration.Create(PosixSignal.SIGINT, static signal => signal.Cancel = true);
 
     /// <summary>
-    /// The registrations stay until the process ends. Without them, a signal that comes again would end the
-    /// process before the command has told its exit code.
+    /// Keeps the handlers registered. Otherwise a repeated signal would terminate the process before the
+    /// command returns its exit code.
     /// </summary>
     public void Dispose() => GC.KeepAlive(_registrations);
 
     private void OnSignal(PosixSignalContext signal)
     {
         var firstAt = Interlocked.CompareExchange(ref _firstAt, Stopwatch.GetTimestamp(), 0);
-        // The signal's own effect would be that the process ends. The kernel and the shell both send SIGHUP.
+        // Cancel suppresses the default action, which terminates the process. SIGHUP is always suppressed,
+        // because both the kernel and the shell send it.
         signal.Cancel = firstAt == 0
             || signal.Signal == PosixSignal.SIGHUP
             || Stopwatch.GetElapsedTime(firstAt) < EchoMax;

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Durations as java.time.Duration reads them, a part of ISO 8601: P1DT2H3M4S. It has no years, months and
-/// weeks, because these are not equally long everywhere; P1M is no duration.
+/// Parses the subset of ISO 8601 durations that java.time.Duration accepts, such as P1DT2H3M4S. Years, months
+/// and weeks are not supported because their lengths vary, so P1M is invalid.
 /// </summary>
 public static class IsoDuration
 {
@@ -18,13 +18,13 @@ public static class IsoDuration
         RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase
             | RegexOptions.CultureInvariant);
 
-    /// <summary>Milliseconds; null when it is none.</summary>
+    /// <summary>Returns the duration in milliseconds, or null if the text is invalid.</summary>
     public static long? ReadMs(string? text)
     {
         var parts = Form.Match(text ?? "");
         if (!parts.Success || parts.Groups["time"].Length == 1 || text![^1] is 'P' or 'p')
         {
-            return null;    // a P or T with nothing after it, or no duration at all
+            return null;    // no match, or a P or T with nothing after it
         }
         try
         {

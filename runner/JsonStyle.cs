@@ -3,10 +3,12 @@ using System.Text.Json;
 
 namespace Testbed.Runner;
 
-/// <summary>How the program writes and reads JSON.</summary>
+/// <summary>The program's options for writing and reading JSON.</summary>
 internal static class JsonStyle
 {
-    /// <summary>Letters stay letters: this is no web page.</summary>
+    /// <summary>
+    /// Leaves non-ASCII and HTML characters unescaped, as the output is not embedded in HTML.
+    /// </summary>
     public static readonly JsonWriterOptions Writing =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 

@@ -5,10 +5,10 @@ using System.Numerics;
 
 namespace Testbed.Runner;
 
-/// <summary>How a flag reads a whole number and refuses what is none, or is out of range.</summary>
+/// <summary>Parses integer flags and rejects values that are invalid or out of range.</summary>
 internal static class NumberFlag
 {
-    /// <summary>For the flag's CustomParser: a number of these bounds, both included.</summary>
+    /// <summary>Returns a CustomParser that accepts integers within the inclusive bounds.</summary>
     public static Func<ArgumentResult, T?> Between<T>(T smallest, T largest)
         where T : struct, INumber<T> =>
         result => Read(result, smallest, largest);

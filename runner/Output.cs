@@ -6,8 +6,8 @@ using System.Text.Json;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Where a command reads and writes: bytes in, bytes out, and text for people. Data go to <see cref="Out"/>,
-/// which is buffered; everything else goes to <see cref="Error"/>.
+/// The standard input, output and error streams of a command. Data goes to <see cref="Out"/>, which is
+/// buffered. All other text goes to <see cref="Error"/>.
 /// </summary>
 public sealed class Output : IDisposable
 {
@@ -30,19 +30,19 @@ public sealed class Output : IDisposable
 
     public Stream Out { get; }
 
-    /// <summary>May be written from any thread.</summary>
+    /// <summary>Standard error. Any thread may write to it.</summary>
     public TextWriter Error { get; }
 
     /// <summary>
-    /// True when the process runs one command and nothing else: then its signals and its thread pool are the
-    /// command's. False in tests.
+    /// True if the process runs only this command, so that all signals and thread pool activity belong to the
+    /// command. False in tests.
     /// </summary>
     public bool OwnsProcess { get; private init; }
 
-    /// <summary>Somebody sees what is written to <see cref="Error"/> as it comes.</summary>
+    /// <summary>Whether <see cref="Error"/> is a terminal rather than a file or pipe.</summary>
     public bool IsErrorTerminal { get; private init; }
 
-    /// <summary><see cref="Out"/> for text, without a buffer of its own.</summary>
+    /// <summary>An unbuffered text writer on top of <see cref="Out"/>.</summary>
     public TextWriter Text { get; }
 
     /// <summary>The streams that the process was started with.</summary>
@@ -54,8 +54,8 @@ public sealed class Output : IDisposable
         };
 
     /// <summary>
-    /// For a command that runs long: makes <see cref="Error"/> ready. The console opens files when it is
-    /// written to for the first time, and the process may have no descriptor for them by then.
+    /// Initializes the console for a long-running command. The console opens files on the first write to
+    /// <see cref="Error"/>, and by then the process may have run out of file descriptors.
     /// </summary>
     public void OpenError()
     {
@@ -72,8 +72,8 @@ public sealed class Output : IDisposable
     }
 
     /// <summary>
-    /// For a command that serves until it is stopped: prints lines at once. The command goes on when standard
-    /// output is closed or full.
+    /// Prints lines immediately, for a server command. Does not throw if standard output is closed or full,
+    /// so the server keeps running.
     /// </summary>
     public void Announce(string lines)
     {
@@ -85,7 +85,7 @@ public sealed class Output : IDisposable
         }
         catch (OutputClosedException)
         {
-            // `testbed start | head -1` has what it wants.
+            // The reader has closed the pipe, as in `testbed start | head -1`. That is not an error.
         }
         catch (IOException failure)
         {
@@ -93,7 +93,7 @@ public sealed class Output : IDisposable
         }
     }
 
-    /// <summary>One JSON document, for <see cref="Announce"/>.</summary>
+    /// <summary>Returns a JSON document as a string, for <see cref="Announce"/>.</summary>
     public static string Json(Action<Utf8JsonWriter> write)
     {
         using var text = new MemoryStream();
@@ -104,7 +104,7 @@ public sealed class Output : IDisposable
         return Encoding.UTF8.GetString(text.ToArray());
     }
 
-    /// <summary>One JSON document on a line of its own.</summary>
+    /// <summary>Prints a JSON document as one line.</summary>
     public void WriteJson(Action<Utf8JsonWriter> write)
     {
         using (var writer = new Utf8JsonWriter(Out, JsonStyle.Writing))
@@ -125,7 +125,7 @@ public sealed class Output : IDisposable
         }
         catch (IOException)
         {
-            // Who flushed before has heard of it; what is left cannot be written.
+            // An earlier flush has already thrown this error. The remaining bytes cannot be written.
         }
     }
 }

@@ -2,5 +2,5 @@ using System.IO;
 
 namespace Testbed.Runner;
 
-/// <summary>Whoever read our output has seen enough. No failure: the command ends.</summary>
+/// <summary>The reader of standard output has closed the pipe. The command ends with exit code 0.</summary>
 public sealed class OutputClosedException() : IOException("nobody reads the output any more");

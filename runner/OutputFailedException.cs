@@ -2,6 +2,8 @@ using System.IO;
 
 namespace Testbed.Runner;
 
-/// <summary>Standard output cannot be written: a full disk, for one. The reason is the system's.</summary>
+/// <summary>
+/// Standard output cannot be written, for example on a full disk. The reason is the OS error message.
+/// </summary>
 public sealed class OutputFailedException(string reason)
     : IOException($"standard output cannot be written: {reason}");

@@ -4,9 +4,9 @@ using System.IO;
 
 namespace Testbed.Runner;
 
-/// <summary>This program, to be started once more.</summary>
-/// <param name="File">What is started.</param>
-/// <param name="Arguments">What comes before the program's own arguments.</param>
+/// <summary>The command line that starts another instance of this program.</summary>
+/// <param name="File">The executable: this program or `dotnet`.</param>
+/// <param name="Arguments">The arguments that precede the program's own, such as the path of its DLL.</param>
 public sealed record OwnProgram(string File, IReadOnlyList<string> Arguments)
 {
     public static OwnProgram Find()

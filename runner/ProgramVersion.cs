@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Testbed.Runner;
 
-/// <summary>Which build of the program this is.</summary>
+/// <summary>Identifies this build of the program.</summary>
 internal static class ProgramVersion
 {
     /// <summary>The version and the commit it was built from, as in 1.0.0+605ab17e.</summary>

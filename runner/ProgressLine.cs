@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace Testbed.Runner;
 
 /// <summary>
-/// How far a long command has got, on standard error: on a terminal one line that is written anew, elsewhere
-/// a line now and then.
+/// Shows the progress of a long command on standard error. On a terminal it overwrites one line; otherwise it
+/// prints a line every ten seconds.
 /// </summary>
 internal sealed class ProgressLine(Output output)
 {
@@ -16,7 +16,7 @@ internal sealed class ProgressLine(Output output)
     private readonly Stopwatch _sinceLast = Stopwatch.StartNew();
     private bool _isShown;
 
-    /// <summary>Shows the text if the last one has been there for long enough.</summary>
+    /// <summary>Shows the text, unless the previous update was too recent.</summary>
     public void Show(Func<string> text)
     {
         if (_sinceLast.Elapsed < (output.IsErrorTerminal ? OnTerminal : Elsewhere))
@@ -35,7 +35,7 @@ internal sealed class ProgressLine(Output output)
         }
     }
 
-    /// <summary>Makes room for other lines.</summary>
+    /// <summary>Erases the progress line, so that other output can be printed.</summary>
     public void Clear()
     {
         if (_isShown)

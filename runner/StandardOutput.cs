@@ -6,8 +6,8 @@ using System.Threading;
 namespace Testbed.Runner;
 
 /// <summary>
-/// The process's standard output, which unlike that of <see cref="Console"/> tells when nobody reads any
-/// more: a command that writes without end ends then (`testbed consume ... | head`).
+/// A standard output stream that reports a closed pipe, which the <see cref="Console"/> stream does not. This
+/// lets `testbed consume ... | head` exit.
 /// </summary>
 internal sealed class StandardOutput : Stream
 {
@@ -32,7 +32,9 @@ internal sealed class StandardOutput : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>Only systems with POSIX's write(2) need this; others have no such pipes.</summary>
+    /// <summary>
+    /// Opens standard output. Windows has no POSIX write(2), so it uses the console stream.
+    /// </summary>
     public static Stream Open() =>
         OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
 

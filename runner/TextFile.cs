@@ -5,25 +5,26 @@ using System.Text;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Reads text as people save it: UTF-8 with or without a byte-order mark, UTF-16 as Windows writes it, and
-/// UTF-32 with a byte-order mark.
+/// Reads text files in UTF-8 or UTF-16 with or without a byte-order mark, or in UTF-32 with a mark.
 /// </summary>
 public static class TextFile
 {
-    /// <summary>Says how to convert a text in another encoding.</summary>
+    /// <summary>The advice in error messages about an unsupported encoding.</summary>
     public const string Advice =
         "save it as UTF-8, or convert it: `iconv -f WINDOWS-1252 -t UTF-8` if it comes from Windows";
 
     private static readonly UTF8Encoding Strict = new(
         encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <exception cref="IOException">The file cannot be read, or has another encoding.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    /// <exception cref="IOException">The file cannot be read or has an unsupported encoding.</exception>
+    /// <exception cref="UnauthorizedAccessException">The user has no permission to read the file.</exception>
     public static string Read(string path) =>
         Decode(File.ReadAllBytes(path)) ?? throw new IOException(
             $"the file is neither UTF-8 nor UTF-16; {Advice}.");
 
-    /// <summary>The text without its byte-order mark; null when it has another encoding.</summary>
+    /// <summary>
+    /// Decodes text and removes the byte-order mark. Returns null for an unsupported encoding.
+    /// </summary>
     public static string? Decode(ReadOnlySpan<byte> bytes)
     {
         var encoding = Wide(bytes) ?? Strict;
@@ -39,8 +40,8 @@ public static class TextFile
     }
 
     /// <summary>
-    /// UTF-32 by its byte-order mark. UTF-16 by its own, or by the zero beside the first letter, which is
-    /// ASCII in all that is read here. Null for anything else.
+    /// Detects UTF-32 and UTF-16 by the byte-order mark; null for other encodings. A zero byte in the first
+    /// character also indicates UTF-16, because all supported formats start with an ASCII character.
     /// </summary>
     public static Encoding? Wide(ReadOnlySpan<byte> start) => start switch
     {

@@ -4,7 +4,7 @@ using System.Linq;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Rows as aligned columns, the last of which is as long as it likes. Numbers stand to the right.
+/// Formats rows as aligned columns without trailing spaces. Numeric columns are aligned right.
 /// </summary>
 internal sealed class TextTable(params string[] headings)
 {
@@ -12,7 +12,7 @@ internal sealed class TextTable(params string[] headings)
 
     public void Add(params string[] cells) => _rows.Add(cells);
 
-    /// <summary>Nothing when there are no rows.</summary>
+    /// <summary>Returns the heading and the rows, or no lines at all if there are no rows.</summary>
     public IEnumerable<string> Lines(string indent = "")
     {
         if (_rows.Count == 1)

@@ -8,9 +8,9 @@ namespace Testbed.Runner;
 internal sealed class BrokersPrinter(Output output, ClusterDescription cluster, PartitionCounts partitions)
 {
     /// <summary>
-    /// The cluster's id, its controller, which need not be a broker, and a row per broker.
+    /// Prints the cluster id, the active controller (which need not be a broker) and one row per broker.
     /// </summary>
-    /// <param name="hasStates">Fenced brokers are among them, and have to be told from the others.</param>
+    /// <param name="hasStates">Adds a state column, for a list that includes fenced brokers.</param>
     public void PrintTable(bool hasStates)
     {
         var numbers = CultureInfo.InvariantCulture;

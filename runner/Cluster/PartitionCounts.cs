@@ -25,7 +25,7 @@ internal sealed class PartitionCounts
 
     public int Led(NodeId broker) => _led.GetValueOrDefault(broker.Value);
 
-    /// <summary>In sync or not.</summary>
+    /// <summary>The number of the broker's follower replicas, including those outside the ISR.</summary>
     public int Followed(NodeId broker) => _followed.GetValueOrDefault(broker.Value);
 
     private void Add(PartitionDescription partition)

@@ -7,22 +7,22 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Prints a metadata quorum whose leader is one of its voters, in the lines that kafka-metadata-quorum.sh
-/// prints or as JSON.
+/// Prints the metadata quorum in the format of kafka-metadata-quorum.sh, or as JSON. The quorum's leader must
+/// be one of its voters.
 /// </summary>
 internal sealed class QuorumPrinter(Output output, QuorumDescription quorum)
 {
     private static readonly CultureInfo Numbers = CultureInfo.InvariantCulture;
     private readonly QuorumReplica _leader = quorum.Voters.First(voter => voter.Id == quorum.Leader);
 
-    /// <summary>The voter that is furthest behind; the first of several.</summary>
+    /// <summary>The voter with the lowest log end offset; the first of them if there is a tie.</summary>
     private QuorumReplica Last => quorum.Voters.MinBy(voter => voter.LogEnd.Value)!;
 
-    /// <summary>How long before the leader it last had everything; -1 when that is not known.</summary>
+    /// <summary>The leader's last caught-up time minus that of <see cref="Last"/>; -1 if unknown.</summary>
     private long LastLagMs =>
         ReferenceEquals(Last, _leader) ? 0 : _leader.LastCaughtUpMs - Last.LastCaughtUpMs ?? -1;
 
-    /// <summary>A summary.</summary>
+    /// <summary>Prints the summary for --status.</summary>
     public void PrintStatus(string clusterId)
     {
         output.WriteLine($"ClusterId:              {clusterId}");
@@ -35,8 +35,10 @@ internal sealed class QuorumPrinter(Output output, QuorumDescription quorum)
         output.WriteLine($"CurrentObservers:       {Members(quorum.Observers)}");
     }
 
-    /// <summary>A row per replica: the leader, the other voters, the observers.</summary>
-    /// <param name="nowMs">The date, when rows shall say how long ago something was; otherwise null.</param>
+    /// <summary>Prints one row per replica: the leader, then the other voters, then the observers.</summary>
+    /// <param name="nowMs">
+    /// The current Unix time, to print times as "N ms ago"; null to print timestamps.
+    /// </param>
     public void PrintReplication(long? nowMs)
     {
         var rows = new List<string[]>
@@ -58,7 +60,7 @@ internal sealed class QuorumPrinter(Output output, QuorumDescription quorum)
         }
     }
 
-    /// <summary>All of it, as one object.</summary>
+    /// <summary>Prints the summary and all replicas as one JSON object.</summary>
     public void PrintJson(string clusterId) => output.WriteJson(json =>
     {
         json.WriteStartObject();
@@ -86,13 +88,15 @@ internal sealed class QuorumPrinter(Output output, QuorumDescription quorum)
         status,
     ];
 
-    /// <summary>Clocks differ: what is ahead of ours has a minus.</summary>
+    /// <summary>
+    /// Formats a timestamp or its age. The age is negative if the timestamp is ahead of the local clock.
+    /// </summary>
     private static string Date(long? dateMs, long? nowMs) =>
         dateMs is null ? "-1"
         : nowMs is null ? dateMs.Value.ToString(Numbers)
         : string.Create(Numbers, $"{nowMs - dateMs} ms ago");
 
-    /// <summary>As Kafka's tool writes them: JSON, but for the spaces.</summary>
+    /// <summary>Formats replicas as Kafka's tool does: JSON with spaces after colons and commas.</summary>
     private static string Members(IReadOnlyList<QuorumReplica> replicas)
     {
         var members = replicas.Select(replica =>

@@ -7,7 +7,7 @@ using Testbed.Wire;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed brokers`: which brokers a cluster has, and how many partitions are on each.</summary>
+/// <summary>`testbed brokers`: lists the brokers of a cluster with their partition counts.</summary>
 internal sealed class BrokersCommand
 {
     private readonly ClientFlags _client = new();
@@ -54,8 +54,9 @@ internal sealed class BrokersCommand
     }
 
     /// <summary>
-    /// The leader of the metadata quorum. Brokers of a cluster with one name any of them as its controller,
-    /// as all pass requests on; those that know of no quorum say who it is.
+    /// Finds the leader of the metadata quorum. In a KRaft cluster, DescribeCluster may name any broker as
+    /// the controller, because all brokers forward requests. That value is used only if DescribeQuorum is
+    /// unsupported.
     /// </summary>
     private static async Task<NodeId> Controller(
         ClientSession session, ClusterDescription cluster, CancellationToken cancel)

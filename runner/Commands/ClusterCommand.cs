@@ -7,7 +7,7 @@ using Testbed.Runner.Cluster.Local;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed cluster`: several nodes on this machine, each a process of its own.</summary>
+/// <summary>`testbed cluster`: runs several nodes on this machine, one process per node.</summary>
 internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseResult parsed)
 {
     private const int UsualNodes = 3;

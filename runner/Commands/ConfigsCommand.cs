@@ -11,7 +11,7 @@ namespace Testbed.Runner.Commands;
 
 /// <summary>
 /// `testbed configs`: describes and alters settings of topics, brokers, groups and client metrics, as
-/// kafka-configs.sh does. Quotas are <see cref="ClientQuotas"/>'.
+/// kafka-configs.sh does. <see cref="ClientQuotas"/> handles quotas.
 /// </summary>
 internal sealed class ConfigsCommand
 {
@@ -21,7 +21,7 @@ internal sealed class ConfigsCommand
     private readonly ConfigsPrinter _printer;
     private readonly ConfigEntity _entity;
     private readonly bool _isAlter;
-    private readonly IReadOnlyList<ConfigChange> _changes;    // none with --describe
+    private readonly IReadOnlyList<ConfigChange> _changes;    // empty with --describe
 
     private ConfigsCommand(ConfigsFlags flags, Output output, ParseResult parsed)
     {
@@ -82,7 +82,8 @@ internal sealed class ConfigsCommand
     }
 
     /// <summary>
-    /// Brokers describe every group and all client metrics, also those that nobody has heard of.
+    /// Checks that a group or client metrics resource exists. DescribeConfigs succeeds even for unknown names
+    /// of these types.
     /// </summary>
     private async Task ThrowIfMissing(ClientSession session, string name, CancellationToken cancel)
     {

@@ -11,8 +11,8 @@ using Testbed.Wire;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed consume`: prints the records of a topic, as kafka-console-consumer.sh does, with a group or
-/// without.
+/// `testbed consume`: prints the records of a topic, with or without a consumer group, as
+/// kafka-console-consumer.sh does.
 /// </summary>
 internal sealed class ConsumeCommand
 {
@@ -21,7 +21,7 @@ internal sealed class ConsumeCommand
     private readonly Output _output;
     private readonly IReadOnlyList<NetworkAddress> _bootstrap;
     private readonly ConsumerOptions _options;
-    private readonly GroupOptions? _group;    // null: nobody remembers what has been read
+    private readonly GroupOptions? _group;    // null without --group; no offsets are committed then
     private readonly IRecordPrinter _printer;
     private readonly string _topic;
     private readonly int? _partition;
@@ -48,7 +48,7 @@ internal sealed class ConsumeCommand
         _timeoutMs = parsed.GetValue(flags.TimeoutMs);
     }
 
-    /// <summary>False when Ctrl-C is how one ends it: it would go on for ever.</summary>
+    /// <summary>Whether a flag sets an end. If not, Ctrl-C is the normal way to stop the command.</summary>
     private bool HasEnd => _exitsAtEnd || _countMax < long.MaxValue;
 
     public static Command Build(Output output)
@@ -144,7 +144,8 @@ internal sealed class ConsumeCommand
         progress.OnRead(partition, poll.Next);
         if (_group is not null || poll.Records.Count < _options.PollRecordsMax)
         {
-            _output.Flush();    // nobody should wait for what is here, or miss what is committed
+            // Flush so that records appear promptly, and before their offsets are committed.
+            _output.Flush();
         }
         source.OnPrinted(partition, next);
     }

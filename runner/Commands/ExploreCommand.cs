@@ -7,7 +7,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed explore`: one plan, again and again, with its events in other orders.</summary>
+/// <summary>`testbed explore`: runs one simulation plan many times with different event orders.</summary>
 internal sealed class ExploreCommand
 {
     private const int RunsDefault = 200;

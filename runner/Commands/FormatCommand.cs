@@ -14,7 +14,7 @@ using Testbed.Runner.Serving;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed format`: log directories become a cluster's before a node is started on them.</summary>
+/// <summary>`testbed format`: formats log directories for a cluster before a node first starts.</summary>
 internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResult parsed)
 {
     public static Command Build(Output output)
@@ -67,7 +67,9 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
                 + "leave out --standalone and --initial-controllers");
         }
         var spared = settings.LogDirectories.Where(static one => !IsNew(one)).ToList();
-        var isSilent = !isStandalone && founders.Count == 0 && spared.Count == 0;    // on the first voters
+
+        // True if neither a flag nor a formatted directory determines the initial voters.
+        var isSilent = !isStandalone && founders.Count == 0 && spared.Count == 0;
         if (settings.IsOwnBootstrap && isSilent && !isJoining)
         {
             return Refuse("controller.quorum.bootstrap.servers names only this node: add --standalone to "

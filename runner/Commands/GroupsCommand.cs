@@ -11,7 +11,7 @@ using Testbed.Wire;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed groups`: lists, describes and deletes groups, and sets or forgets their offsets, as
+/// `testbed groups`: lists, describes and deletes groups, and resets or deletes their offsets, as
 /// kafka-consumer-groups.sh does.
 /// </summary>
 internal sealed class GroupsCommand
@@ -20,7 +20,7 @@ internal sealed class GroupsCommand
     private readonly ParseResult _parsed;
     private readonly Output _output;
     private readonly GroupsPrinter _printer;
-    private readonly GroupsJson? _json;    // null when people read it
+    private readonly GroupsJson? _json;    // null without --json
     private readonly long _timeoutMs;
 
     private GroupsCommand(GroupsFlags flags, Output output, ParseResult parsed)
@@ -65,7 +65,10 @@ internal sealed class GroupsCommand
             ? [.. (await questions.List()).Where(IsOfConsumers).Select(static group => group.Id)]
             : [.. _parsed.GetValue(_flags.Groups)!.Distinct()];
 
-    /// <summary>Or keeps only offsets. The workers of Kafka Connect, for one, are others.</summary>
+    /// <summary>
+    /// True for consumer groups and for groups that only store offsets. False for other protocol types, such
+    /// as Kafka Connect workers.
+    /// </summary>
     private static bool IsOfConsumers(GroupListing group) => group.ProtocolType is "consumer" or "";
 
     private async Task List(GroupQuestions questions)
@@ -184,7 +187,7 @@ internal sealed class GroupsCommand
         }
     }
 
-    /// <summary>All that can be forgotten; then everything is told that could not.</summary>
+    /// <summary>Deletes as many of the offsets as possible, then reports all failures.</summary>
     private async Task DeleteOffsets(
         ClientSession session, GroupQuestions questions, CancellationToken cancel)
     {
@@ -222,7 +225,7 @@ internal sealed class GroupsCommand
         }
     }
 
-    /// <summary>All that can be deleted; then the first that could not is told.</summary>
+    /// <summary>Deletes as many of the groups as possible, then reports the first failure.</summary>
     private async Task Delete(ClientSession session, GroupQuestions questions, CancellationToken cancel)
     {
         var deleted = new List<string>();

@@ -7,7 +7,7 @@ using Testbed.Node.Boot;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed log accept`: an operator takes responsibility for a directory in which a sync has failed.
+/// `testbed log accept`: lets an operator return a log directory to service after a failed sync.
 /// </summary>
 internal static class LogAcceptCommand
 {

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed log`: what is in a log directory.</summary>
+/// <summary>`testbed log`: the parent of the commands that work on log directories.</summary>
 public static class LogCommand
 {
     public static Command Build(Output output) =>

@@ -5,7 +5,7 @@ using Testbed.Runner.Logs;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed log dump`: what a file, or a partition's files, have in them.</summary>
+/// <summary>`testbed log dump`: prints the contents of one file or of a partition's files.</summary>
 internal static class LogDumpCommand
 {
     public static Command Build(Output output)

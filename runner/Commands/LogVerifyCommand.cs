@@ -7,7 +7,7 @@ using Testbed.Runner.Logs;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed log verify`: whether the files of a partition, or of all in a directory, agree.
+/// `testbed log verify`: checks that the files of a partition, or of a whole log directory, are consistent.
 /// </summary>
 internal static class LogVerifyCommand
 {

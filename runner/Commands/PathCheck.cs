@@ -4,10 +4,10 @@ using Testbed.Runner.Logs;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>Checks of an argument that names a file or directory, which may be somebody else's.</summary>
+/// <summary>Helps to validate a path argument that the user may have no permission to read.</summary>
 internal static class PathCheck
 {
-    /// <summary>The check; what the system refuses meanwhile is the argument's error.</summary>
+    /// <summary>Wraps a validator so that I/O and permission errors become errors of the argument.</summary>
     public static Action<ArgumentResult> Of(Action<ArgumentResult> check) => result =>
     {
         try

@@ -11,8 +11,8 @@ using Testbed.Wire;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed produce`: sends lines from standard input as records. Reads on only when there is room for more,
-/// so the input may be of any size.
+/// `testbed produce`: sends lines from standard input as records. It reads more only when the producer has
+/// buffer space, so the input may be of any size.
 /// </summary>
 internal sealed class ProduceCommand
 {
@@ -62,7 +62,7 @@ internal sealed class ProduceCommand
         }
         catch (CommandException inInput)
         {
-            mistake = inInput;    // what came before it is still sent
+            mistake = inInput;    // the lines before the invalid line are still sent
         }
         await session.Run(cluster => Finish(cluster, producer), CancellationToken.None);
         Report();
@@ -94,8 +94,8 @@ internal sealed class ProduceCommand
     }
 
     /// <summary>
-    /// True when the input has ended; false when the command is to end before. Lines that have been read are
-    /// sent in both cases.
+    /// Returns true at the end of the input, or false if the command was interrupted first. Lines already
+    /// read are sent in both cases.
     /// </summary>
     private async Task<bool> SendAll(ClientSession session, Producer producer, CancellationToken cancel)
     {
@@ -111,7 +111,7 @@ internal sealed class ProduceCommand
             }
             if (!reading.IsCompleted)
             {
-                return false;    // it waits for input; what comes now stays unread
+                return false;    // the read is still blocked; later input is ignored
             }
             var lines = await reading;
             if (lines.Count == 0)
@@ -124,7 +124,7 @@ internal sealed class ProduceCommand
     }
 
     /// <summary>
-    /// Sends what can be read of the block; a line that cannot is told after those before it are sent.
+    /// Parses and sends a block of lines. At an invalid line, sends the earlier lines and then throws.
     /// </summary>
     private async Task SendBlock(
         ClientSession session,
@@ -151,8 +151,8 @@ internal sealed class ProduceCommand
     }
 
     /// <summary>
-    /// Sends a block whole, which takes no longer than its records may take. One that is to end soon no
-    /// longer waits for each record.
+    /// Sends all records of a block, even after an interrupt; the delivery timeout limits the wait. After an
+    /// interrupt, --sync no longer waits for each record's result.
     /// </summary>
     private async EngineTask<bool> Send(
         ClusterClient cluster,

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed quorum`: the controllers of a cluster and their log.</summary>
+/// <summary>`testbed quorum`: the parent of the commands for the metadata quorum.</summary>
 internal static class QuorumCommand
 {
     public static Command Build(Output output)

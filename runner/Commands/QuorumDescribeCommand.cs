@@ -8,8 +8,8 @@ using System.Threading.Tasks;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed quorum describe`: who leads the metadata quorum and how far its replicas are, as
-/// kafka-metadata-quorum.sh tells it.
+/// `testbed quorum describe`: prints the leader of the metadata quorum and the lag of its replicas, as
+/// kafka-metadata-quorum.sh does.
 /// </summary>
 internal sealed class QuorumDescribeCommand
 {

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim`: what happens in the simulator.</summary>
+/// <summary>`testbed sim`: the parent of the simulator commands.</summary>
 public static class SimCommand
 {
     private const string Description = """

@@ -5,7 +5,7 @@ using Testbed.Sim.Faults;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim faults`: what a plan may do to a cluster.</summary>
+/// <summary>`testbed sim faults`: lists the kinds of faults that a simulation plan can inject.</summary>
 internal static class SimFaultsCommand
 {
     public static Command Build(Output output)

@@ -3,7 +3,7 @@ using Testbed.Runner.Sim.Sweeping;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim merge`: sweeps that machines have shared, judged as one.</summary>
+/// <summary>`testbed sim merge`: combines the summaries of several sweeps into one verdict.</summary>
 internal static class SimMergeCommand
 {
     public static Command Build(Output output)

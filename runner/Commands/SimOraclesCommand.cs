@@ -4,7 +4,7 @@ using Testbed.Sim.Oracles;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim oracles`: what is promised, and who watches over it.</summary>
+/// <summary>`testbed sim oracles`: lists all promises (checked guarantees) and their checkers.</summary>
 internal static class SimOraclesCommand
 {
     public static Command Build(Output output)

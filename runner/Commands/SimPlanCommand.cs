@@ -4,7 +4,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim plan`: what a seed stands for.</summary>
+/// <summary>`testbed sim plan`: writes the simulation plan that a seed generates.</summary>
 internal static class SimPlanCommand
 {
     public static Command Build(Output output)

@@ -9,9 +9,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>
-/// `testbed sim replay`: runs a plan from a file, to its end or to a moment worth looking at.
-/// </summary>
+/// <summary>`testbed sim replay`: runs a plan from a file, to its end or to a given virtual time.</summary>
 internal sealed class SimReplayCommand
 {
     private const long TicksPerSecond = Instant.TicksPerMs * 1_000;
@@ -87,7 +85,7 @@ internal sealed class SimReplayCommand
         var comparison = SavedComparison.Of(plan, outcome, result.IsStopped);
         foreach (var line in comparison.Lines)
         {
-            // Not data: whoever reads JSON reads the run, and people read both.
+            // With --json these lines go to standard error, so that standard output contains only JSON.
             (isJson ? output.Error : output.Text).WriteLine(line);
         }
         new SimRunPrinter(output, isJson).Print(result);

@@ -5,7 +5,7 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim run`: one seed, or a range of them, each a run of its own.</summary>
+/// <summary>`testbed sim run`: runs one simulation for each seed of a range.</summary>
 internal sealed class SimRunCommand
 {
     private readonly SeedRange _seeds;

@@ -7,7 +7,7 @@ using Testbed.Sim.Recording;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim show`: one run as a page for the browser.</summary>
+/// <summary>`testbed sim show`: records one simulated run and writes it as an HTML page.</summary>
 internal static class SimShowCommand
 {
     private const double BytesPerMb = 1_000_000;

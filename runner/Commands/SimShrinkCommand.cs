@@ -13,7 +13,7 @@ using Testbed.Sim.Shrink;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim shrink`: the little that is needed for a failure to happen.</summary>
+/// <summary>`testbed sim shrink`: reduces a failing plan to the parts that reproduce the failure.</summary>
 internal sealed class SimShrinkCommand
 {
     private const int RunsDefault = 400;
@@ -61,7 +61,7 @@ internal sealed class SimShrinkCommand
         return command;
     }
 
-    /// <summary>Told before the work is done, not after.</summary>
+    /// <summary>Checks --output first, so that a bad path does not waste the shrinking work.</summary>
     private static void ValidateTarget(OptionResult result)
     {
         var path = result.Tokens[0].Value;
@@ -129,8 +129,11 @@ internal sealed class SimShrinkCommand
         }
     }
 
-    /// <summary>Where a test of this name is written: next to the plan. Nobody has typed that path.</summary>
-    /// <exception cref="CommandException">Another file is there.</exception>
+    /// <summary>
+    /// Returns the path of the generated test, next to the plan; null without --test. An existing file is
+    /// never overwritten, because the user did not give this path explicitly.
+    /// </summary>
+    /// <exception cref="CommandException">The test would overwrite another file.</exception>
     private static string? TestFile(string target, string? name)
     {
         if (name is null)

@@ -10,14 +10,15 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim sweep`: as many seeds as there is time for.</summary>
+/// <summary>`testbed sim sweep`: simulates many seeds in parallel worker processes.</summary>
 internal sealed class SimSweepCommand
 {
     private const int JobsMax = 1_024;
     private const int MinutesMax = 100_000;
 
     /// <summary>
-    /// Shorter runs than the drawn ones reach rare branches less often than is written down.
+    /// If --seconds is below this value, no marks (coverage counters) are required. Such short runs reach
+    /// rare branches less often than <see cref="RequiredMarks"/> expects.
     /// </summary>
     private const long SecondsForMarks = 12;
 

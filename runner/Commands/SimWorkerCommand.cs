@@ -5,7 +5,7 @@ using Testbed.Sim.Runs;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed sim worker`: the processes that other commands start; see <see cref="PlanWorker"/>.
+/// `testbed sim worker`: the hidden command that worker processes run; see <see cref="PlanWorker"/>.
 /// </summary>
 internal static class SimWorkerCommand
 {

@@ -9,7 +9,7 @@ using Testbed.Runner.Serving;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed start`: one node, without configuration or with Kafka's server.properties.</summary>
+/// <summary>`testbed start`: runs one node, with default settings or Kafka's server.properties.</summary>
 internal sealed class StartCommand
 {
     private readonly Output _output;

@@ -19,12 +19,12 @@ internal sealed class TopicsCommand
     private readonly IReadOnlyList<NetworkAddress> _bootstrap;
     private readonly TopicsPrinter _printer;
     private readonly TopicsVerb _verb;
-    private readonly string? _name;             // null with --list or --describe of all topics, or with _id
-    private readonly Uuid? _id;                 // of the topic to describe
+    private readonly string? _name;             // null for all topics, or if _id selects the topic
+    private readonly Uuid? _id;                 // the id of the topic to describe
     private readonly TopicFilter _filter;
-    private readonly int? _partitionCount;      // there with --alter
+    private readonly int? _partitionCount;      // never null with --alter
     private readonly short? _replicationFactor;
-    private readonly IReadOnlyList<IReadOnlyList<int>> _assignment;    // empty: the cluster chooses
+    private readonly IReadOnlyList<IReadOnlyList<int>> _assignment;    // empty lets the cluster choose
     private readonly IReadOnlyList<KeyValuePair<string, string>> _configs;
     private readonly bool _mayExist;
     private readonly bool _mayBeMissing;
@@ -45,7 +45,7 @@ internal sealed class TopicsCommand
         _mayBeMissing = parsed.GetValue(flags.IfExists);
     }
 
-    /// <summary>The topic of a command that names one.</summary>
+    /// <summary>The topic name. Valid only if --topic was given.</summary>
     private string Topic
     {
         get
@@ -98,12 +98,15 @@ internal sealed class TopicsCommand
         }
         finally
         {
-            // All the rest is known without the controllers: it may help to get them back.
+            // Print even if the controllers are unreachable. Only reassignments need them, and the rest may
+            // help the operator to recover the cluster.
             _printer.Print(_filter.Choose(whole, configs), _filter.Lines);
         }
     }
 
-    /// <summary>The topic that is named, by name or id, or all that are not left out.</summary>
+    /// <summary>
+    /// Describes the topic selected by name or id, or else all topics that pass the filter.
+    /// </summary>
     private async Task<IReadOnlyList<TopicDescription>> Known(TopicQuestions questions)
     {
         if (_name is null && _id is null)
@@ -154,7 +157,7 @@ internal sealed class TopicsCommand
         IReadOnlyList<IReadOnlyList<int>>? added = null;
         if (_assignment.Count > 0)
         {
-            // A topic that does not exist is told by the change itself.
+            // If the topic does not exist, the CreatePartitions request below reports that.
             var known = await questions.Describe([Topic]);
             added = [.. _assignment.Skip(known.Count == 0 ? 0 : known[0].Partitions.Count)];
         }
@@ -164,7 +167,9 @@ internal sealed class TopicsCommand
         _printer.PrintDone("altered", Topic, !isMissing, "");
     }
 
-    /// <summary>True when the topic does not exist and that is fine.</summary>
+    /// <summary>
+    /// Returns true if the topic does not exist and --if-exists allows that. Throws for other failures.
+    /// </summary>
     private bool IsMissing(TopicOutcome outcome)
     {
         if (outcome.Error != ErrorCode.UnknownTopicOrPartition)

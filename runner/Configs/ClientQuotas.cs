@@ -10,7 +10,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>`testbed configs` for quotas: describes and alters those of users, clients and IPs.</summary>
+/// <summary>Describes and alters the quotas of users, clients and IPs for `testbed configs`.</summary>
 internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResult parsed)
 {
     private const long TimeoutMs = 20_000;
@@ -41,7 +41,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         return ExitCode.Ok;
     }
 
-    /// <summary>Brokers tell the parts in any order.</summary>
+    /// <summary>Sorts the user before the client id, because brokers return them in any order.</summary>
     private static List<QuotaPart> UserFirst(IReadOnlyList<QuotaPart> entity) =>
         [.. entity.OrderByDescending(static part => part.Type, StringComparer.Ordinal)];
 
@@ -61,7 +61,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         });
     }
 
-    /// <summary>A line for each that has quotas; or an array of them.</summary>
+    /// <summary>Prints one line per entity that has quotas, or a JSON array.</summary>
     private void Print(IReadOnlyList<QuotaDescription> described)
     {
         if (_isJson)
@@ -100,7 +100,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         json.WriteEndArray();
     }
 
-    /// <summary>Defaults have no name.</summary>
+    /// <summary>Writes the parts of an entity. A default entity has a null name.</summary>
     private static void Write(Utf8JsonWriter json, IReadOnlyList<QuotaPart> entity)
     {
         json.WriteStartArray("entity");

@@ -2,17 +2,17 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>Whose settings `testbed configs` is asked about.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="Name">Its name, a broker's id; null for all of the kind.</param>
+/// <summary>The resource whose settings `testbed configs` describes or alters.</summary>
+/// <param name="Kind">The resource type.</param>
+/// <param name="Name">The resource name or broker id; null for all resources of the type.</param>
 internal readonly record struct ConfigEntity(ConfigResource Kind, string? Name)
 {
     /// <summary>
-    /// What holds for all brokers that have nothing else set: to Kafka, the broker without a name.
+    /// The cluster-wide broker defaults. Kafka addresses them as the broker with an empty name.
     /// </summary>
     public static ConfigEntity BrokerDefaults => new(ConfigResource.Broker, "");
 
-    /// <summary>Where a value comes from that was given to this and to nothing else.</summary>
+    /// <summary>The config source of values that were set directly on this resource.</summary>
     public ConfigSource OwnSource => Kind switch
     {
         ConfigResource.Topic => ConfigSource.DynamicTopic,
@@ -21,7 +21,7 @@ internal readonly record struct ConfigEntity(ConfigResource Kind, string? Name)
         _ => this == BrokerDefaults ? ConfigSource.DynamicDefaultBroker : ConfigSource.DynamicBroker,
     };
 
-    /// <summary>As sentences name it: topic 'orders'.</summary>
+    /// <summary>Formats the resource for messages, for example: topic 'orders'.</summary>
     public override string ToString() =>
         this == BrokerDefaults ? "defaults of the brokers" : $"{ConfigWords.Singular(Kind)} '{Name}'";
 }

@@ -4,13 +4,13 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Reads what --add-config takes: name=value, several separated by commas. A value that has commas stands in
-/// brackets, which are no part of it: a=1,b=[x,y].
+/// Parses the value of --add-config, a comma-separated list of name=value. A value that contains commas is
+/// written in brackets, which are removed: a=1,b=[x,y].
 /// </summary>
 public static class ConfigList
 {
     /// <summary>
-    /// Adds the settings in the order given; or tells what is wrong with the list and how to write it.
+    /// Adds the settings in the order given. Returns false with an error message if the list is invalid.
     /// </summary>
     public static bool TryParse(string text, List<ConfigChange> changes, out string mistake)
     {
@@ -30,7 +30,7 @@ public static class ConfigList
         return true;
     }
 
-    /// <summary>At the commas that stand in no brackets.</summary>
+    /// <summary>Splits the text at commas outside brackets.</summary>
     private static List<string> Split(string text)
     {
         var parts = new List<string>();

@@ -3,10 +3,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Kafka's words for what has settings and for where their values come from.</summary>
+/// <summary>Kafka's names for config resource types and config sources.</summary>
 internal static class ConfigWords
 {
-    /// <summary>As --entity-type has it; <see cref="Kind"/> reads the same words.</summary>
+    /// <summary>
+    /// Returns the --entity-type value for a resource type. <see cref="Kind"/> is the inverse.
+    /// </summary>
     public static string Type(ConfigResource kind) => kind switch
     {
         ConfigResource.Topic => "topics",
@@ -25,7 +27,9 @@ internal static class ConfigWords
         _ => throw new InvariantException($"no such type: {type}"),
     };
 
-    /// <summary>The word for one of them. Kafka's tool takes the last letter off, and so do we.</summary>
+    /// <summary>
+    /// Returns the singular of the type name by dropping the last letter, as Kafka's tool does.
+    /// </summary>
     public static string Singular(ConfigResource kind) => Type(kind)[..^1];
 
     public static string Source(ConfigSource source) => source switch

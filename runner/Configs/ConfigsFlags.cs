@@ -7,7 +7,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed configs`: Kafka's names, and which of them go together.</summary>
+/// <summary>Defines and validates the flags of `testbed configs`. They have Kafka's names.</summary>
 internal sealed class ConfigsFlags
 {
     private readonly EntityFlags _entity = new();
@@ -59,13 +59,13 @@ internal sealed class ConfigsFlags
         command.Validators.Add(Validate);
     }
 
-    /// <summary>Whose settings are meant.</summary>
+    /// <summary>Returns the config resource that the flags select.</summary>
     public ConfigEntity Entity(ParseResult parsed) => _entity.Read(parsed.CommandResult);
 
-    /// <summary>Whose quotas are meant; nothing when it is about settings.</summary>
+    /// <summary>Returns the selected quota entity; empty if the flags select a config resource.</summary>
     public IReadOnlyList<QuotaPart> Quotas(ParseResult parsed) => _entity.ReadQuotas(parsed.CommandResult);
 
-    /// <summary>What --delete-config and --add-config ask for, in this order.</summary>
+    /// <summary>Returns the changes of --delete-config, followed by those of --add-config.</summary>
     public IReadOnlyList<ConfigChange> Changes(ParseResult parsed)
     {
         var changes = new List<ConfigChange>();

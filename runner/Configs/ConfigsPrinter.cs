@@ -6,16 +6,16 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>Prints settings, in the lines that kafka-configs.sh prints or as JSON.</summary>
-/// <param name="output">Where to.</param>
-/// <param name="isJson">One JSON document instead of lines.</param>
-/// <param name="hasAll">Everything there is, not only what was given to each entity itself.</param>
+/// <summary>Prints settings in the format of kafka-configs.sh, or as JSON.</summary>
+/// <param name="output">The command's streams.</param>
+/// <param name="isJson">Whether to print one JSON document instead of text.</param>
+/// <param name="hasAll">Whether to print all settings, not only those set directly on the entity.</param>
 internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
 {
-    /// <summary>True when there is something to show of the entity.</summary>
+    /// <summary>Returns true if the entity has settings to print.</summary>
     public bool HasLines(ConfigEntity entity, ConfigDescription described) => Shown(entity, described).Any();
 
-    /// <summary>A heading for each entity and a line per setting; or an array of entities.</summary>
+    /// <summary>Prints a heading per entity and a line per setting, or a JSON array of entities.</summary>
     public void Print(ConfigResource kind, IReadOnlyList<ConfigDescription> described)
     {
         if (isJson)
@@ -60,7 +60,7 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
             : $"Completed updating config for {ConfigWords.Singular(entity.Kind)} {entity.Name}.");
     }
 
-    /// <summary>By their names, as Kafka's tool has them.</summary>
+    /// <summary>Returns the settings to print, sorted by name as in Kafka's tool.</summary>
     private IEnumerable<ConfigEntry> Shown(ConfigEntity entity, ConfigDescription described) =>
         described.Entries
             .Where(entry => hasAll || entry.Source == entity.OwnSource)
@@ -99,7 +99,7 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
         json.WriteEndObject();
     }
 
-    /// <summary>The defaults of all brokers have no name.</summary>
+    /// <summary>Writes the entity's type and name. The name is null for the broker defaults.</summary>
     private static void WriteEntity(Utf8JsonWriter json, ConfigEntity entity)
     {
         json.WriteString("entityType", ConfigWords.Type(entity.Kind));

@@ -9,8 +9,8 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// The flags that say whose settings or quotas are meant: --entity-type with a name, or one short flag for
-/// both.
+/// The flags that select the entity for `testbed configs`: --entity-type with --entity-name, or a shorthand
+/// such as --topic.
 /// </summary>
 internal sealed class EntityFlags
 {
@@ -57,7 +57,7 @@ internal sealed class EntityFlags
         }
     }
 
-    /// <summary>Whose settings are meant, when <see cref="Validate"/> has found nothing wrong.</summary>
+    /// <summary>Returns the selected config resource. <see cref="Validate"/> must have succeeded.</summary>
     public ConfigEntity Read(CommandResult result) =>
         result.GetValue(_topic) is { } topic ? new(ConfigResource.Topic, topic)
         : result.GetValue(_broker) is { } broker ? new(ConfigResource.Broker, broker)
@@ -67,7 +67,7 @@ internal sealed class EntityFlags
         : result.GetValue(_default) ? ConfigEntity.BrokerDefaults
         : new(ConfigWords.Kind(Types(result)[0]), Names(result).FirstOrDefault());
 
-    /// <summary>Whose quotas are meant; nothing when it is about settings.</summary>
+    /// <summary>Returns the selected quota entity; empty if the flags select a config resource.</summary>
     public IReadOnlyList<QuotaPart> ReadQuotas(CommandResult result)
     {
         var (types, names) = (Types(result), Names(result));
@@ -80,7 +80,7 @@ internal sealed class EntityFlags
             : _quotas.Read(result);
     }
 
-    /// <summary>False when the result has errors now.</summary>
+    /// <summary>Adds usage errors to the result. Returns false if the result has any errors.</summary>
     public bool Validate(CommandResult result)
     {
         Option[] settings = [_type, _topic, _broker, _group, _clientMetrics, _brokerDefaults];

@@ -9,11 +9,11 @@ using Testbed.Wire;
 
 namespace Testbed.Runner;
 
-/// <summary>Finds everything of one kind that has settings or may have some.</summary>
+/// <summary>Lists the names of all config resources of one type.</summary>
 internal sealed class EntityNames(ClientSession session)
 {
     /// <summary>
-    /// In ordinal order; brokers in that of their ids, and after them what holds for all of them.
+    /// Returns the names in ordinal order. Brokers are ordered by id and followed by the broker defaults.
     /// </summary>
     public Task<IReadOnlyList<string>> List(ConfigResource kind, CancellationToken cancel) => kind switch
     {
@@ -35,7 +35,7 @@ internal sealed class EntityNames(ClientSession session)
         return [.. cluster.Brokers.Select(broker => $"{broker.Id}"), ConfigEntity.BrokerDefaults.Name!];
     }
 
-    /// <summary>Groups with members or offsets, and those that were given settings.</summary>
+    /// <summary>Lists the groups that have members, offsets or settings.</summary>
     private async Task<IReadOnlyList<string>> Groups(CancellationToken cancel)
     {
         var groups = await session.Ask(
@@ -47,7 +47,7 @@ internal sealed class EntityNames(ClientSession session)
     private static async EngineTask<AdminResult<IReadOnlyList<string>>> GroupsWithSettings(Admin admin) =>
         OrNone(await admin.ListConfigResources(ConfigResource.Group, ClientSession.PatienceMs));
 
-    /// <summary>What a broker cannot list is left out.</summary>
+    /// <summary>Treats UNSUPPORTED_VERSION as an empty list.</summary>
     private static AdminResult<IReadOnlyList<T>> OrNone<T>(AdminResult<IReadOnlyList<T>> listed) =>
         listed.Error == ErrorCode.UnsupportedVersion ? new(ErrorCode.None, null, []) : listed;
 }

@@ -8,8 +8,8 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// The flags of `testbed configs` for those who have quotas: one short flag for each, where a user and a
-/// client may stand together. --entity-type is read by <see cref="EntityFlags"/>.
+/// The shorthand flags of `testbed configs` that select a quota entity, such as --user. A user and a client
+/// may be combined. <see cref="EntityFlags"/> reads --entity-type.
 /// </summary>
 internal sealed class QuotaFlags
 {
@@ -23,7 +23,7 @@ internal sealed class QuotaFlags
     public IEnumerable<Option> All =>
         _flags.SelectMany(static flag => new Option[] { flag.Name, flag.Default });
 
-    /// <summary>What the short flags name; nothing when there are none.</summary>
+    /// <summary>Returns the entity parts that the shorthand flags select; empty if none was given.</summary>
     public IReadOnlyList<QuotaPart> Read(CommandResult result)
     {
         var parts = new List<QuotaPart>();
@@ -41,7 +41,7 @@ internal sealed class QuotaFlags
         return parts;
     }
 
-    /// <summary>Adds to the result's errors when these parts cannot stand together.</summary>
+    /// <summary>Adds an error to the result if the entity parts cannot be combined.</summary>
     public static void Validate(CommandResult result, IReadOnlyList<QuotaPart> parts)
     {
         if (parts.DistinctBy(static part => part.Type).Count() != parts.Count)
@@ -54,7 +54,9 @@ internal sealed class QuotaFlags
         }
     }
 
-    /// <summary>The changes as quotas; a value that is no number is an error of the result.</summary>
+    /// <summary>
+    /// Converts config changes to quota changes. Adds an error to the result for each non-numeric value.
+    /// </summary>
     public static List<QuotaChange> Changes(IReadOnlyList<ConfigChange> changes, CommandResult? result = null)
     {
         var quotas = new List<QuotaChange>();

@@ -6,10 +6,12 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>How kafka-configs.sh speaks of those who have quotas, and writes the quotas.</summary>
+/// <summary>Formats quota entities and quota values as kafka-configs.sh does.</summary>
 internal static class QuotaWords
 {
-    /// <summary>The word of --entity-type; null for what has no quotas.</summary>
+    /// <summary>
+    /// Maps an --entity-type value to the protocol's quota entity type; null for types without quotas.
+    /// </summary>
     public static string? TypeOf(string word) => word switch
     {
         "users" => "user",
@@ -21,14 +23,14 @@ internal static class QuotaWords
     /// <summary>The reverse of <see cref="TypeOf"/>.</summary>
     public static string Word(string type) => type == "client-id" ? "clients" : $"{type}s";
 
-    /// <summary>As a description has it: user-principal 'ann', client-id 'c'.</summary>
+    /// <summary>Formats an entity for --describe, for example: user-principal 'ann', client-id 'c'.</summary>
     public static string Described(IReadOnlyList<QuotaPart> entity) => string.Join(", ", entity.Select(part =>
     {
         var type = part.Type == "user" ? "user-principal" : part.Type;
         return part.Name is null ? $"the default {type}" : $"{type} '{part.Name}'";
     }));
 
-    /// <summary>What is told of a change.</summary>
+    /// <summary>Returns the confirmation line for --alter.</summary>
     public static string Altered(IReadOnlyList<QuotaPart> entity) =>
         entity is [{ Name: null } only]
             ? $"Completed updating default config for {Word(only.Type)} in the cluster."
@@ -37,7 +39,7 @@ internal static class QuotaWords
                     $"{Word(part.Type)[..^1]} {part.Name ?? "default"}"))
                 + ".";
 
-    /// <summary>As Java writes a double: 1000.0, and 1.048576E7 from ten millions on.</summary>
+    /// <summary>Formats a double as Java does: 1000.0, but 1.048576E7 for ten million and above.</summary>
     public static string Number(double value)
     {
         var size = Math.Abs(value);

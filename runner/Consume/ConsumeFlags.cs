@@ -95,7 +95,7 @@ internal sealed class ConsumeFlags
     };
 
     /// <summary>
-    /// The offset to begin with, or <see cref="OffsetFinder.Earliest"/> or <see cref="OffsetFinder.Latest"/>.
+    /// Returns the start offset, <see cref="OffsetFinder.Earliest"/> or <see cref="OffsetFinder.Latest"/>.
     /// </summary>
     public long Begin(ParseResult parsed) => (parsed.GetValue(Offset), parsed.GetValue(FromBeginning)) switch
     {

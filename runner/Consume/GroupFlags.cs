@@ -7,7 +7,7 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags with which `testbed consume` reads as a member of a group.</summary>
+/// <summary>The consumer group flags of `testbed consume`.</summary>
 internal sealed class GroupFlags
 {
     private const string InstanceId = "group.instance.id";
@@ -42,7 +42,7 @@ internal sealed class GroupFlags
         command.Add(_properties.Option);
     }
 
-    /// <summary>Null without a group.</summary>
+    /// <summary>Returns the group options; null without --group.</summary>
     public GroupOptions? Read(ParseResult parsed, bool isFromBeginning)
     {
         if (parsed.GetValue(Group) is not { } group)
@@ -71,9 +71,9 @@ internal sealed class GroupFlags
         };
     }
 
-    /// <param name="result">Gets what is wrong.</param>
-    /// <param name="fromBeginning">Says the same as one of the properties.</param>
-    /// <param name="others">Flags that say themselves where to read.</param>
+    /// <param name="result">Receives the usage errors.</param>
+    /// <param name="fromBeginning">The --from-beginning flag, which conflicts with auto.offset.reset.</param>
+    /// <param name="others">Flags that select partitions or offsets, and so conflict with --group.</param>
     public void Validate(CommandResult result, Option fromBeginning, params Option[] others)
     {
         FlagRules.Allow(result, _properties.Option, Group);
@@ -113,7 +113,7 @@ internal sealed class GroupFlags
         }
     }
 
-    /// <summary>What the value should have been; null when it is all right.</summary>
+    /// <summary>Describes the expected value for an error message; null if the value is valid.</summary>
     private static string? Problem(string name, string value) => name switch
     {
         InstanceId when value.Length == 0 => "name",
@@ -126,7 +126,7 @@ internal sealed class GroupFlags
         _ => null,
     };
 
-    /// <summary>Null for one that is unknown.</summary>
+    /// <summary>Returns null for an unknown protocol name.</summary>
     private static GroupProtocol? ProtocolOf(string? name) => name?.ToLowerInvariant() switch
     {
         Classic => GroupProtocol.Classic,
@@ -142,7 +142,7 @@ internal sealed class GroupFlags
     private List<IAssignor>? Strategies(ParseResult parsed) =>
         _properties.Find(parsed, Strategy) is { } names ? Strategies(names) : null;
 
-    /// <summary>Null when one is unknown.</summary>
+    /// <summary>Parses comma-separated assignor names. Returns null if any name is unknown.</summary>
     private static List<IAssignor>? Strategies(string names)
     {
         var found = names.Split(',').Select(static name =>

@@ -8,18 +8,23 @@ using Testbed.Wire;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A topic that is read as a member of a group. Commits how far it is every second, before partitions go to
-/// other members, and at the end; what has not been printed by then is others' to read.
+/// Reads a topic as a member of a consumer group. Commits offsets every second, before partitions are
+/// revoked, and on exit. Offsets of unprinted records are not committed, so other members can read those
+/// records.
 /// </summary>
 internal sealed class GroupSource : IRecordSource
 {
     private const int CommitPauseMs = 1_000;
-    private const int EndMs = 5_000;    // so long one waits for a coordinator that is gone
+    private const int EndMs = 5_000;    // longest wait for an unavailable coordinator
 
     private readonly ClientSession _session;
     private readonly GroupConsumer _consumer;
-    private (TopicPartition Partition, Offset Next)? _polled;     // last, from there on: the shard's
-    private (TopicPartition Partition, Offset Next)? _printed;    // since the last poll: the command's
+
+    // The first offset of the last poll. Used only on the shard's thread.
+    private (TopicPartition Partition, Offset Next)? _polled;
+
+    // The offset after the last record printed since that poll. Used only by the command, not the shard.
+    private (TopicPartition Partition, Offset Next)? _printed;
 
     private GroupSource(
         ClientSession session, ClusterClient cluster, GroupOptions group, ConsumerOptions options)
@@ -50,7 +55,7 @@ internal sealed class GroupSource : IRecordSource
         }
     }
 
-    /// <summary>All that the last poll has brought is printed by now.</summary>
+    /// <summary>Polls for records. The caller must have printed all records of the previous poll.</summary>
     public Task<ConsumerPoll> Poll(long waitMs, CancellationToken cancel)
     {
         _printed = null;

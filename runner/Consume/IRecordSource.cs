@@ -5,14 +5,16 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Where the records that a command prints come from.</summary>
+/// <summary>Supplies the records that `testbed consume` prints.</summary>
 internal interface IRecordSource
 {
     Task<ConsumerPoll> Poll(long waitMs, CancellationToken cancel);
 
-    /// <summary>All records of the partition before this offset are on the output.</summary>
+    /// <summary>
+    /// The command calls this after it has printed the partition's records below the offset.
+    /// </summary>
     void OnPrinted(TopicPartition partition, Offset next);
 
-    /// <summary>Nothing more is polled.</summary>
+    /// <summary>The command calls this once, after the last poll.</summary>
     Task End();
 }

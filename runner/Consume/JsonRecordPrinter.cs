@@ -32,7 +32,9 @@ public sealed class JsonRecordPrinter(Output output) : IRecordPrinter
         json.WriteEndObject();
     }
 
-    /// <summary>Text where the bytes are UTF-8, otherwise Base64 under a name that says so.</summary>
+    /// <summary>
+    /// Writes valid UTF-8 as text. Writes other bytes as Base64, with "Base64" appended to the name.
+    /// </summary>
     private static void WriteBytes(Utf8JsonWriter json, string name, ReadOnlyMemory<byte>? bytes)
     {
         if (bytes is not { } there)
@@ -49,7 +51,9 @@ public sealed class JsonRecordPrinter(Output output) : IRecordPrinter
         }
     }
 
-    /// <summary>An object where that keeps everything, otherwise an array.</summary>
+    /// <summary>
+    /// Writes the headers as an object, or as an array if a name repeats or a value is not UTF-8.
+    /// </summary>
     private static void WriteHeaders(Utf8JsonWriter json, IReadOnlyList<ConsumedHeader> headers)
     {
         if (AreSimple(headers))

@@ -2,14 +2,14 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>auto.offset.reset, as Kafka's consumer is told it.</summary>
+/// <summary>Parses auto.offset.reset, with the values that Kafka's consumer accepts.</summary>
 internal static class OffsetResetProperty
 {
     public const string Name = "auto.offset.reset";
     public const string Values = "earliest, latest, none or by_duration:PT1H";
     private const string Duration = "by_duration:";
 
-    /// <summary>Null when the text is none of the <see cref="Values"/>.</summary>
+    /// <summary>Returns null if the text is not one of the <see cref="Values"/>.</summary>
     public static (OffsetReset Reset, long AgeMs)? Read(string text) => text.ToLowerInvariant() switch
     {
         "earliest" => (OffsetReset.Earliest, 0),

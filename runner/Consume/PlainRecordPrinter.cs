@@ -7,8 +7,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Prints records as kafka-console-consumer.sh does: the parts asked for, in Kafka's order, bytes as they
-/// are.
+/// Prints the selected parts of each record in the same order as kafka-console-consumer.sh. Keys and values
+/// are written as raw bytes.
 /// </summary>
 public sealed class PlainRecordPrinter(Stream output, RecordStyle style) : IRecordPrinter
 {

@@ -6,7 +6,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Partitions that are read from where the plans say; nobody remembers how far.</summary>
+/// <summary>Reads manually assigned partitions from given offsets, without a group or commits.</summary>
 internal sealed class PlannedSource(ClientSession session, PartitionConsumer consumer) : IRecordSource
 {
     public static Task<PlannedSource> Begin(

@@ -3,6 +3,6 @@ using Testbed.Foundation;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Where the reading of a partition begins, and where it ends if it is to end there (otherwise null).
+/// The offset range to read from a partition. End is exclusive; null means to read without an end.
 /// </summary>
 internal sealed record ReadingPlan(TopicPartition Partition, Offset Begin, Offset? End);

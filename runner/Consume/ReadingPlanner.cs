@@ -6,8 +6,8 @@ using Testbed.Wire;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Finds the partitions to read, and where each begins and ends. Partitions added to the topic later are not
-/// seen.
+/// Finds the partitions to read and their start and end offsets. Partitions added to the topic later are not
+/// read.
 /// </summary>
 internal sealed class ReadingPlanner(
     ClusterClient cluster, string topic, IsolationLevel isolation, IReadOnlyList<NetworkAddress> bootstrap)
@@ -15,7 +15,7 @@ internal sealed class ReadingPlanner(
     private readonly OffsetFinder _offsets = new(cluster);
 
     /// <summary>
-    /// Throws <see cref="CommandException"/> when the topic, the partition or the offset is not there.
+    /// Throws <see cref="CommandException"/> if the topic, partition or offset does not exist.
     /// </summary>
     public async EngineTask<List<ReadingPlan>> Plan(int? onlyPartition, long begin, bool endsNow)
     {

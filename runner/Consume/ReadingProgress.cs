@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Tells which records are still within the plans, and when all of them have been read.</summary>
+/// <summary>Tracks for --exit-at-end which partitions have been read up to their end offsets.</summary>
 internal sealed class ReadingProgress
 {
     private readonly Dictionary<TopicPartition, Offset> _ends = [];
@@ -31,7 +31,7 @@ internal sealed class ReadingProgress
     public bool IsWithin(TopicPartition partition, Offset offset) =>
         !_ends.TryGetValue(partition, out var end) || offset < end;
 
-    /// <summary>Everything before an offset has been read.</summary>
+    /// <summary>Notes that all records of the partition below the offset have been read.</summary>
     public void OnRead(TopicPartition partition, Offset next)
     {
         if (!IsWithin(partition, next))

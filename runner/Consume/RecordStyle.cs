@@ -5,7 +5,8 @@ using System.Text;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Which parts of a record are printed, and what stands between them: Kafka's properties of the same names.
+/// The record parts to print and the separators between them, set by the --property values of
+/// kafka-console-consumer.sh.
 /// </summary>
 public sealed record RecordStyle
 {
@@ -33,7 +34,7 @@ public sealed record RecordStyle
 
     public byte[] HeaderSeparator { get; private init; } = [];
 
-    /// <summary>Stands for a key or value that is null.</summary>
+    /// <summary>The bytes printed for a null key or value.</summary>
     public byte[] Null { get; private init; } = [];
 
     public static RecordStyle Of(PropertyFlag properties, ParseResult parsed) => new()

@@ -4,15 +4,15 @@ using System.Linq;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A table as kafka-consumer-groups.sh has it: columns have a width, are as wide as what is in them if that
-/// is more, and the last one may be as long as it likes.
+/// A table in the layout of kafka-consumer-groups.sh. Each column has a minimum width and grows to fit its
+/// cells.
 /// </summary>
 internal sealed class GroupColumns
 {
     private readonly List<(string Heading, int Width)> _columns = [];
     private readonly List<string[]> _rows = [];
 
-    /// <summary>A width of 0 is for the last one.</summary>
+    /// <summary>Adds a column. Width 0 turns off padding and is meant for the last column.</summary>
     public GroupColumns Add(string heading, int width)
     {
         _columns.Add((heading, width));

@@ -3,11 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>How far a group is in one partition.</summary>
-/// <param name="Partition">Which.</param>
-/// <param name="Committed">Null when nothing is committed.</param>
-/// <param name="End">Where the partition ends; null when nobody could tell.</param>
-/// <param name="Member">Who reads it; null when nobody does.</param>
+/// <summary>A group's committed offset and lag in one partition.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Committed">The committed offset; null if there is none.</param>
+/// <param name="End">The partition's latest offset; null if the lookup failed.</param>
+/// <param name="Member">The member that the partition is assigned to; null if it is unassigned.</param>
 internal sealed record GroupProgress(
     TopicPartition Partition, OffsetAndMetadata? Committed, Offset? End, GroupMemberDescription? Member)
 {

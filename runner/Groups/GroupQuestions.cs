@@ -8,13 +8,15 @@ using Testbed.Wire;
 
 namespace Testbed.Runner;
 
-/// <summary>What the command wants to know of groups and topics, or a failure that says what helps.</summary>
+/// <summary>
+/// The admin queries of `testbed groups`. Turns error responses into messages for the user.
+/// </summary>
 internal sealed class GroupQuestions(ClientSession session, long timeoutMs, CancellationToken cancel)
 {
     public Task<IReadOnlyList<GroupListing>> List() =>
         session.Ask(admin => admin.ListGroups(timeoutMs), cancel);
 
-    /// <summary>Null when there is no such group.</summary>
+    /// <summary>Describes a group. Returns null if the group does not exist.</summary>
     public async Task<GroupDescription?> Find(string id)
     {
         var found = await session.Run(
@@ -35,7 +37,9 @@ internal sealed class GroupQuestions(ClientSession session, long timeoutMs, Canc
             : throw Failure(id, committed.Error);
     }
 
-    /// <summary>Each partition that is read, or of which something is committed, in order.</summary>
+    /// <summary>
+    /// Returns the progress of each partition that is assigned or has a committed offset, in sorted order.
+    /// </summary>
     public async Task<IReadOnlyList<GroupProgress>> Progress(GroupDescription group)
     {
         var committed = await Committed(group.Id);
@@ -60,7 +64,9 @@ internal sealed class GroupQuestions(ClientSession session, long timeoutMs, Canc
         return progress;
     }
 
-    /// <summary>The partitions of these topics that are meant; each has to exist.</summary>
+    /// <summary>
+    /// Expands --topic values into partitions. Throws if a topic or partition does not exist.
+    /// </summary>
     public async Task<IReadOnlyList<TopicPartition>> Partitions(IReadOnlyList<TopicScope> scopes)
     {
         var names = scopes.Select(static scope => scope.Topic).Distinct().ToList();
@@ -85,7 +91,7 @@ internal sealed class GroupQuestions(ClientSession session, long timeoutMs, Canc
         return [.. partitions];
     }
 
-    /// <summary>See <see cref="OffsetFinder.Find"/>.</summary>
+    /// <summary>Looks up an offset by timestamp; see <see cref="OffsetFinder.Find"/>.</summary>
     public Task<OffsetAnswer> Find(TopicPartition partition, long timestampMs) => session.Run(
         cluster => new Admin(cluster).ListOffset(
             partition, timestampMs, IsolationLevel.ReadUncommitted, timeoutMs),

@@ -6,7 +6,7 @@ using System.Linq;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed groups`: Kafka's names, and which of them go together.</summary>
+/// <summary>Defines and validates the flags of `testbed groups`. They have Kafka's names.</summary>
 internal sealed class GroupsFlags
 {
     private static readonly string[] States =
@@ -22,7 +22,7 @@ internal sealed class GroupsFlags
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    /// <summary>In the order of <see cref="GroupsVerb"/>.</summary>
+    /// <summary>The action flags, indexed by <see cref="GroupsVerb"/>.</summary>
     private readonly Option<bool>[] _verbs =
     [
         new("--list") { Description = "Prints the names of all groups." },
@@ -116,7 +116,9 @@ internal sealed class GroupsFlags
     public IReadOnlyList<TopicScope> Topics(ParseResult parsed) =>
         [.. parsed.GetValue(_topics)!.Select(static text => TopicScope.Read(text)!)];
 
-    /// <summary>What a filter lets through, as Kafka writes it; nothing when it is everything.</summary>
+    /// <summary>
+    /// Parses a --state or --type list into Kafka's spelling. An empty result means no filter.
+    /// </summary>
     public static IReadOnlyList<string> Filter(string? words) =>
         words is null
             ? []
@@ -198,7 +200,7 @@ internal sealed class GroupsFlags
         }
     }
 
-    /// <summary>All that were asked for, by word or flag.</summary>
+    /// <summary>Returns all actions given as a word or a flag; empty if the word is unknown.</summary>
     private List<GroupsVerb> Verbs(CommandResult result)
     {
         var word = result.GetValue(_word);

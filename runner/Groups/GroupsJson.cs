@@ -23,7 +23,9 @@ internal sealed class GroupsJson(Output output)
         json.WriteEndArray();
     });
 
-    /// <summary>Everything about each group, whatever part is asked for.</summary>
+    /// <summary>
+    /// Prints state, members and offsets of each group, even if the flags select only one part.
+    /// </summary>
     public void PrintDescriptions(
         IReadOnlyList<(GroupDescription Group, IReadOnlyList<GroupProgress> Progress)> groups) =>
         output.WriteJson(json =>
@@ -36,8 +38,8 @@ internal sealed class GroupsJson(Output output)
             json.WriteEndArray();
         });
 
-    /// <param name="plans">Offsets that are set, or would be.</param>
-    /// <param name="isDone">Whether they are.</param>
+    /// <param name="plans">The new offsets of each group.</param>
+    /// <param name="isDone">True if the offsets were committed; false for a dry run.</param>
     public void PrintReset(
         IReadOnlyList<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)> plans, bool isDone) =>
         output.WriteJson(json =>
@@ -62,7 +64,7 @@ internal sealed class GroupsJson(Output output)
             json.WriteEndArray();
         });
 
-    /// <summary>The groups that were deleted, or whose offsets were.</summary>
+    /// <summary>Prints the ids of the groups that were deleted, or whose offsets were deleted.</summary>
     public void PrintDeleted(IReadOnlyList<string> groups) => output.WriteJson(json =>
     {
         json.WriteStartArray();

@@ -11,7 +11,7 @@ internal sealed class GroupsPrinter(Output output)
 {
     private const string None = "-";
 
-    /// <summary>Names, one a line; or with the columns that are asked for.</summary>
+    /// <summary>Prints one group id per line, or a table if types or states are requested.</summary>
     public void PrintList(IReadOnlyList<GroupListing> groups, bool withTypes, bool withStates)
     {
         if (!withTypes && !withStates)
@@ -103,7 +103,7 @@ internal sealed class GroupsPrinter(Output output)
         Print(table);
     }
 
-    /// <summary>What offsets are set to, or would be.</summary>
+    /// <summary>Prints the new offsets of a reset or of its dry run.</summary>
     public void PrintReset(
         IReadOnlyList<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)> plans)
     {
@@ -119,7 +119,7 @@ internal sealed class GroupsPrinter(Output output)
         Print(table);
     }
 
-    /// <summary>As <see cref="OffsetsFile"/> reads it.</summary>
+    /// <summary>Prints the new offsets in the format of <see cref="OffsetsFile"/>.</summary>
     public void PrintExport(
         IReadOnlyList<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)> plans)
     {
@@ -148,7 +148,7 @@ internal sealed class GroupsPrinter(Output output)
 
     private static string Text(long? number) => number is { } known ? $"{known}" : None;
 
-    /// <summary>Topics with their partitions: `t:0,1;u:0`.</summary>
+    /// <summary>Formats partitions grouped by topic, for example `t:0,1;u:0`.</summary>
     private static string Text(IReadOnlyList<TopicPartition> partitions) => partitions.Count == 0
         ? None
         : string.Join(';', partitions.GroupBy(static one => one.Topic).Select(static topic =>

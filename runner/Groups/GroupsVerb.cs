@@ -1,6 +1,6 @@
 namespace Testbed.Runner;
 
-/// <summary>What `testbed groups` is to do.</summary>
+/// <summary>The action that `testbed groups` performs.</summary>
 internal enum GroupsVerb
 {
     List,

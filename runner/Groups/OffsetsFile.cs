@@ -9,15 +9,15 @@ using Testbed.Foundation;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Offsets of groups as lines: `topic,partition,offset`, with the group before them where there are several.
-/// Words may stand in quotes, as Kafka's tool has written them.
+/// The CSV format of --export and --from-file: `topic,partition,offset`. With several groups, each line
+/// starts with the group id. Fields may be quoted, as in files from Kafka's tool.
 /// </summary>
 internal static class OffsetsFile
 {
     private const int FieldCountMin = 3;
 
     /// <summary>
-    /// The offsets of a group. Throws <see cref="CommandException"/> for what cannot be read.
+    /// Reads one group's offsets. Throws <see cref="CommandException"/> if the file is unreadable or invalid.
     /// </summary>
     public static SortedDictionary<TopicPartition, Offset> Read(string path, string group)
     {
@@ -49,7 +49,7 @@ internal static class OffsetsFile
     public static string Write(string? group, TopicPartition partition, Offset offset) =>
         $"{(group is null ? "" : $"{Quoted(group)},")}{partition.Topic},{partition.Partition},{offset}";
 
-    /// <summary>Names of groups may have anything in them.</summary>
+    /// <summary>Quotes a group id if needed, because it may contain any character.</summary>
     private static string Quoted(string word) => word.AsSpan().ContainsAny(",\" ")
         ? $"\"{word.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
         : word;

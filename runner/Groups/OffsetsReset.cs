@@ -7,16 +7,19 @@ using Testbed.Wire;
 
 namespace Testbed.Runner;
 
-/// <summary>Finds the offsets that a reset would set. They are always within what a partition has.</summary>
-/// <param name="questions">To the cluster.</param>
-/// <param name="target">Where to.</param>
-/// <param name="file">The path, if a file says where to.</param>
-/// <param name="warnings">What is not quite as it was asked for.</param>
+/// <summary>
+/// Computes the offsets that a reset would commit. Explicit and shifted offsets are clamped to the
+/// partition's offset range.
+/// </summary>
+/// <param name="questions">Queries the cluster.</param>
+/// <param name="target">The position to reset to.</param>
+/// <param name="file">The path given with --from-file, or null.</param>
+/// <param name="warnings">Receives a warning for each clamped offset.</param>
 internal sealed class OffsetsReset(
     GroupQuestions questions, ResetTarget target, string? file, TextWriter warnings)
 {
-    /// <param name="group">Whose; it need not exist.</param>
-    /// <param name="scopes">Nothing for all partitions of which something is committed.</param>
+    /// <param name="group">The group id. The group need not exist.</param>
+    /// <param name="scopes">The partitions to reset; empty for all that have a committed offset.</param>
     public async Task<SortedDictionary<TopicPartition, Offset>> Plan(
         string group, IReadOnlyList<TopicScope> scopes)
     {
@@ -81,7 +84,7 @@ internal sealed class OffsetsReset(
             : throw new CommandException($"{partition}: {ClientErrors.Words(found.Error)}");
     }
 
-    /// <summary>Without running over.</summary>
+    /// <summary>Adds the values, saturating at long.MaxValue.</summary>
     private static long Sum(long from, long count) =>
         count > long.MaxValue - from ? long.MaxValue : from + count;
 }

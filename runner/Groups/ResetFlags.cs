@@ -6,10 +6,13 @@ using System.Linq;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed groups --reset-offsets`: where to, for what, and whether really.</summary>
+/// <summary>
+/// The flags of `testbed groups --reset-offsets`: the target position, the partitions, and whether to execute
+/// the reset.
+/// </summary>
 internal sealed class ResetFlags
 {
-    private const int DateLength = 10;    // of 2026-01-31, before the T
+    private const int DateLength = 10;    // length of 2026-01-31, the part before the T
 
     private readonly Option<bool> _earliest = new("--to-earliest")
     {
@@ -86,9 +89,9 @@ internal sealed class ResetFlags
     /// <summary>The path of --from-file; null without it.</summary>
     public string? File(ParseResult parsed) => parsed.GetValue(_file);
 
-    /// <summary>Where to; one flag says it.</summary>
+    /// <summary>Returns the target position. Validation ensures that exactly one flag sets it.</summary>
     /// <param name="parsed">The command line.</param>
-    /// <param name="nowMs">Milliseconds since 1970.</param>
+    /// <param name="nowMs">The current Unix time in milliseconds.</param>
     public ResetTarget Target(ParseResult parsed, long nowMs) =>
         parsed.GetValue(_earliest) ? new ResetTarget(ResetKind.Earliest)
         : parsed.GetValue(_latest) ? new ResetTarget(ResetKind.Latest)
@@ -100,7 +103,7 @@ internal sealed class ResetFlags
             ? new ResetTarget(ResetKind.Time, nowMs - ageMs)
         : new ResetTarget(ResetKind.File);
 
-    /// <summary>Adds what is wrong to the result.</summary>
+    /// <summary>Adds usage errors to the result.</summary>
     public void Validate(CommandResult result, bool isReset, Option topics)
     {
         if (!isReset)
@@ -143,7 +146,7 @@ internal sealed class ResetFlags
         }
     }
 
-    /// <summary>Milliseconds since 1970; null when it is none.</summary>
+    /// <summary>Parses a date and time into Unix milliseconds. Returns null if the text is invalid.</summary>
     private static long? ReadDate(string? text) =>
         text is { Length: > DateLength } && text[DateLength] == 'T' && DateTimeOffset.TryParse(
             text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)

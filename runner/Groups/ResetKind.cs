@@ -1,22 +1,22 @@
 namespace Testbed.Runner;
 
-/// <summary>What an offset to be set is counted from.</summary>
+/// <summary>The ways to choose the new offset in a reset.</summary>
 internal enum ResetKind
 {
     Earliest,
     Latest,
 
-    /// <summary>What is committed; the end where nothing is.</summary>
+    /// <summary>The committed offset, or the latest offset if none is committed.</summary>
     Current,
 
     Offset,
 
-    /// <summary>So many records from what is committed.</summary>
+    /// <summary>The committed offset plus a positive or negative number.</summary>
     Shift,
 
-    /// <summary>The first record of that time or later; the end where there is none.</summary>
+    /// <summary>The first record at or after a timestamp, or the latest offset if there is none.</summary>
     Time,
 
-    /// <summary>Each as a file says.</summary>
+    /// <summary>The offsets in the file given with --from-file.</summary>
     File,
 }

@@ -1,8 +1,8 @@
 namespace Testbed.Runner;
 
-/// <summary>Where offsets are to be set.</summary>
-/// <param name="Kind">Relative to what.</param>
+/// <summary>The position to which a group's offsets are reset.</summary>
+/// <param name="Kind">The way to choose the new offset.</param>
 /// <param name="Value">
-/// An offset, a number of records, or milliseconds since 1970; nothing for the other kinds.
+/// The offset, the shift, or the Unix time in milliseconds; unused for the other kinds.
 /// </param>
 internal readonly record struct ResetTarget(ResetKind Kind, long Value = 0);

@@ -4,11 +4,11 @@ using System.Globalization;
 namespace Testbed.Runner;
 
 /// <summary>A topic, or some of its partitions: `orders` or `orders:0,1`.</summary>
-/// <param name="Topic">Its name.</param>
-/// <param name="Partitions">Null for all.</param>
+/// <param name="Topic">The topic name.</param>
+/// <param name="Partitions">The partition indexes; null for all partitions.</param>
 internal sealed record TopicScope(string Topic, IReadOnlyList<int>? Partitions)
 {
-    /// <summary>Null when the text is neither.</summary>
+    /// <summary>Parses a --topic value. Returns null if it is invalid.</summary>
     public static TopicScope? Read(string text)
     {
         var colon = text.IndexOf(':');

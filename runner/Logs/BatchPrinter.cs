@@ -5,7 +5,7 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>Prints the batches of a file, and their records below if they are wanted.</summary>
+/// <summary>Prints the record batches of a file, optionally with the records below each batch.</summary>
 internal sealed class BatchPrinter(RowPrinter printer, bool withRecords, InternalRecords? meanings)
 {
     private const long RetainedBytesMax = 64 * 1024 * 1024;
@@ -13,7 +13,7 @@ internal sealed class BatchPrinter(RowPrinter printer, bool withRecords, Interna
     private readonly ByteBuffer _scratch = new(new BufferPool(RetainedBytesMax, poison: false));
     private readonly RecordPrinter _records = new(printer, meanings);
 
-    /// <summary>The bytes are a batch of format 2; its checksum may be wrong.</summary>
+    /// <summary>Prints a batch, which must have magic 2. Its checksum may be wrong.</summary>
     public void Print(RecordBatch batch, long position)
     {
         var seen = InspectedBatch.Of(batch, position);

@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>Prints findings, one a line, as text or JSON.</summary>
+/// <summary>Prints the findings of a log verification, one per line, as text or JSON.</summary>
 internal sealed class FindingPrinter(Output output, bool isJson)
 {
     public void Print(in Finding finding)
@@ -25,7 +25,7 @@ internal sealed class FindingPrinter(Output output, bool isJson)
         });
     }
 
-    /// <summary>The verdict: always the last line.</summary>
+    /// <summary>Prints the verdict, which is always the last line.</summary>
     public void PrintEnd(LogDirectoryVerifier done, FindingList findings)
     {
         if (!isJson)

@@ -10,10 +10,10 @@ using Testbed.Wire;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Says in JSON what records of Kafka's own topics mean, each with its type as Kafka names it:
+/// Decodes records of Kafka's internal topics to JSON, with Kafka's type names:
 /// `{"type":"OffsetCommitKey","data":{"group":"billing",...}}`.
 /// </summary>
-/// <param name="log">Whose records they are; null for the metadata log.</param>
+/// <param name="log">The coordinator log that contains the records; null for the metadata log.</param>
 internal sealed class InternalRecords(CoordinatorLog? log)
 {
     private static readonly JsonSerializerOptions Style = new()
@@ -24,9 +24,11 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { LeaveOutTags } },
     };
 
-    private short? _type;    // of the last key
+    private short? _type;    // record type of the last decoded key
 
-    /// <summary>By the directory of the file; null for topics of users.</summary>
+    /// <summary>
+    /// Chooses the decoder by the name of the file's directory. Returns null for user topics.
+    /// </summary>
     public static InternalRecords? Of(string file)
     {
         var folder = Path.GetFileName(Path.GetDirectoryName(Path.GetFullPath(file)))!;
@@ -40,7 +42,9 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         };
     }
 
-    /// <summary>Null for a key of a type that is not known, or of the metadata log, which has none.</summary>
+    /// <summary>
+    /// Decodes a key. Returns null for an unknown type, and for the metadata log, which has no keys.
+    /// </summary>
     public string? Key(byte[]? bytes)
     {
         _type = null;
@@ -53,7 +57,7 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         });
     }
 
-    /// <summary>Of the record whose key was read last.</summary>
+    /// <summary>Decodes the value of the record whose key was decoded last; null if that fails.</summary>
     public string? Value(byte[]? bytes) => bytes is null ? null : Read(() =>
     {
         var reader = new WireReader(bytes);
@@ -64,7 +68,7 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         return (value, version);
     });
 
-    /// <summary>Fields that nobody here knows have no names.</summary>
+    /// <summary>Omits unknown tagged fields, because they have no names to print.</summary>
     private static void LeaveOutTags(JsonTypeInfo type)
     {
         if (type.Properties.FirstOrDefault(static one => one.Name == "unknownTags") is { } tags)
@@ -85,7 +89,7 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         }
         catch (MalformedMessageException)
         {
-            return null;    // shown as it is
+            return null;    // the caller prints the raw bytes
         }
     }
 

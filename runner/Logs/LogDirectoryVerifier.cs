@@ -9,7 +9,8 @@ using Testbed.Log;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Inspects every partition of a log directory, and the directory's own checkpoints against their ends.
+/// Verifies every partition of a log directory, and compares the directory's offset checkpoints with the log
+/// end offsets.
 /// </summary>
 internal sealed class LogDirectoryVerifier(string directory, FindingList findings)
 {
@@ -21,12 +22,12 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
 
     public long BatchCount { get; private set; }
 
-    /// <summary>Whether a directory has partitions in it, or the file that says whose it is.</summary>
+    /// <summary>Returns true for a log directory, which contains meta.properties or partitions.</summary>
     public static bool IsOne(string path) => Directory.Exists(path)
         && (File.Exists(Path.Combine(path, "meta.properties"))
             || Directory.EnumerateDirectories(path).Any(PartitionFolder.IsOne));
 
-    /// <summary>All of a log directory.</summary>
+    /// <summary>Verifies the whole log directory.</summary>
     public void Run()
     {
         foreach (var path in Directory.GetDirectories(directory).Order(StringComparer.Ordinal))
@@ -42,7 +43,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
         }
     }
 
-    /// <summary>One partition's directory.</summary>
+    /// <summary>Verifies one partition directory.</summary>
     public void RunPartition(string path)
     {
         try
@@ -74,7 +75,8 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
     }
 
     /// <summary>
-    /// No checkpoint lies beyond a log's end, unless a crash has cut the log since or batches come in now.
+    /// Checks that no checkpointed offset is above its log end offset. Without a clean shutdown this is only
+    /// a note, because a crash may have shortened the log or the broker may still be appending.
     /// </summary>
     private void CheckOffsets(string path)
     {
@@ -83,7 +85,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
         var text = bytes is null ? "" : Encoding.UTF8.GetString(bytes);
         if (text.Length == 0)
         {
-            return;    // Kafka makes it empty
+            return;    // Kafka creates the file empty
         }
         if (OffsetCheckpoint.TryParse(text) is not { } offsets)
         {

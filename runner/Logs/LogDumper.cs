@@ -6,14 +6,12 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>
-/// Dumps one file, or the files of a partition's directory, and checks them where that is asked.
-/// </summary>
+/// <summary>Dumps one file or the files of a partition directory, and optionally verifies them.</summary>
 internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool withRecords)
 {
     private readonly FindingList _findings = new();
 
-    /// <summary>Prints, and gives the program's exit code.</summary>
+    /// <summary>Prints the dump and returns the exit code.</summary>
     public int Run(string path, bool withIndexes, bool isVerified)
     {
         if (Directory.Exists(path))
@@ -111,7 +109,9 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
         while (step.Kind != WalkKind.End);
     }
 
-    /// <summary>Findings about what was dumped; what dumping itself has told is not told again.</summary>
+    /// <summary>
+    /// Adds the findings for the dumped files, except problems that the dump already found.
+    /// </summary>
     private void Verify(string path)
     {
         var isFolder = Directory.Exists(path);
@@ -135,7 +135,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
         }
     }
 
-    /// <summary>A file as verifying names it: its directory's name and its own.</summary>
+    /// <summary>Returns "directory/file", the form in which findings name a file.</summary>
     private static string Shown(string path)
     {
         var full = Path.GetFullPath(path);

@@ -1,37 +1,37 @@
 namespace Testbed.Runner.Logs;
 
-/// <summary>What a file in a log directory is, by its name.</summary>
+/// <summary>The type of a file in a log directory, derived from its name.</summary>
 internal enum LogFileKind
 {
-    /// <summary>Offset.log.</summary>
+    /// <summary>A file named OFFSET.log.</summary>
     Segment,
 
-    /// <summary>Offset.index.</summary>
+    /// <summary>A file named OFFSET.index.</summary>
     OffsetIndex,
 
-    /// <summary>Offset.timeindex.</summary>
+    /// <summary>A file named OFFSET.timeindex.</summary>
     TimeIndex,
 
-    /// <summary>Offset.txnindex.</summary>
+    /// <summary>A file named OFFSET.txnindex.</summary>
     AbortedTransactions,
 
-    /// <summary>Offset.snapshot.</summary>
+    /// <summary>A file named OFFSET.snapshot.</summary>
     ProducerSnapshot,
 
-    /// <summary>Offset-epoch.checkpoint, bootstrap.checkpoint: a snapshot of the metadata log.</summary>
+    /// <summary>A snapshot of the metadata log: OFFSET-EPOCH.checkpoint or bootstrap.checkpoint.</summary>
     MetadataSnapshot,
 
-    /// <summary>The leader-epoch-checkpoint.</summary>
+    /// <summary>The leader-epoch-checkpoint file.</summary>
     LeaderEpochs,
 
-    /// <summary>Name-offset-checkpoint, in the log directory.</summary>
+    /// <summary>A file named NAME-offset-checkpoint, directly in the log directory.</summary>
     OffsetCheckpoint,
 
-    /// <summary>Partition.metadata, quorum-state, meta.properties and the like.</summary>
+    /// <summary>A text file such as partition.metadata, quorum-state or meta.properties.</summary>
     Text,
 
     /// <summary>
-    /// A .deleted, .cleaned, .swap, .part or .tmp file: on its way to be something, or to be gone.
+    /// A .deleted, .cleaned, .swap, .part or .tmp file, which waits to be renamed or deleted.
     /// </summary>
     Leftover,
 

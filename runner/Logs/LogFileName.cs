@@ -6,15 +6,17 @@ using Testbed.Log;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>A file's name in a log directory, taken apart.</summary>
-/// <param name="Name">Without the directory.</param>
-/// <param name="Kind">What it is.</param>
-/// <param name="Offset">In the name, of those kinds that have one; otherwise 0.</param>
+/// <summary>The parsed name of a file in a log directory.</summary>
+/// <param name="Name">The file name without the directory.</param>
+/// <param name="Kind">The file type.</param>
+/// <param name="Offset">The offset in the name; 0 if the name has none.</param>
 internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offset Offset)
 {
     private const int OffsetDigits = 20;
 
-    /// <summary>Offsets within a segment are at most so far from its name.</summary>
+    /// <summary>
+    /// The highest base offset to which a 32-bit relative offset can be added without overflow.
+    /// </summary>
     private const long OffsetMax = long.MaxValue - int.MaxValue - 1;
 
     private static readonly string[] LeftoverSuffixes = [".deleted", ".cleaned", ".swap", ".part", ".tmp"];
@@ -22,7 +24,7 @@ internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offse
     private static readonly string[] TextNames =
         ["partition.metadata", "quorum-state", "meta.properties", ".kafka_cleanshutdown"];
 
-    /// <summary>The name without the offset's suffix, as of all files of one segment.</summary>
+    /// <summary>The 20 offset digits of the name, which all files of a segment share.</summary>
     public string Stem => Name[..OffsetDigits];
 
     public static LogFileName Of(string path)
@@ -37,7 +39,7 @@ internal readonly record struct LogFileName(string Name, LogFileKind Kind, Offse
             : new LogFileName(name, KindOfWhole(name), Offset.Zero);
     }
 
-    /// <summary>What a file was or will be whose name says that it is on its way.</summary>
+    /// <summary>Parses the name without its temporary suffix, such as .swap or .deleted.</summary>
     public static LogFileName Settled(string path)
     {
         var suffix = Array.Find(LeftoverSuffixes, Path.GetFileName(path).EndsWith);

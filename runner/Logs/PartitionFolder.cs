@@ -15,7 +15,9 @@ internal sealed class PartitionFolder : ISnapshotSource
     private const string MetaProperties = "meta.properties";
     private const string SwapSuffix = ".swap";
 
-    /// <summary>Directories that are set aside: nobody has closed their logs.</summary>
+    /// <summary>
+    /// Suffixes of deleted, stray and future replicas, whose logs do not count as cleanly closed.
+    /// </summary>
     private static readonly string[] AsideSuffixes = ["-delete", "-stray", "-future"];
 
     private readonly List<LogFileName> _files;
@@ -30,33 +32,33 @@ internal sealed class PartitionFolder : ISnapshotSource
         Segments = _files.Where(static file => file.Kind == LogFileKind.Segment).ToList();
     }
 
-    /// <summary>Its path, as it was given.</summary>
+    /// <summary>The directory's path, as the caller gave it.</summary>
     public string Folder { get; }
 
-    /// <summary>Its own name, with which findings begin.</summary>
+    /// <summary>The directory's name, which prefixes file names in findings.</summary>
     public string Name { get; }
 
-    /// <summary>In ordinal order, which is that of offsets.</summary>
+    /// <summary>All files in ordinal name order, which is also offset order.</summary>
     public IReadOnlyList<LogFileName> Files => _files;
 
     public IReadOnlyList<LogFileName> Segments { get; }
 
-    /// <summary>Of the producer snapshots.</summary>
+    /// <summary>The offsets of the producer snapshots.</summary>
     public IReadOnlyList<Offset> Offsets { get; }
 
-    /// <summary>Whether a broker has closed the log and none has opened it since.</summary>
+    /// <summary>Whether the broker shut down cleanly and has not opened the log since.</summary>
     public bool IsClosedCleanly => !IsAside && IsStoppedCleanly(BesideIt(""));
 
-    /// <summary>Whether its topic or its place is none of the broker's any more.</summary>
+    /// <summary>Whether the directory contains a deleted, stray or future replica.</summary>
     public bool IsAside => Array.Exists(AsideSuffixes, Name.EndsWith);
 
     /// <summary>
-    /// How far the log directory says that the log is compacted, here or where it was copied from: below,
-    /// offsets may be missing anywhere. Null where nothing says it.
+    /// Returns the offset up to which this replica, or the replica it was copied from, has compacted the log.
+    /// Gaps below that offset are expected. Returns null if the log directory's checkpoints cannot tell.
     /// </summary>
     public Offset? GapsEnd()
     {
-        // A compaction that was interrupted has taken segments away already; opening the log ends it.
+        // An interrupted compaction may already have removed segments. Opening the log completes the swap.
         var isBeingSwapped = _files.Exists(
             static file => file.Name.EndsWith(SwapSuffix, StringComparison.Ordinal));
         if (IsAside || isBeingSwapped || !File.Exists(BesideIt(MetaProperties)))
@@ -67,7 +69,7 @@ internal sealed class PartitionFolder : ISnapshotSource
             OffsetIn(OffsetCheckpoint.CleanerFile), OffsetIn(OffsetCheckpoint.CopiedGapsFile));
     }
 
-    /// <summary>The partition's line in a checkpoint file; zero when it has none.</summary>
+    /// <summary>Returns the partition's offset in a checkpoint file; zero if it has no entry.</summary>
     private Offset OffsetIn(string file)
     {
         var checkpoint = BesideIt(file);
@@ -83,25 +85,27 @@ internal sealed class PartitionFolder : ISnapshotSource
         return Offset.Zero;
     }
 
-    /// <summary>Whether a broker has stopped with this log directory, and none has started since.</summary>
+    /// <summary>
+    /// Whether the log directory has the clean shutdown marker, which the next start removes.
+    /// </summary>
     public static bool IsStoppedCleanly(string directory) =>
         File.Exists(Path.Combine(directory, CleanMarker));
 
-    /// <summary>Whether a directory has what only a partition's has.</summary>
+    /// <summary>Returns true if the path is a partition directory, judging by its files.</summary>
     public static bool IsOne(string path) => Directory.Exists(path)
         && Directory.EnumerateFiles(path).Select(LogFileName.Of).Any(static file =>
             file.Kind is LogFileKind.Segment or LogFileKind.LeaderEpochs
             || file.Name == "partition.metadata");
 
-    /// <summary>Whether the system refuses to list or to read something.</summary>
+    /// <summary>Returns true for I/O and permission errors.</summary>
     public static bool IsRefusal(Exception error) => error is IOException or UnauthorizedAccessException;
 
     public string PathOf(string file) => Path.Combine(Folder, file);
 
-    /// <summary>A file as findings name it.</summary>
+    /// <summary>Returns "directory/file", the form in which findings name a file.</summary>
     public string Shown(string file) => $"{Name}/{file}";
 
-    /// <summary>A file's bytes; null when it is not there or has gone.</summary>
+    /// <summary>Reads a whole file. Returns null if the file does not exist.</summary>
     public ReadOnlyMemory<byte>? TryRead(string file)
     {
         try

@@ -8,8 +8,8 @@ using Testbed.Log;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Hands the files of one partition's directory to a <see cref="PartitionCheck"/>. Reads only; files that a
-/// running broker changes or deletes meanwhile are told as such.
+/// Feeds the files of a partition directory to a <see cref="PartitionCheck"/>, without changing them. A file
+/// that a running broker truncates or deletes during the check is reported as a note.
 /// </summary>
 internal sealed class PartitionVerifier(PartitionFolder folder, FindingList findings)
 {
@@ -17,7 +17,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
 
     private readonly ByteBuffer _scratch = new(new BufferPool(RetainedBytesMax, poison: false));
 
-    /// <summary>Where the log ends, by its batches.</summary>
+    /// <summary>The log end offset, according to the batches read.</summary>
     public Offset EndOffset { get; private set; }
 
     public long BatchCount { get; private set; }
@@ -59,8 +59,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     }
 
     /// <summary>
-    /// Indexes are read before the log and aborted transactions after it, so that what a running broker adds
-    /// meanwhile contradicts nothing.
+    /// Reads the offset and time indexes before the segment, and the transaction index after it. In this
+    /// order, appends by a running broker cause no false findings.
     /// </summary>
     private void CheckSegment(PartitionCheck check, LogFileName segment, bool isLast)
     {
@@ -129,7 +129,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     }
 
     /// <summary>
-    /// A file that goes away is a running broker's doing; one that cannot be read is a problem.
+    /// Runs the check of one file. A file that disappears or shrinks is only a note, because a running broker
+    /// causes that. Any other read error is a problem.
     /// </summary>
     private void Guarded(string file, Action work)
     {

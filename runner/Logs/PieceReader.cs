@@ -6,8 +6,8 @@ using Testbed.Log;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// A file that is read in pieces, while somebody else may go on writing to it or delete it: as long as it was
-/// when it was opened. Opens for reading only.
+/// Reads a file in chunks, up to the size it had when it was opened. Another process may write to the file or
+/// delete it meanwhile.
 /// </summary>
 internal sealed class PieceReader : IDisposable
 {
@@ -28,8 +28,8 @@ internal sealed class PieceReader : IDisposable
     public long SizeBytes { get; }
 
     /// <summary>
-    /// The file from <paramref name="position"/> on: at least <paramref name="needed"/> bytes, which are no
-    /// more than there are. Valid until the next call.
+    /// Returns at least <paramref name="needed"/> bytes from <paramref name="position"/>. That range must lie
+    /// within the file. The span is valid until the next call.
     /// </summary>
     public ReadOnlySpan<byte> Window(long position, int needed)
     {
@@ -40,9 +40,7 @@ internal sealed class PieceReader : IDisposable
         return _buffer.AsSpan((int)(position - _start), (int)(_start + _count - position));
     }
 
-    /// <summary>
-    /// All bytes of a file that is read at once. Null when it has more than the tool reads at once.
-    /// </summary>
+    /// <summary>Reads a whole file. Returns null if it is larger than the maximum read window.</summary>
     public static byte[]? ReadWhole(string path)
     {
         using var reader = new PieceReader(path);

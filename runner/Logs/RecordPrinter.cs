@@ -8,10 +8,11 @@ using Testbed.Wire.Records;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Prints one record of a batch. Text is quoted as in JSON; bytes that are no text are Base64, and say so.
+/// Prints one record of a batch. Text is quoted as in JSON. Binary data is printed as Base64 and labelled as
+/// such.
 /// </summary>
-/// <param name="printer">Where to.</param>
-/// <param name="meanings">Of records that brokers write for themselves; null for others.</param>
+/// <param name="printer">Writes the lines.</param>
+/// <param name="meanings">The decoder for an internal topic; null for user topics.</param>
 internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meanings)
 {
     public void Print(RecordBatch batch, in RecordView record)
@@ -44,7 +45,7 @@ internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meaning
 
     private void PrintJson(RecordBatch batch, in RecordView record)
     {
-        // The writer's callback outlives no span: what it needs is taken out before.
+        // A lambda cannot capture spans, so copy the values first.
         var offset = batch.OffsetOf(record);
         var timestampMs = batch.TimestampOf(record);
         int? sequence = batch.BaseSequence >= 0
@@ -89,7 +90,9 @@ internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meaning
             ? (null, null)
             : (meanings.Key(record.Key.ToArray()), meanings.Value(record.Value.ToArray()));
 
-    /// <summary>The type of a control record by name, and what a transaction's marker says.</summary>
+    /// <summary>
+    /// Formats a control record's type, with the coordinator epoch for a transaction marker.
+    /// </summary>
     private static string ControlOf(in RecordView record)
     {
         if (!ControlRecordKey.TryRead(record.Key, out var key))
@@ -114,7 +117,7 @@ internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meaning
             : "base64:" + Convert.ToBase64String(bytes.Bytes);
     }
 
-    /// <summary>UTF-8 without control characters other than those of lines: what people can read.</summary>
+    /// <summary>Returns true for readable text: valid UTF-8 without the control characters 0 to 8.</summary>
     private static bool IsText(ReadOnlySpan<byte> bytes) =>
         Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange((byte)0, (byte)8);
 

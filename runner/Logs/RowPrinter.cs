@@ -6,17 +6,17 @@ using System.Text.Json;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Prints what a file has, row by row: columns under a heading, or one JSON object a line with the members
-/// `file` and `kind` first.
+/// Prints a file's contents row by row, as columns under a heading or as one JSON object per line. Each
+/// object starts with the properties `file` and `kind`.
 /// </summary>
 internal sealed class RowPrinter(Output output, bool isJson)
 {
     private string _file = "";
-    private string _kind = "";    // of the heading printed last
+    private string _kind = "";    // row kind of the last printed heading
 
     public bool IsJson => isJson;
 
-    /// <summary>The rows that follow are of this file.</summary>
+    /// <summary>Starts the output for a file. The following rows belong to that file.</summary>
     public void Begin(string file, long sizeBytes)
     {
         _file = file;
@@ -27,7 +27,7 @@ internal sealed class RowPrinter(Output output, bool isJson)
         }
     }
 
-    /// <summary>A row of columns; a heading comes before the first of a kind.</summary>
+    /// <summary>Prints a row, preceded by a heading if the previous row was of another kind.</summary>
     public void Row(string kind, params ReadOnlySpan<DumpField> fields)
     {
         if (isJson)
@@ -43,10 +43,10 @@ internal sealed class RowPrinter(Output output, bool isJson)
         output.WriteLine(Joined(fields, static field => Said(field.Value)));
     }
 
-    /// <summary>Something below a row, without a heading.</summary>
+    /// <summary>Prints an indented detail line below a row.</summary>
     public void Below(string text) => output.WriteLine("  | " + text);
 
-    /// <summary>A line of a text file.</summary>
+    /// <summary>Prints a line of a text file.</summary>
     public void Line(string text)
     {
         if (isJson)
@@ -59,7 +59,9 @@ internal sealed class RowPrinter(Output output, bool isJson)
         }
     }
 
-    /// <summary>An object with members of the caller's.</summary>
+    /// <summary>
+    /// Prints a JSON object with `file`, `kind` and the properties that the callback writes.
+    /// </summary>
     public void Json(string kind, Action<Utf8JsonWriter> members) => output.WriteJson(json =>
     {
         json.WriteStartObject();
@@ -96,7 +98,7 @@ internal sealed class RowPrinter(Output output, bool isJson)
         }
     }
 
-    /// <summary>Numbers to the right of their column, text to the left.</summary>
+    /// <summary>Joins the cells of a row, with numbers aligned right and text aligned left.</summary>
     private static string Joined(ReadOnlySpan<DumpField> fields, Func<DumpField, string> said)
     {
         var line = new StringBuilder();

@@ -4,12 +4,16 @@ using Testbed.Log;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>Prints the files that are read at once: indexes, snapshots, checkpoints, text.</summary>
+/// <summary>
+/// Prints files that are read whole: indexes, producer snapshots, checkpoints and text files.
+/// </summary>
 internal sealed class SmallFileDump(RowPrinter rows)
 {
     private static readonly Offset AnyEnd = new(long.MaxValue);
 
-    /// <summary>Prints what the file has, and gives what is wrong with it, or nothing.</summary>
+    /// <summary>
+    /// Prints the file's contents. Returns an error text, which is empty if the file is valid.
+    /// </summary>
     public string Print(LogFileName name, byte[] bytes) => name.Kind switch
     {
         LogFileKind.OffsetIndex => PrintOffsets(name.Offset, bytes),
@@ -104,7 +108,7 @@ internal sealed class SmallFileDump(RowPrinter rows)
     {
         if (text.Length == 0)
         {
-            return "";    // Kafka makes it empty
+            return "";    // Kafka creates the file empty
         }
         if (OffsetCheckpoint.TryParse(text) is not { } offsets)
         {

@@ -3,5 +3,5 @@ using Testbed.Log;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>Takes one step through a window of a file.</summary>
+/// <summary>Checks the next batch in a buffered part of a file, or asks for more bytes.</summary>
 internal delegate WalkStep WindowStep(ReadOnlySpan<byte> window);

@@ -1,25 +1,23 @@
 namespace Testbed.Runner;
 
-/// <summary>Bounds of `testbed produce`, whatever the size of its input.</summary>
+/// <summary>The limits of `testbed produce`. They do not depend on the size of the input.</summary>
 internal static class ProduceLimits
 {
-    /// <summary>Longest line, and largest record; what a broker takes is its own setting.</summary>
+    /// <summary>The maximum size of a line or record. The broker applies its own limit as well.</summary>
     public const int RecordBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>Records of several partitions in one request.</summary>
+    /// <summary>The maximum size of a Produce request that combines several partitions.</summary>
     public const int RequestBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>How long a record waits for others to share a batch with.</summary>
+    /// <summary>The time that a record waits for its batch to fill (linger.ms).</summary>
     public const long LingerMs = 5;
 
-    /// <summary>From reading a record to giving it up.</summary>
+    /// <summary>The time after which an unacknowledged record fails (delivery.timeout.ms).</summary>
     public const long DeliveryTimeoutMs = 30_000;
 
-    /// <summary>
-    /// How long an interrupted command waits for a read that may be bringing its lines right now.
-    /// </summary>
+    /// <summary>The time that an interrupted command waits for a pending read of standard input.</summary>
     public const int LastReadMs = 100;
 
-    /// <summary>Failures that are told one by one.</summary>
+    /// <summary>The number of failures that are printed. Further failures are only counted.</summary>
     public const int FailuresTold = 10;
 }

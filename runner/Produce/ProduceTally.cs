@@ -3,7 +3,9 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>Counts what became of records. Lives on the shard until all of them are settled.</summary>
+/// <summary>
+/// Counts stored and failed records. Only the shard's thread uses it until all records have a result.
+/// </summary>
 internal sealed class ProduceTally : IProduceListener
 {
     private readonly List<string> _failures = [];
@@ -12,10 +14,10 @@ internal sealed class ProduceTally : IProduceListener
 
     public long FailedCount { get; private set; }
 
-    /// <summary>The first failures, in words.</summary>
+    /// <summary>The messages for the first few failures.</summary>
     public IReadOnlyList<string> Failures => _failures;
 
-    /// <summary>The token is the number of the line.</summary>
+    /// <summary>Counts one result. The token is the record's line number in the input.</summary>
     public void OnProduced(long token, in ProduceResult result)
     {
         if (result.IsStored)

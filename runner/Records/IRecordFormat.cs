@@ -3,15 +3,15 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>How lines are read as records.</summary>
+/// <summary>Parses input lines into records for `testbed produce`.</summary>
 public interface IRecordFormat
 {
-    /// <summary>True for a line that stands for no record.</summary>
+    /// <summary>Returns true if the command should skip the line.</summary>
     bool IsBlank(ReadOnlyMemory<byte> line);
 
     /// <summary>
-    /// The record of a line, which may point into the line. Throws <see cref="CommandException"/>, naming the
-    /// line.
+    /// Parses a line. The record may refer to the line's memory. Throws <see cref="CommandException"/> with
+    /// the line number if the line is invalid.
     /// </summary>
     ProducerRecord Read(ReadOnlyMemory<byte> line, long number);
 }

@@ -9,12 +9,12 @@ using Testbed.Wire.Records;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A line is a JSON object, as `testbed consume --json` prints it. Used are: key, value (strings, or null),
-/// keyBase64, valueBase64, headers, partition, timestamp; other members are passed over.
+/// Parses each line as a JSON object, as `testbed consume --json` prints it. Reads key and value (strings or
+/// null), keyBase64, valueBase64, headers, partition and timestamp. Ignores other properties.
 /// </summary>
 /// <remarks>
-/// Headers are an object of strings or nulls, or, where a name comes twice or a value is no text, an array of
-/// {"key", "value" or "valueBase64"}. A record without a value is a tombstone.
+/// Headers are an object of strings or nulls. For repeated names or binary values they are an array of
+/// objects with "key" and either "value" or "valueBase64". A record without a value is a tombstone.
 /// </remarks>
 public sealed class JsonRecordFormat(string topic) : IRecordFormat
 {
@@ -60,7 +60,7 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     }
 
     /// <summary>
-    /// The member as text, or the one with Base64 behind its name; null when neither is there.
+    /// Reads the property NAMEBase64, or else the text property NAME; null if neither exists.
     /// </summary>
     private static ReadOnlyMemory<byte>? Bytes(JsonElement owner, string name, long number)
     {

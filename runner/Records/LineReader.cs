@@ -5,23 +5,21 @@ using System.IO;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Cuts a stream into lines of bytes, some at a time: as many as are there, up to a block. A line ends with
-/// LF or CR LF; the last one may end with the stream. Holds one block, or one line where that is longer.
+/// Splits a byte stream into lines and returns the available lines, up to one block per call. A line ends
+/// with LF, CR LF or the end of the stream. The buffer grows only for a line longer than a block.
 /// </summary>
 public sealed class LineReader(Stream stream, int lineBytesMax)
 {
     private const int BlockBytes = 256 * 1024;
     private byte[] _bytes = new byte[BlockBytes];
-    private int _start;     // of the bytes not given out yet
+    private int _start;     // index of the first byte not returned yet
     private int _end;
     private bool _isAtEnd;
 
-    /// <summary>Lines given out so far.</summary>
+    /// <summary>The number of lines returned so far.</summary>
     public long Count { get; private set; }
 
-    /// <summary>
-    /// The next lines, at least one, in memory of their own; none at the end of the stream.
-    /// </summary>
+    /// <summary>Returns copies of the next lines. The list is empty only at the end of the stream.</summary>
     public List<ReadOnlyMemory<byte>> Read()
     {
         while (!_isAtEnd && _bytes.AsSpan(_start, _end - _start).IndexOf((byte)'\n') < 0)

@@ -5,8 +5,7 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A line is a value, or a key and a value with a separator between them, as kafka-console-producer.sh has
-/// it.
+/// Parses each line as a value, or as key, separator and value, as kafka-console-producer.sh does.
 /// </summary>
 public sealed class PlainRecordFormat(string topic, string? keySeparator) : IRecordFormat
 {

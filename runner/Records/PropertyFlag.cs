@@ -4,9 +4,7 @@ using System.CommandLine.Parsing;
 
 namespace Testbed.Runner;
 
-/// <summary>
-/// Kafka's --property name=value flag, or one like it, with the names that a command knows.
-/// </summary>
+/// <summary>A repeatable name=value flag, like Kafka's --property, that accepts only known names.</summary>
 public sealed class PropertyFlag
 {
     private readonly IReadOnlyList<string> _known;
@@ -37,7 +35,7 @@ public sealed class PropertyFlag
         return found;
     }
 
-    /// <summary>True when the property is given as true, in any case, as Java reads it.</summary>
+    /// <summary>Returns true if the property's value is "true", ignoring case as Java does.</summary>
     public bool Is(ParseResult parsed, string name) =>
         string.Equals(Find(parsed, name)?.Trim(), "true", System.StringComparison.OrdinalIgnoreCase);
 

@@ -5,19 +5,19 @@ using System.Text;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Gives text as UTF-8 without a byte-order mark, whether the input is UTF-8, UTF-16 or UTF-32. Bytes in
-/// another encoding pass as they are, for the reader of a line to refuse. Reads from the start to the end.
+/// A forward-only stream that converts UTF-8, UTF-16 or UTF-32 input to UTF-8 without a byte-order mark.
+/// Input in another encoding passes through unchanged, and the line parser rejects it.
 /// </summary>
 public sealed class Utf8Stream(Stream input) : Stream
 {
     private const char Mark = '\uFEFF';
-    private const int MarkBytes = 3;         // of UTF-8
-    private const int WideMarkBytes = 4;     // of UTF-32, which begins as that of UTF-16 does
+    private const int MarkBytes = 3;         // length of the UTF-8 byte-order mark
+    private const int WideMarkBytes = 4;     // length of the UTF-32 mark, which starts like UTF-16's
     private const int BlockBytes = 64 * 1024;
 
     private bool _isBegun;
     private Decoder? _wide;    // null for UTF-8
-    private ReadOnlyMemory<byte> _converted;    // not given out yet
+    private ReadOnlyMemory<byte> _converted;    // converted bytes not returned yet
 
     public override bool CanRead => true;
 
@@ -65,7 +65,7 @@ public sealed class Utf8Stream(Stream input) : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
-    /// <summary>Looks at the first bytes, which tell the encoding.</summary>
+    /// <summary>Reads the first bytes and detects the encoding.</summary>
     private void Begin()
     {
         var start = new byte[BlockBytes];
@@ -85,7 +85,8 @@ public sealed class Utf8Stream(Stream input) : Stream
     }
 
     /// <summary>
-    /// How many bytes tell the encoding. An empty line is one byte, and nothing may follow while people type.
+    /// Returns the number of bytes needed to detect the encoding. A leading newline needs only one, because
+    /// waiting for more would block on interactive input.
     /// </summary>
     private static int Needed(byte first) => first switch
     {

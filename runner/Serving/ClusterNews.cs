@@ -8,18 +8,18 @@ using Testbed.Node.Quorum;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// Reports what changes in the cluster: the active controller, brokers that come and go, leaders and ISRs.
-/// The active controller reports brokers and partitions, because it decides on them.
+/// Turns cluster changes into log lines: a new active controller, brokers that join or leave, and leader and
+/// ISR changes. Only the active controller reports broker and partition changes, because it decides them.
 /// </summary>
 internal sealed class ClusterNews
 {
     private const int NamesMax = 3;
 
-    private readonly List<PartitionChanged> _changes = [];    // of one decision
-    private NodeId _controller = NodeId.None;    // the last one that was active
+    private readonly List<PartitionChanged> _changes = [];    // changes of the current controller decision
+    private NodeId _controller = NodeId.None;    // the last known active controller
     private bool _isLost;                        // no controller is active
 
-    /// <summary>Lines to print; none for an event that changes nothing in the cluster.</summary>
+    /// <summary>Returns the lines to print; empty if the event does not change the cluster.</summary>
     public string[] LinesFor<T>(T happened)
         where T : struct, ITraceEvent =>
         happened switch
@@ -35,7 +35,9 @@ internal sealed class ClusterNews
             _ => [],
         };
 
-    /// <summary>A node that starts finds a controller. Only later changes are news.</summary>
+    /// <summary>
+    /// Reports changes of the active controller, except the first controller found after startup.
+    /// </summary>
     private string[] OfController(QuorumRoleChanged role)
     {
         var (before, wasLost) = (_controller, _isLost);
@@ -54,7 +56,8 @@ internal sealed class ClusterNews
     }
 
     /// <summary>
-    /// A partition with one replica comes and goes with its broker, which is reported already.
+    /// Collects the partition changes of one controller decision and reports them together. Skips partitions
+    /// with one replica, because the line about their broker implies the change.
     /// </summary>
     private string[] OfPartitions(PartitionChanged change)
     {
@@ -79,8 +82,8 @@ internal sealed class ClusterNews
         return lines;
     }
 
-    /// <param name="verb">What the brokers have done.</param>
-    /// <param name="brokersOf">The brokers that have done it in one partition.</param>
+    /// <param name="verb">Either "joined" or "left".</param>
+    /// <param name="brokersOf">Selects the brokers that joined or left the ISR of one partition.</param>
     private IEnumerable<string> OfIsr(string verb, Func<PartitionChanged, IEnumerable<int>> brokersOf) =>
         _changes
             .Where(static one => one.Before is not null)

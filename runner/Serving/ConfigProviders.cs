@@ -7,9 +7,9 @@ using System.Text.RegularExpressions;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// Kafka's config.providers (KIP-297): replaces ${NAME:KEY} and ${NAME:PATH:KEY} in settings by what the
-/// provider of that name finds. There are Kafka's own providers, for variables, properties files and
-/// directories of files.
+/// Implements config.providers (KIP-297): replaces ${NAME:KEY} and ${NAME:PATH:KEY} in settings with the
+/// value from the named provider. Supports Kafka's built-in providers for environment variables, properties
+/// files and directories.
 /// </summary>
 public sealed class ConfigProviders
 {
@@ -35,10 +35,10 @@ public sealed class ConfigProviders
         _names = [.. _given.GetValueOrDefault(Setting, "").Split(',', StringSplitOptions.TrimEntries)];
     }
 
-    /// <summary>The settings with all placeholders replaced, and without the providers' own.</summary>
-    /// <param name="given">Names and values, each name once.</param>
-    /// <param name="environment">Variables of the process.</param>
-    /// <exception cref="CommandException">Nothing is found for a placeholder.</exception>
+    /// <summary>Returns the settings with all placeholders replaced and config.providers.* removed.</summary>
+    /// <param name="given">The settings, with unique names.</param>
+    /// <param name="environment">The environment variables of the process.</param>
+    /// <exception cref="CommandException">A placeholder cannot be resolved.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> Resolve(
         IReadOnlyList<KeyValuePair<string, string>> given, IReadOnlyDictionary<string, string> environment)
     {
@@ -81,7 +81,7 @@ public sealed class ConfigProviders
         !_given.TryGetValue($"{Setting}.{name}.param.allowlist.pattern", out var pattern)
         || Regex.IsMatch(variable, $"^(?:{pattern})$", RegexOptions.NonBacktracking);
 
-    /// <summary>The path, if the provider may read there.</summary>
+    /// <summary>Returns the path, or throws if it is outside the provider's allowed.paths.</summary>
     private string Allowed(string name, string path)
     {
         var parameter = $"{Setting}.{name}.param.allowed.paths";

@@ -12,11 +12,11 @@ using Testbed.Node.Requests;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// The log of a node for people: trouble with what to do about it, and changes in the cluster. Each line
-/// begins with the time in UTC.
+/// Writes a node's log for operators: warnings with advice, and changes in the cluster. Each line starts with
+/// the time in UTC.
 /// </summary>
-/// <param name="output">Where the lines go.</param>
-/// <param name="time">The clock of the lines; the system's when null.</param>
+/// <param name="output">Receives the log lines.</param>
+/// <param name="time">The clock for timestamps; null for the system clock.</param>
 public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : ITraceListener
 {
     private const string MoreFiles =
@@ -24,7 +24,9 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ClusterNews _news = new();
-    private string? _failure;    // of a log directory: its partitions go with it
+
+    // The reason for the last log directory failure. The warning is not repeated for each partition.
+    private string? _failure;
 
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
@@ -67,8 +69,8 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
     }
 
     /// <summary>
-    /// Writes a line with its time. One that cannot be written (the console is a file on a full disk, say) is
-    /// lost: what is thrown here would end the node.
+    /// Writes a line with a timestamp. Ignores write failures, such as a full disk, because an exception here
+    /// would stop the node.
     /// </summary>
     public void Say(string line)
     {
@@ -79,11 +81,11 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
         }
         catch (Exception)
         {
-            // Nobody is left to be told.
+            // The failure cannot be reported anywhere else.
         }
     }
 
-    /// <summary>A sentence or two; null for what is no trouble.</summary>
+    /// <summary>Returns the warning text for an event; null if the event needs no warning.</summary>
     private string? Words<T>(T happened)
         where T : struct, ITraceEvent =>
         happened switch

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Testbed.Runner.Serving;
 
-/// <summary>The flags of `testbed format`: those of kafka-storage.sh format.</summary>
+/// <summary>The flags of `testbed format`, named as in kafka-storage.sh format.</summary>
 internal sealed class FormatFlags
 {
     public StartFlags Node { get; } = new();

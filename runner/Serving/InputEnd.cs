@@ -7,12 +7,13 @@ using System.Threading.Tasks;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// The end of a process's input, or SIGTERM, as a token. A Ctrl-C at the terminal reaches parent and children
-/// alike, and only the parent decides.
+/// Cancels a token when standard input ends or SIGTERM arrives. Child processes stop on this token rather
+/// than on Ctrl-C. The terminal sends Ctrl-C to parent and children, but the parent decides when each child
+/// stops.
 /// </summary>
 internal sealed class InputEnd : IDisposable
 {
-    // Never disposed: the input may end while everything else does.
+    // Never disposed, because the input may end during shutdown.
     private readonly CancellationTokenSource _source = new();
     private readonly PosixSignalRegistration _terminate;
 

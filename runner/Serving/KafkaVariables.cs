@@ -6,8 +6,9 @@ using System.Text.RegularExpressions;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// Settings in the variables that Kafka's container images take: KAFKA_LOG_DIRS is log.dirs, two underscores
-/// are one, and three are a dash. CLUSTER_ID is the id that the image formats its directories with.
+/// Reads settings from the environment variables of Kafka's container images, so KAFKA_LOG_DIRS sets
+/// log.dirs. In a name, `_` means a dot, `__` an underscore and `___` a dash. CLUSTER_ID is the cluster id
+/// with which directories are formatted.
 /// </summary>
 public static class KafkaVariables
 {
@@ -15,7 +16,7 @@ public static class KafkaVariables
     private const string Listeners = "listeners";
     private const string Advertised = "advertised.listeners";
 
-    /// <summary>For the scripts of the images, and no settings.</summary>
+    /// <summary>Variables that configure the images' start scripts and are not broker settings.</summary>
     private static ImmutableArray<string> OfScripts { get; } =
     [
         "KAFKA_VERSION", "KAFKA_HOME", "KAFKA_OPTS", "KAFKA_HEAP_OPTS", "KAFKA_GC_LOG_OPTS",
@@ -24,8 +25,8 @@ public static class KafkaVariables
     ];
 
     /// <summary>
-    /// Whether a variable says what part the node plays. Without one, the others may be there for other
-    /// programs, and must not change a broker.
+    /// Returns true if a variable defines the node's role. Otherwise the KAFKA_ variables may be meant for
+    /// other programs and must not configure the broker.
     /// </summary>
     public static bool AreForNode(IReadOnlyDictionary<string, string> environment) =>
         environment.ContainsKey("KAFKA_PROCESS_ROLES") || environment.ContainsKey("KAFKA_ZOOKEEPER_CONNECT");
@@ -52,7 +53,9 @@ public static class KafkaVariables
         return [.. settings];
     }
 
-    /// <summary>The images listen at the advertised ports unless told otherwise.</summary>
+    /// <summary>
+    /// Derives the default listeners as the images do: the advertised ports on all interfaces.
+    /// </summary>
     private static string OnEveryAddress(string advertised) =>
         Regex.Replace(advertised, "://[^:]*:", "://0.0.0.0:", RegexOptions.NonBacktracking);
 

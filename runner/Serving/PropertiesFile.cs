@@ -8,25 +8,24 @@ using System.Text;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// Java's .properties format (java.util.Properties.load) as Kafka's server.properties uses it: name=value or
-/// name:value or name value; # and ! begin comments; a backslash at the end of a line goes on with the next;
-/// \uXXXX and \t \n \r \f are characters, any other character behind a backslash is itself. Blanks at the end
-/// of a value belong to it: it is for the reader of the setting to drop them.
+/// Parses Java's .properties format (java.util.Properties.load), which server.properties uses. An entry is
+/// `name=value`, `name:value` or `name value`. # and ! start comments. A trailing backslash continues the
+/// line. \uXXXX, \t, \n, \r and \f are escapes; any other character after a backslash is taken literally.
+/// Values keep their trailing whitespace, which the settings reader may trim later.
 /// </summary>
 public static class PropertiesFile
 {
     private const int UnicodeDigits = 4;
 
     /// <summary>
-    /// The text of a file: UTF-8, UTF-16 or UTF-32 where it is that, otherwise Latin-1, which Java always
-    /// reads.
+    /// Decodes a file as UTF-8, UTF-16 or UTF-32. Falls back to Latin-1, which Java always assumes.
     /// </summary>
     public static string Decode(ReadOnlySpan<byte> bytes) =>
         TextFile.Decode(bytes) ?? Encoding.Latin1.GetString(bytes);
 
     /// <summary>
-    /// Names and values in the order of the file; of a name that comes twice the last counts. False, with a
-    /// sentence that names the line, where Java would refuse the file.
+    /// Parses the entries in file order. If a name repeats, the last value wins. For an invalid escape or
+    /// encoding, returns false with a message that names the line.
     /// </summary>
     public static bool TryParse(
         string text,
@@ -58,8 +57,8 @@ public static class PropertiesFile
     }
 
     /// <summary>
-    /// Lines put together, without comments; and where in the text each begins. A backslash alone on a line
-    /// has nothing to go on with: a comment may follow it.
+    /// Returns each logical line with its start index, joining continuations and skipping comments. A line
+    /// with only a backslash continues nothing, so the next line may be a comment.
     /// </summary>
     private static IEnumerable<(int Start, string Line)> LogicalLines(string text)
     {
@@ -85,8 +84,8 @@ public static class PropertiesFile
     }
 
     /// <summary>
-    /// Adds the rest of a line and tells where the next begins. One with a single backslash at its end goes
-    /// on there; the backslash is not added.
+    /// Appends the rest of a physical line and returns the index of the next line. An unescaped trailing
+    /// backslash marks a continuation and is not appended.
     /// </summary>
     private static int ReadLine(string text, int at, StringBuilder line, out bool isGoingOn)
     {
@@ -138,7 +137,7 @@ public static class PropertiesFile
         return line.Length;
     }
 
-    /// <summary>Behind blanks, at most one = or :, and blanks again.</summary>
+    /// <summary>Finds the value by skipping whitespace, at most one = or :, and more whitespace.</summary>
     private static int ValueStart(string line, int nameEnd)
     {
         var at = SkipBlank(line, nameEnd, isNewLineBlank: false);
@@ -200,7 +199,8 @@ public static class PropertiesFile
     }
 
     /// <summary>
-    /// Zeros, and control characters of Latin-1: they come from a file in Windows-1252 or another encoding.
+    /// Returns true for NUL and C1 control characters. They indicate an unsupported encoding, such as
+    /// Windows-1252.
     /// </summary>
     private static bool IsOfNoEncoding(char letter) => letter is '\0' or >= '\u0080' and <= '\u009F';
 

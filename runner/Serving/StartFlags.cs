@@ -20,13 +20,17 @@ internal sealed class StartFlags
         AllowMultipleArgumentsPerToken = false,
     };
 
-    /// <summary>For a process whose parent runs several nodes: it stops when its input ends.</summary>
+    /// <summary>
+    /// The hidden flag with which `testbed cluster` starts a node. The node stops when its standard input
+    /// ends.
+    /// </summary>
     public const string WhileInput = "--while-input";
 
     public Option<bool> IsWhileInput { get; } = new(WhileInput) { Hidden = true };
 
     /// <summary>
-    /// The settings of the node. A node that another process runs gets all of them as flags.
+    /// Returns the node's settings. A child of `testbed cluster` gets all settings as flags and ignores the
+    /// environment.
     /// </summary>
     public StartSettings Settings(ParseResult parsed) => new(
         parsed.GetValue(Config),

@@ -8,13 +8,13 @@ using Testbed.Node.Settings;
 namespace Testbed.Runner.Serving;
 
 /// <summary>
-/// Collects the settings of `testbed start`: those of the file, without one those of Kafka's variables, and
-/// without these the defaults of a first try; then --override. Values stay as they are written: the reader of
-/// a setting drops the blanks around it where Kafka does.
+/// Collects the settings of `testbed start` from the first available source: the file, the KAFKA_ environment
+/// variables, or quick-start defaults. Then applies --override. Values are not trimmed here, because the
+/// settings reader trims them where Kafka does.
 /// </summary>
-/// <param name="file">Kafka's server.properties, or null.</param>
-/// <param name="overrides">Each as name=value.</param>
-/// <param name="environment">Variables of the process; none for a node that another process runs.</param>
+/// <param name="file">The path of server.properties, or null.</param>
+/// <param name="overrides">The --override values, each as name=value.</param>
+/// <param name="environment">The environment variables; empty for a child of `testbed cluster`.</param>
 public sealed class StartSettings(
     string? file, IReadOnlyList<string> overrides, IReadOnlyDictionary<string, string> environment)
 {
@@ -23,15 +23,17 @@ public sealed class StartSettings(
         new("node.id", "1"),
         new("listeners", "PLAINTEXT://127.0.0.1:9092"),
         new("log.dirs", "./data"),
-        new("group.initial.rebalance.delay.ms", "0"),    // nobody else is about to come
+        new("group.initial.rebalance.delay.ms", "0"),    // do not wait for more group members
     ];
 
-    /// <summary>A note about settings that the user did not name; null when there are none.</summary>
+    /// <summary>
+    /// Tells the user whether KAFKA_ variables were used or ignored; null if no notice is needed.
+    /// </summary>
     public string? Notice { get; private set; }
 
     /// <summary>
-    /// Flags of `testbed format` for new log directories: those that Kafka's container image gives to
-    /// kafka-storage.sh, and --override. Empty without them.
+    /// The flags of `testbed format` for new log directories: STORAGE_FORMAT_ARGS, which Kafka's container
+    /// image passes to kafka-storage.sh, plus the overrides. Empty if that variable is unset or not used.
     /// </summary>
     public IReadOnlyList<string> FormatFlags =>
         file is null && KafkaVariables.AreForNode(environment)
@@ -40,7 +42,7 @@ public sealed class StartSettings(
                 ? [.. given, .. overrides.SelectMany(static one => new[] { "--override", one })]
                 : [];
 
-    /// <summary>Names and values, each name once; or what is wrong, in a sentence.</summary>
+    /// <summary>Collects the settings, with unique names. Returns false with a message on failure.</summary>
     public bool TryCollect(
         [NotNullWhen(true)] out IReadOnlyList<KeyValuePair<string, string>>? settings,
         [NotNullWhen(false)] out string? problem)
@@ -76,7 +78,8 @@ public sealed class StartSettings(
             Notice = variables.Count == 0 ? null
                 : $"{variables.Count} settings in KAFKA_ variables of the environment are not read, because "
                     + "KAFKA_PROCESS_ROLES is not set";
-            // A setting that forbids something must not be ignored.
+            // Keep security settings such as authorizer.class.name, so that the start fails instead of
+            // ignoring them.
             var protective = variables.Where(static one =>
                 ProtectiveSettings.Problem(one.Key, one.Value.Trim()) is not null).ToList();
             return protective.Count == 0 ? FirstTry : [.. FirstTry, .. protective];
@@ -87,8 +90,8 @@ public sealed class StartSettings(
     }
 
     /// <summary>
-    /// A file is all there is, as for kafka-server-start.sh. Kafka's container image has its variables count
-    /// more than a mounted file, so a user may expect that here.
+    /// Reads only the file, as kafka-server-start.sh does. Sets a notice about ignored variables, because in
+    /// Kafka's container image they override a mounted file and users may expect that here.
     /// </summary>
     private IReadOnlyList<KeyValuePair<string, string>> WithFile(string file)
     {

@@ -10,8 +10,8 @@ namespace Testbed.Runner.Serving;
 internal static class ThisMachine
 {
     /// <summary>
-    /// The whole name, with its domain where it has one. Environment.MachineName ends at the first dot, and
-    /// clients in other domains cannot find that.
+    /// The host name, including its domain if it has one. Environment.MachineName ends at the first dot, and
+    /// clients in other domains cannot resolve that short name.
     /// </summary>
     public static string HostName => Dns.GetHostName();
 

@@ -4,14 +4,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>
-/// Reads Kafka's bootstrap list: host:port, several separated by commas, IPv6 addresses in brackets.
-/// </summary>
+/// <summary>Parses a comma-separated list of host:port, with IPv6 addresses in brackets.</summary>
 public static class BootstrapServers
 {
     public const string Default = "127.0.0.1:9092";
 
-    /// <summary>The addresses, at least one; or what is wrong with the list and how to write it.</summary>
+    /// <summary>
+    /// Parses at least one address. Returns false with an error message if the list is invalid.
+    /// </summary>
     public static bool TryParse(string text, out IReadOnlyList<NetworkAddress> addresses, out string mistake)
     {
         var read = new List<NetworkAddress>();

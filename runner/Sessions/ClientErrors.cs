@@ -5,16 +5,16 @@ using Testbed.Wire;
 
 namespace Testbed.Runner;
 
-/// <summary>What a cluster or the way to it refuses, in words that say what helps.</summary>
+/// <summary>Turns broker and network errors into messages with advice for the user.</summary>
 internal static class ClientErrors
 {
-    /// <summary>No broker has answered.</summary>
+    /// <summary>Creates the failure for a cluster in which no broker responded.</summary>
     public static CommandException Unreachable(
         IReadOnlyList<NetworkAddress> bootstrap, string? detail) => new(
         $"no broker of {string.Join(',', bootstrap)} has answered: {detail ?? "no answer in time"}. "
         + "Is it running, and does --bootstrap-server name it?");
 
-    /// <summary>A question or a change that got no answer, or was refused as a whole.</summary>
+    /// <summary>Creates the failure for an admin request that got no response or a top-level error.</summary>
     public static CommandException Of<T>(AdminResult<T> result, IReadOnlyList<NetworkAddress> bootstrap)
         where T : class =>
         !result.IsRefused && result.Error is (ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
@@ -25,20 +25,20 @@ internal static class ClientErrors
         $"topic '{topic}' does not exist. To see which do: testbed topics --list; "
         + "to make one: testbed topics --create --topic NAME");
 
-    /// <summary>An error of a topic as a whole.</summary>
+    /// <summary>Creates the failure for a topic-level error.</summary>
     public static CommandException OfTopic(string topic, ErrorCode error, string? message = null) =>
         error == ErrorCode.UnknownTopicOrPartition
             ? NoSuchTopic(topic)
             : new CommandException($"topic '{topic}': {Words(error, message)}");
 
-    /// <summary>The error as Kafka names it, what the broker said of it, and what helps.</summary>
+    /// <summary>Formats Kafka's name for the error, the broker's message and advice.</summary>
     public static string Words(ErrorCode error, string? message = null)
     {
         if (string.IsNullOrEmpty(message))
         {
             return ErrorAdvice.Of(error) is { } alone ? $"{error.KafkaName()}: {alone}" : error.KafkaName();
         }
-        // What a broker says of a topic's name, or of why it took too long, is what there is to say.
+        // For invalid topic names and timeouts, the broker's message needs no further advice.
         var helps = error is ErrorCode.InvalidTopicException or ErrorCode.RequestTimedOut
             ? null
             : ErrorAdvice.Of(error);
@@ -47,7 +47,7 @@ internal static class ClientErrors
             : $"{error.KafkaName()}: {message.TrimEnd('.')}: {helps}";
     }
 
-    /// <summary>Why metadata could not be had.</summary>
+    /// <summary>Describes the connection failure that prevented a metadata fetch.</summary>
     public static string Words(CloseReason? reason) => reason switch
     {
         CloseReason.Refused => "nobody listens there",

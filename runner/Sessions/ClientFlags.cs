@@ -4,7 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags that every command has which talks to a cluster.</summary>
+/// <summary>The flags shared by all commands that connect to a cluster.</summary>
 internal sealed class ClientFlags
 {
     private readonly Option<string> _bootstrap = new("--bootstrap-server")
@@ -12,7 +12,7 @@ internal sealed class ClientFlags
         Description = "Brokers to ask first: host:port, several separated by commas.",
         HelpName = "host:port",
         DefaultValueFactory = _ => BootstrapServers.Default,
-        Recursive = true,    // some of Kafka's tools have it before the subcommand
+        Recursive = true,    // some Kafka tools take this flag before the subcommand
     };
 
     public ClientFlags()

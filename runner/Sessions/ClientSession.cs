@@ -9,14 +9,12 @@ using Testbed.Net;
 namespace Testbed.Runner;
 
 /// <summary>
-/// A client of a cluster for one command: a real shard with a <see cref="ClusterClient"/> on it. Workflows
-/// run on the shard; the command awaits their results on its own side.
+/// Hosts a <see cref="ClusterClient"/> for one command on a shard (a single-threaded event loop). Client code
+/// runs on the shard, and the command awaits the results from outside.
 /// </summary>
 internal sealed class ClientSession : IAsyncDisposable
 {
-    /// <summary>
-    /// How long a command tries to find a cluster, or a topic in it, before it says that there is none.
-    /// </summary>
+    /// <summary>The time after which a command stops trying to reach a cluster or to find a topic.</summary>
     public const long PatienceMs = 10_000;
 
     private static readonly NodeId Nobody = new(0);
@@ -36,7 +34,7 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// Runs a workflow on the shard. Throws the <see cref="CommandException"/> that it throws.
+    /// Runs an async function on the shard. Rethrows its <see cref="CommandException"/> to the caller.
     /// </summary>
     public async Task<T> Run<T>(Func<ClusterClient, EngineTask<T>> workflow, CancellationToken cancel)
     {
@@ -51,9 +49,7 @@ internal sealed class ClientSession : IAsyncDisposable
         throw new InvalidOperationException("the client has ended before its work", error);
     }
 
-    /// <summary>
-    /// What the cluster answers. Throws a <see cref="CommandException"/> when there is no answer.
-    /// </summary>
+    /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>
     public async Task<T> Ask<T>(Func<Admin, EngineTask<AdminResult<T>>> question, CancellationToken cancel)
         where T : class
     {
@@ -62,8 +58,8 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// As <see cref="Ask"/>, for changes. Finds the cluster first, so that an unreachable one is told soon
-    /// and a change waits long.
+    /// Like <see cref="Ask"/>, for requests that change the cluster. Connects first, so that an unreachable
+    /// cluster is reported quickly although the change has a long timeout.
     /// </summary>
     public async Task<T> Change<T>(Func<Admin, EngineTask<AdminResult<T>>> change, CancellationToken cancel)
         where T : class
@@ -72,10 +68,10 @@ internal sealed class ClientSession : IAsyncDisposable
         return await Ask(change, cancel);
     }
 
-    /// <summary>Throws a <see cref="CommandException"/> when no broker answers.</summary>
+    /// <summary>Throws a <see cref="CommandException"/> if no broker responds.</summary>
     public Task FindBrokers(CancellationToken cancel) => Run(FindBrokers, cancel);
 
-    /// <summary>Does something on the shard, as soon as it gets to it.</summary>
+    /// <summary>Queues an action on the shard without waiting for it.</summary>
     public void Post(Action<ClusterClient> action) => _shard.Post(() => action(_cluster!));
 
     /// <summary>Closes all connections and ends the shard.</summary>
@@ -94,7 +90,10 @@ internal sealed class ClientSession : IAsyncDisposable
             ? true
             : throw ClientErrors.Unreachable(_options.Bootstrap, ClientErrors.Words(cluster.LastFailure));
 
-    /// <summary>What a user can mend goes back to the command; anything else ends the shard.</summary>
+    /// <summary>
+    /// Passes the result or a <see cref="CommandException"/> to the command. Any other exception stops the
+    /// shard.
+    /// </summary>
     private async EngineTask Follow<T>(
         Func<ClusterClient, EngineTask<T>> workflow, TaskCompletionSource<T> result)
     {

@@ -3,12 +3,12 @@ using Testbed.Wire;
 namespace Testbed.Runner;
 
 /// <summary>
-/// What helps against Kafka's errors that a user of the program meets. Errors that brokers put into words
-/// themselves (settings, numbers of partitions and replicas) are not among them.
+/// Advice for the Kafka errors that users of the command line may see. Omits errors that the broker's message
+/// explains, such as invalid settings, partition counts and replication factors.
 /// </summary>
 internal static class ErrorAdvice
 {
-    /// <summary>A sentence without its full stop; null where there is nothing to say.</summary>
+    /// <summary>Returns the advice without a final period; null if there is no advice.</summary>
     public static string? Of(ErrorCode error) => error switch
     {
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>

@@ -9,14 +9,14 @@ using Testbed.Sim.Faults;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// What each kind of fault does and is told, in the words that stand above its code: the compiler writes them
-/// to a file next to the assembly.
+/// Provides descriptions of the fault kinds and their parameters. Reads the fault types' doc comments from
+/// the XML file that the compiler writes next to the assembly.
 /// </summary>
 public sealed class FaultWords
 {
-    private readonly Dictionary<string, XElement> _types;    // by name, with "T:" before it
+    private readonly Dictionary<string, XElement> _types;    // keyed by "T:" and the full type name
 
-    /// <exception cref="CommandException">The file is not there.</exception>
+    /// <exception cref="CommandException">The XML documentation file is missing.</exception>
     public FaultWords()
     {
         var path = Path.Combine(AppContext.BaseDirectory, $"{typeof(Fault).Assembly.GetName().Name}.xml");
@@ -33,7 +33,9 @@ public sealed class FaultWords
 
     public string WhatItDoes(FaultKind kind) => Text(Of(kind)?.Element("summary"));
 
-    /// <summary>What a plan says of a fault of this kind: names as in plans, with their meaning.</summary>
+    /// <summary>
+    /// Returns the parameters of a fault kind, named as in plan files, with their descriptions.
+    /// </summary>
     public IEnumerable<KeyValuePair<string, string>> Parameters(FaultKind kind)
     {
         var told = Of(kind)?.Elements("param").ToList() ?? [];

@@ -6,17 +6,18 @@ using System.Threading;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// The synchronization context of a simulated run. The runtime asks it before the thread blocks: on a
-/// contended lock, an event, a semaphore, Task.Result. It refuses, and notes what was posted to it: somebody
-/// awaited a task of the framework. It is not asked about Thread.Sleep, spinning or synchronous file access;
-/// the fences over the engine's code are.
+/// The synchronization context of a simulated run. The runtime calls it before the thread blocks on a
+/// contended lock, an event, a semaphore or Task.Result, and the context throws. It also counts posted
+/// continuations, which show that simulated code awaited a .NET Task. It cannot detect Thread.Sleep, spinning
+/// or synchronous file access; architecture tests forbid those in the engine.
 /// </summary>
 internal sealed class NoWaitContext : SynchronizationContext
 {
     /// <summary>
-    /// Monitors are entered in the framework only; the fences keep them out of the code that runs here.
-    /// Text and JSON are made with pools that the whole process shares: another run may hold the monitor
-    /// of one, or the runtime, which trims them. That is for a moment, unless that thread is interrupted.
+    /// The longest permitted wait for a monitor. Only .NET library code enters monitors, because architecture
+    /// tests forbid them in simulated code. Text and JSON formatting use process-wide pools, which another
+    /// run or the runtime's pool trimming may lock. That wait is short unless the locking thread is
+    /// preempted.
     /// </summary>
     private const int MonitorMaxMs = 5_000;
 
@@ -24,7 +25,7 @@ internal sealed class NoWaitContext : SynchronizationContext
 
     public NoWaitContext() => SetWaitNotificationRequired();
 
-    /// <summary>Continuations that wanted to run here; none did.</summary>
+    /// <summary>The number of continuations posted to this context. They are never run.</summary>
     public int PostedCount => Volatile.Read(ref _postedCount);
 
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
@@ -44,7 +45,8 @@ internal sealed class NoWaitContext : SynchronizationContext
     public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>
-    /// It cannot be told whose: the compiler puts methods of the framework into those that call them.
+    /// Returns true if the thread waits in Monitor.Enter. The stack cannot show which code takes the lock,
+    /// because library methods may be inlined into their callers.
     /// </summary>
     private static bool IsMonitor() => new StackTrace().GetFrames()
         .Select(static frame => frame.GetMethod())

@@ -7,10 +7,10 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>Plans on disk: those that people wrote, and saved failures.</summary>
+/// <summary>Reads and writes simulation plan files, both handwritten plans and saved failures.</summary>
 internal static class PlanFile
 {
-    /// <summary>The argument of commands that run a plan.</summary>
+    /// <summary>Creates the file argument for commands that run a plan.</summary>
     public static Argument<string> NewArgument()
     {
         var path = new Argument<string>("plan")
@@ -21,8 +21,7 @@ internal static class PlanFile
         return path;
     }
 
-    /// <exception cref="CommandException">The file is no plan; the message says what is wrong with
-    /// it.</exception>
+    /// <exception cref="CommandException">The file is unreadable or is not a valid plan.</exception>
     public static Plan Read(string path)
     {
         try
@@ -35,8 +34,8 @@ internal static class PlanFile
         }
     }
 
-    /// <summary>A command that reads a plan leaves it as it is.</summary>
-    /// <exception cref="CommandException">What --output names is the plan.</exception>
+    /// <summary>Prevents a command from overwriting its input plan.</summary>
+    /// <exception cref="CommandException">--output names the input plan.</exception>
     public static void CheckIsOther(string output, string path)
     {
         if (Path.GetFullPath(output) == Path.GetFullPath(path))

@@ -6,11 +6,11 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>The flags that say, besides the seed, which plan is drawn.</summary>
+/// <summary>The flags that control how a simulation plan is generated from a seed.</summary>
 internal sealed class PlanFlags
 {
     private const long SecondsMax = 86_400;
-    private const int ReplicasMax = 5;    // a drawn cluster has no more brokers
+    private const int ReplicasMax = 5;    // generated clusters have at most this many brokers
 
     private readonly Option<SearchMode?> _mode = new("--mode")
     {
@@ -50,7 +50,7 @@ internal sealed class PlanFlags
         command.Add(_seconds);
     }
 
-    /// <summary>They say nothing where a plan is given.</summary>
+    /// <summary>Rejects these flags without a seed, because they have no effect on a plan file.</summary>
     public void Allow(CommandResult result, Option seed)
     {
         FlagRules.Allow(result, _mode, seed);
@@ -61,10 +61,10 @@ internal sealed class PlanFlags
 
     public SearchMode? Mode(ParseResult parsed) => parsed.GetValue(_mode);
 
-    /// <summary>Null when each seed has a duration of its own.</summary>
+    /// <summary>Returns --seconds; null if the seed determines the duration.</summary>
     public long? Seconds(ParseResult parsed) => parsed.GetValue(_seconds);
 
-    /// <summary>The plan of a seed, with what the flags say of all.</summary>
+    /// <summary>Returns a function that generates the plan for a seed, with these flags applied.</summary>
     public Func<ulong, Plan> Draw(ParseResult parsed)
     {
         var (mode, seconds) = (Mode(parsed), Seconds(parsed));
@@ -73,7 +73,7 @@ internal sealed class PlanFlags
         return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders);
     }
 
-    /// <summary>The flags as they were given, to be put behind a seed.</summary>
+    /// <summary>Formats the given flags, for appending after the seed in a command line.</summary>
     public string Given(ParseResult parsed)
     {
         var mode = Mode(parsed) is { } told ? $" --mode {NameOf(told)}" : "";

@@ -8,17 +8,18 @@ using Testbed.Sim.Runs;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// Runs plans on this thread, under the guard, and prints their events where that is wanted.
+/// Runs plans on the current thread under a <see cref="SimulationGuard"/>, and optionally prints their
+/// events.
 /// </summary>
 internal sealed class PlanRunner(Output output, bool isTraced = false)
 {
     private readonly SimulationGuard _guard = new(output.OwnsProcess);
     private readonly TracePrinter? _trace = isTraced ? new TracePrinter(output) : null;
 
-    /// <param name="plan">What is run.</param>
-    /// <param name="replay">The command that runs it again.</param>
+    /// <param name="plan">The plan to run.</param>
+    /// <param name="replay">The command line that reproduces the run.</param>
     /// <param name="until">Virtual time at which to stop; null for the whole run.</param>
-    /// <param name="choice">Decides about the order of events, in place of the plan's strategy.</param>
+    /// <param name="choice">Chooses the event order; null to use the plan's strategy.</param>
     public SimRunResult Run(Plan plan, string replay, Instant? until = null, IEventChoice? choice = null)
     {
         var watch = Stopwatch.StartNew();

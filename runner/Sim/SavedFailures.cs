@@ -4,10 +4,10 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>A folder of plans that failed, each with what came of it.</summary>
+/// <summary>The directory in which failing plans are saved with their outcomes.</summary>
 internal sealed class SavedFailures(string folder)
 {
-    /// <exception cref="CommandException">Nothing could be written there.</exception>
+    /// <exception cref="CommandException">The directory is not writable.</exception>
     public void Check()
     {
         var isNew = !Directory.Exists(folder);
@@ -26,8 +26,10 @@ internal sealed class SavedFailures(string folder)
         }
     }
 
-    /// <summary>Writes a plan with its outcome; one of the same seed, mode and order is replaced.</summary>
-    /// <returns>The command that runs it again.</returns>
+    /// <summary>
+    /// Saves a plan with its outcome. Replaces a file for the same seed, mode and event order.
+    /// </summary>
+    /// <returns>The command line that replays the plan.</returns>
     public string Save(Plan plan, PlanOutcome outcome)
     {
         var order = plan.Order is { } drawn ? $"-order-{drawn.Seed}" : "";

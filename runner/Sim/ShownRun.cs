@@ -5,13 +5,13 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>A run that is going to be recorded and shown.</summary>
-/// <param name="World">Not started yet.</param>
-/// <param name="Run">Lets everything happen.</param>
-/// <param name="Summary">What was run, in a few labelled values.</param>
-/// <param name="Replay">The command line that runs it again.</param>
+/// <summary>A simulated run that `testbed sim show` is about to record.</summary>
+/// <param name="World">The simulation, not started yet.</param>
+/// <param name="Run">Runs the simulation to its end.</param>
+/// <param name="Summary">Labelled values that summarize the plan.</param>
+/// <param name="Replay">The command line that reproduces the run.</param>
 /// <param name="Page">The file that the page is written to.</param>
-/// <param name="Saved">What came of it before, where it is a saved failure.</param>
+/// <param name="Saved">The earlier outcome if the plan is a saved failure; otherwise null.</param>
 internal sealed record ShownRun(
     World World,
     Func<SimulationReport> Run,

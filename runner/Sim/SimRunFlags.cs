@@ -28,10 +28,10 @@ internal sealed class SimRunFlags
 
     public SeedRange Seeds(ParseResult parsed) => SeedFlag.Read(parsed, _seeds);
 
-    /// <summary>The plan of a seed, with what the flags say of all.</summary>
+    /// <summary>Returns a function that generates the plan for a seed, with the flags applied.</summary>
     public Func<ulong, Plan> Draw(ParseResult parsed) => _plan.Draw(parsed);
 
-    /// <summary>How to see a run again, with all its events.</summary>
+    /// <summary>Returns the command line that repeats a run and prints all its events.</summary>
     public string Replay(ParseResult parsed, ulong seed) =>
         $"testbed sim run --seed {seed}{_plan.Given(parsed)} --trace";
 }

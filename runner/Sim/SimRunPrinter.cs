@@ -7,8 +7,8 @@ using Testbed.Sim;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// Prints what came of seeds, each as soon as it is known: the verdict on one line, below the broken promise
-/// if there is one; or a JSON object.
+/// Prints the result of each simulated run immediately: the broken promise, if any, and then a verdict line.
+/// With --json it prints one object instead.
 /// </summary>
 internal sealed class SimRunPrinter(Output output, bool isJson)
 {
@@ -66,7 +66,7 @@ internal sealed class SimRunPrinter(Output output, bool isJson)
         json.WriteEndObject();
     }
 
-    /// <summary>The node is null where the world itself broke the promise.</summary>
+    /// <summary>Writes the violation. "node" is null if the violation is not attributed to a node.</summary>
     private static void Write(Utf8JsonWriter json, Violation violation)
     {
         json.WriteString("promise", violation.Promise.Id);

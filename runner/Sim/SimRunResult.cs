@@ -4,22 +4,22 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>What came of one run.</summary>
-/// <param name="World">As the run has left it.</param>
-/// <param name="Replay">The command that shows it again.</param>
-/// <param name="AcknowledgedCount">Records that were acknowledged and therefore checked.</param>
-/// <param name="Wall">Real time that it took.</param>
+/// <summary>The result of one simulated run.</summary>
+/// <param name="World">The simulation in its final state.</param>
+/// <param name="Replay">The command line that reproduces the run.</param>
+/// <param name="AcknowledgedCount">
+/// The number of records that were acknowledged and therefore checked.
+/// </param>
+/// <param name="Wall">The wall-clock duration of the run.</param>
 internal sealed record SimRunResult(World World, string Replay, long AcknowledgedCount, TimeSpan Wall)
 {
     public SimulationReport Report { get; } = World.Report();
 
     public bool IsOk => Report.Violation is null;
 
-    /// <summary>
-    /// The plan of the run, with each choice of a strategy that has chosen the order of events.
-    /// </summary>
+    /// <summary>The plan of the run, including any event order choices that a strategy made.</summary>
     public required Plan Plan { get; init; }
 
-    /// <summary>It was asked to end before its time; what is promised for the end was not judged.</summary>
+    /// <summary>True if the run was stopped early, so that the end-of-run checks were skipped.</summary>
     public bool IsStopped { get; init; }
 }

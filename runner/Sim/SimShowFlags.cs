@@ -8,7 +8,7 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>The flags of `testbed sim show`, and the run that they name: of a plan or of a seed.</summary>
+/// <summary>The flags of `testbed sim show`. Prepares the run from a plan file or a seed.</summary>
 internal sealed class SimShowFlags
 {
     private readonly Argument<string?> _path = new("plan")

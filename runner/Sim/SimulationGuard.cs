@@ -5,32 +5,31 @@ using System.Threading;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// Stands around simulated runs and fails those that leave their thread. One guard serves one thread and any
-/// number of runs, one after another.
+/// Fails simulated runs that block or use another thread. A guard belongs to one thread and can execute any
+/// number of runs in sequence.
 /// </summary>
 /// <remarks>
-/// Three things are watched: blocking, which throws where it happens; code of the run on another thread, told
-/// by the execution context that flows with it; and, when the process does nothing else, the counts of the
-/// thread pool and of timers. What is still under way when a run ends is charged to the next run of the
-/// guard.
+/// The guard makes three checks. Blocking throws immediately. Code that moves to another thread is detected
+/// through its execution context. If the process only simulates, the thread pool and timer counts must not
+/// change. Work still in progress when a run ends is attributed to the next run.
 /// </remarks>
 public sealed class SimulationGuard
 {
-    /// <summary>A work item that is being finished as a run ends gets this long to be counted.</summary>
+    /// <summary>The pause after a run that lets a finishing thread pool work item be counted.</summary>
     private const int SettleMs = 1;
 
     private readonly bool _isAloneInProcess;
     private readonly AsyncLocal<bool> _inRun;
     private readonly int _thread = Environment.CurrentManagedThreadId;
-    // times code of a run came up on another thread; written by those threads
+    // Counts how often simulated code ran on another thread. Those threads increment it.
     private int _strayedCount;
-    private int _strayedBefore;       // counts as of the last run's end
+    private int _strayedBefore;       // the "Before" fields are the counts after the previous run
     private long _poolItemsBefore;
     private long _timersBefore;
 
     /// <param name="isAloneInProcess">
-    /// True in a program that only simulates: then whatever the thread pool does, a run has done. False in
-    /// tests, where other tests and their host use it too.
+    /// True if the process only simulates, so that all thread pool activity comes from a run. False in tests,
+    /// where other tests and the test host also use the pool.
     /// </param>
     public SimulationGuard(bool isAloneInProcess)
     {
@@ -40,7 +39,7 @@ public sealed class SimulationGuard
     }
 
     /// <summary>Runs <paramref name="run"/> on this thread.</summary>
-    /// <exception cref="SimulationEscapeException">The run blocked, or left its thread.</exception>
+    /// <exception cref="SimulationEscapeException">The run blocked or used another thread.</exception>
     public T Run<T>(Func<T> run)
     {
         if (Environment.CurrentManagedThreadId != _thread)
@@ -103,9 +102,7 @@ public sealed class SimulationGuard
         _timersBefore = Timer.ActiveCount;
     }
 
-    /// <summary>
-    /// Called on every thread that takes up or lays down an execution context that a run made.
-    /// </summary>
+    /// <summary>The runtime calls this when any thread enters or leaves a run's execution context.</summary>
     private void OnContextChanged(AsyncLocalValueChangedArgs<bool> change)
     {
         if (change.CurrentValue && Environment.CurrentManagedThreadId != _thread)

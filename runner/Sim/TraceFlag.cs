@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 
 namespace Testbed.Runner.Sim;
 
-/// <summary>`--trace` of the commands that show single runs.</summary>
+/// <summary>The --trace flag of `sim run` and `sim replay`.</summary>
 internal static class TraceFlag
 {
     public static Option<bool> New() => new("--trace") { Description = "Prints one line for each event." };

@@ -4,8 +4,9 @@ using System.Runtime.ExceptionServices;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// Prints the lines of a trace. An output that cannot be written ends the run by an exception; the world may
-/// take that for a broken promise of its own, so the exception is kept and decides when the run is over.
+/// Prints the trace lines of a simulated run. A write failure ends the run with an exception, which the
+/// simulator may report as a violation. The printer therefore keeps the exception, to rethrow it after the
+/// run.
 /// </summary>
 internal sealed class TracePrinter(Output output)
 {

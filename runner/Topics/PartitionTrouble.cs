@@ -2,7 +2,7 @@ using System;
 
 namespace Testbed.Runner;
 
-/// <summary>What may be wrong, or nearly so, with the replicas of a partition.</summary>
+/// <summary>The replication problems by which `testbed topics --describe` can filter partitions.</summary>
 [Flags]
 public enum PartitionTrouble
 {
@@ -11,12 +11,12 @@ public enum PartitionTrouble
     /// <summary>Not all replicas are in sync; those that a reassignment adds do not count.</summary>
     UnderReplicated = 1,
 
-    /// <summary>It has no leader.</summary>
+    /// <summary>The partition has no leader.</summary>
     Unavailable = 2,
 
-    /// <summary>Fewer are in sync than min.insync.replicas: no write with acks=all succeeds.</summary>
+    /// <summary>The ISR is smaller than min.insync.replicas, so writes with acks=all fail.</summary>
     UnderMinIsr = 4,
 
-    /// <summary>As many are in sync as min.insync.replicas: one less, and such writes fail.</summary>
+    /// <summary>The ISR size equals min.insync.replicas. If it shrinks, writes with acks=all fail.</summary>
     AtMinIsr = 8,
 }

@@ -4,19 +4,19 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>A topic, and what of it is to be printed.</summary>
-/// <param name="Topic">All of it.</param>
-/// <param name="Overrides">Its settings that are not the defaults, in the order of the broker.</param>
-/// <param name="Partitions">Those that were asked for, in order.</param>
+/// <summary>A topic with the settings and partitions selected for printing.</summary>
+/// <param name="Topic">The full description of the topic.</param>
+/// <param name="Overrides">The non-default settings, in the order that the broker returned.</param>
+/// <param name="Partitions">The partitions that pass the filter, in order.</param>
 public sealed record ShownTopic(
     TopicDescription Topic,
     IReadOnlyList<ConfigEntry> Overrides,
     IReadOnlyList<PartitionDescription> Partitions)
 {
-    /// <summary>Copies of each partition, as the first has them; 0 without partitions.</summary>
+    /// <summary>The replication factor of the first partition; 0 if there are no partitions.</summary>
     public int ReplicationFactor => Topic.Partitions.Count == 0 ? 0 : FactorOf(Topic.Partitions[0]);
 
-    /// <summary>Replicas that a reassignment adds do not count before its end.</summary>
+    /// <summary>Counts the replicas, except those that a running reassignment is adding.</summary>
     public static int FactorOf(PartitionDescription partition) =>
         partition.Replicas.Except(partition.Adding).Count();
 }

@@ -5,10 +5,10 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>Which topics and partitions `testbed topics` shows, by the rules of kafka-topics.sh.</summary>
-/// <param name="Troubles">Only partitions with any of these; all when there are none.</param>
-/// <param name="OverriddenOnly">Only topics with settings that are not the defaults.</param>
-/// <param name="ExcludeInternal">No topics that the cluster keeps for itself.</param>
+/// <summary>Selects the topics and partitions that `testbed topics` shows, as kafka-topics.sh does.</summary>
+/// <param name="Troubles">Selects partitions with any of these problems. None selects all partitions.</param>
+/// <param name="OverriddenOnly">Selects only topics with non-default settings.</param>
+/// <param name="ExcludeInternal">Omits internal topics.</param>
 public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly, bool ExcludeInternal)
 {
     private const string MinIsr = "min.insync.replicas";
@@ -20,7 +20,7 @@ public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly,
 
     public bool Lists(TopicDescription topic) => !ExcludeInternal || !topic.IsInternal;
 
-    /// <summary>What is left of these topics; configs are theirs, all settings of each.</summary>
+    /// <summary>Applies the filter. <paramref name="configs"/> contains all settings of each topic.</summary>
     public IReadOnlyList<ShownTopic> Choose(
         IReadOnlyList<TopicDescription> topics, IReadOnlyList<ConfigDescription> configs)
     {
@@ -54,7 +54,10 @@ public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly,
         return [.. partitions.Where(partition => HasTrouble(partition, minIsr))];
     }
 
-    /// <summary>minIsr is null where the topic has just been deleted: nothing is below it.</summary>
+    /// <summary>
+    /// Checks for the selected problems. <paramref name="minIsr"/> is null if the topic was just deleted, and
+    /// then neither min ISR filter matches.
+    /// </summary>
     private bool HasTrouble(PartitionDescription partition, int? minIsr)
     {
         var isrCount = partition.Isr.Count;

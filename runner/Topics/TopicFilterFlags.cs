@@ -5,7 +5,7 @@ using System.Linq;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed topics` that show less: Kafka's names, and which go together.</summary>
+/// <summary>Defines and validates the filter flags of `testbed topics`. They have Kafka's names.</summary>
 internal sealed class TopicFilterFlags
 {
     private readonly SortedDictionary<PartitionTrouble, Option<bool>> _troubles = new()
@@ -58,9 +58,9 @@ internal sealed class TopicFilterFlags
             troubles, parsed.GetValue(_overridden), parsed.GetValue(_excludeInternal));
     }
 
-    /// <param name="result">What was typed.</param>
-    /// <param name="list">The verb that takes names only.</param>
-    /// <param name="describe">The verb that takes all of the flags.</param>
+    /// <param name="result">The parsed command, which receives the usage errors.</param>
+    /// <param name="list">The --list flag, which allows only --exclude-internal.</param>
+    /// <param name="describe">The --describe flag, which allows all filters.</param>
     /// <param name="one">The flags that choose a single topic.</param>
     public void Validate(
         CommandResult result, Option<bool> list, Option<bool> describe, params Option[] one)

@@ -1,6 +1,6 @@
 namespace Testbed.Runner;
 
-/// <summary>Which lines describe topics. In JSON a topic looks the same with all of them.</summary>
+/// <summary>Selects the kinds of lines that --describe prints. It does not affect JSON output.</summary>
 public enum TopicLines
 {
     All,

@@ -8,7 +8,9 @@ using Testbed.Wire;
 
 namespace Testbed.Runner;
 
-/// <summary>What the command wants to know of topics, or a failure that says what helps.</summary>
+/// <summary>
+/// The admin queries of `testbed topics`. Turns error responses into messages for the user.
+/// </summary>
 internal sealed class TopicQuestions(ClientSession session, CancellationToken cancel)
 {
     private const long PatienceMs = ClientSession.PatienceMs;
@@ -16,7 +18,7 @@ internal sealed class TopicQuestions(ClientSession session, CancellationToken ca
     public Task<IReadOnlyList<TopicDescription>> List() =>
         session.Ask(static admin => admin.ListTopics(PatienceMs), cancel);
 
-    /// <summary>Those of the topics that exist, in ordinal order.</summary>
+    /// <summary>Describes the named topics in ordinal order, skipping those that do not exist.</summary>
     public async Task<IReadOnlyList<TopicDescription>> Describe(IReadOnlyList<string> names)
     {
         var described = await session.Ask(admin => admin.DescribeTopics(names, PatienceMs), cancel);
@@ -35,7 +37,10 @@ internal sealed class TopicQuestions(ClientSession session, CancellationToken ca
         return known;
     }
 
-    /// <summary>The topic with this id; none when there is none, whatever its name is now used for.</summary>
+    /// <summary>
+    /// Describes the topic with this id. Returns an empty list if it does not exist, even if a new topic has
+    /// reused its name.
+    /// </summary>
     public async Task<IReadOnlyList<TopicDescription>> Describe(Uuid id)
     {
         var names = (await List()).Where(topic => topic.Id == id).Select(static topic => topic.Name).ToList();
@@ -52,7 +57,9 @@ internal sealed class TopicQuestions(ClientSession session, CancellationToken ca
                 admin => admin.DescribeConfigs(ConfigResource.Topic, names, PatienceMs), cancel);
     }
 
-    /// <summary>The same topics, with the replicas that come and go. Only controllers know them.</summary>
+    /// <summary>
+    /// Adds the adding and removing replicas of running reassignments, which only the controller can report.
+    /// </summary>
     public Task<IReadOnlyList<TopicDescription>> AddReassignments(IReadOnlyList<TopicDescription> topics) =>
         session.Ask(admin => admin.AddReassignments(topics, PatienceMs), cancel);
 }

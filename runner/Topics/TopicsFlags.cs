@@ -6,7 +6,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>The flags of `testbed topics`: Kafka's names, and which of them go together.</summary>
+/// <summary>Defines and validates the flags of `testbed topics`. They have Kafka's names.</summary>
 internal sealed class TopicsFlags
 {
     public ClientFlags Client { get; } = new();
@@ -100,7 +100,9 @@ internal sealed class TopicsFlags
         command.Validators.Add(Validate);
     }
 
-    /// <summary>What is asked for: exactly one flag says it.</summary>
+    /// <summary>
+    /// Returns the requested action. Validation ensures that exactly one action flag is given.
+    /// </summary>
     public TopicsVerb Verb(ParseResult parsed) =>
         parsed.GetValue(Create) ? TopicsVerb.Create
         : parsed.GetValue(List) ? TopicsVerb.List
@@ -108,7 +110,9 @@ internal sealed class TopicsFlags
         : parsed.GetValue(Delete) ? TopicsVerb.Delete
         : TopicsVerb.Alter;
 
-    /// <summary>The settings of --config; each is checked to be name=value.</summary>
+    /// <summary>
+    /// Returns the --config settings. Validation ensures that each has the form name=value.
+    /// </summary>
     public List<KeyValuePair<string, string>> Configs(ParseResult parsed)
     {
         var configs = new List<KeyValuePair<string, string>>();

@@ -5,10 +5,10 @@ using Testbed.Client;
 
 namespace Testbed.Runner;
 
-/// <summary>Prints topics, in the lines that kafka-topics.sh prints or as JSON.</summary>
+/// <summary>Prints topics in the format of kafka-topics.sh, or as JSON.</summary>
 public sealed class TopicsPrinter(Output output, bool isJson)
 {
-    /// <summary>Names, one a line; or an array of them.</summary>
+    /// <summary>Prints one topic name per line, or a JSON array of names.</summary>
     public void PrintNames(IReadOnlyList<TopicDescription> topics)
     {
         if (isJson)
@@ -30,7 +30,10 @@ public sealed class TopicsPrinter(Output output, bool isJson)
         }
     }
 
-    /// <summary>What has been done, or found done already, to one topic.</summary>
+    /// <summary>
+    /// Prints the result of creating, deleting or altering a topic. <paramref name="isDone"/> is false if
+    /// there was nothing to do.
+    /// </summary>
     public void PrintDone(string deed, string topic, bool isDone, string line)
     {
         if (isJson)
@@ -49,7 +52,9 @@ public sealed class TopicsPrinter(Output output, bool isJson)
         }
     }
 
-    /// <summary>These lines, or an array of topics with all that is chosen of them.</summary>
+    /// <summary>
+    /// Prints the selected kinds of lines, or a JSON array of topics with their selected partitions.
+    /// </summary>
     public void Print(IReadOnlyList<ShownTopic> topics, TopicLines lines)
     {
         if (isJson)

@@ -1,6 +1,6 @@
 namespace Testbed.Runner;
 
-/// <summary>What `testbed topics` is to do.</summary>
+/// <summary>The action that `testbed topics` performs.</summary>
 internal enum TopicsVerb
 {
     Create,

@@ -8,10 +8,10 @@ using Testbed.Node.Boot;
 namespace Testbed.Runner.Cluster.Local;
 
 /// <summary>
-/// The directory of a cluster on this machine: a log directory a node, node-1 and so on, each with the
-/// cluster's id in its meta.properties.
+/// The data directory of a local cluster. It contains one log directory per node (node-1, node-2, ...), each
+/// with the cluster id in its meta.properties.
 /// </summary>
-/// <param name="path">Need not exist yet.</param>
+/// <param name="path">The path of the directory, which need not exist yet.</param>
 internal sealed class ClusterFolder(string path)
 {
     private const string Prefix = "node-";
@@ -20,8 +20,10 @@ internal sealed class ClusterFolder(string path)
 
     public string Of(int node) => System.IO.Path.Combine(path, $"{Prefix}{node}");
 
-    /// <summary>Makes the directory where there is none.</summary>
-    /// <exception cref="CommandException">It cannot be made, or is a single node's own.</exception>
+    /// <summary>Creates the directory if it does not exist.</summary>
+    /// <exception cref="CommandException">
+    /// The directory cannot be created, or is the log directory of a single node.
+    /// </exception>
     public void Create()
     {
         if (File.Exists(System.IO.Path.Combine(path, MetaProperties.FileName)))
@@ -39,13 +41,13 @@ internal sealed class ClusterFolder(string path)
         }
     }
 
-    /// <summary>Nodes that have been started here before.</summary>
+    /// <summary>Counts the node directories that earlier starts have created.</summary>
     public int CountNodes() => Directory.Exists(path)
         ? Directory.GetDirectories(path, $"{Prefix}*").Count(static directory => int.TryParse(
             System.IO.Path.GetFileName(directory)[Prefix.Length..], CultureInfo.InvariantCulture, out _))
         : 0;
 
-    /// <summary>The first broker's port at the last start; null when there was none.</summary>
+    /// <summary>The first broker's port at the last start; null if the cluster was never started.</summary>
     public int? BasePort
     {
         get => File.Exists(PortFile) && int.TryParse(
@@ -55,8 +57,8 @@ internal sealed class ClusterFolder(string path)
 
     private string PortFile => System.IO.Path.Combine(path, "base-port");
 
-    /// <summary>The cluster that the nodes belong to; a new one when there is none.</summary>
-    /// <exception cref="CommandException">A node's meta.properties cannot be used.</exception>
+    /// <summary>Returns the cluster id from meta.properties, or a new id if no node has that file.</summary>
+    /// <exception cref="CommandException">A node's meta.properties is invalid.</exception>
     public string ClusterId()
     {
         for (var node = 1; node <= CountNodes(); node++)
@@ -71,7 +73,9 @@ internal sealed class ClusterFolder(string path)
         return NewId();
     }
 
-    /// <summary>22 characters, the first no dash: that would look like a flag.</summary>
+    /// <summary>
+    /// Generates an id of 22 characters. It never starts with a dash, because it would look like a flag.
+    /// </summary>
     private static string NewId()
     {
         while (true)

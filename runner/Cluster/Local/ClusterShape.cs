@@ -3,19 +3,19 @@ using System.Linq;
 
 namespace Testbed.Runner.Cluster.Local;
 
-/// <summary>How many nodes a cluster on this machine has, and where they listen.</summary>
-/// <param name="NodeCount">All are broker and controller.</param>
-/// <param name="BasePort">The first broker's port; the others follow it.</param>
+/// <summary>The node count and ports of a local cluster.</summary>
+/// <param name="NodeCount">The number of nodes. Each node is both broker and controller.</param>
+/// <param name="BasePort">The first broker's port. The other brokers use the following ports.</param>
 internal sealed record ClusterShape(int NodeCount, int BasePort)
 {
-    /// <summary>From a broker's port to its controller's.</summary>
+    /// <summary>A node's controller port is its broker port plus this value.</summary>
     public const int ToControllerPort = 1_000;
 
     private const string Host = "127.0.0.1";
 
     public IEnumerable<int> Nodes => Enumerable.Range(1, NodeCount);
 
-    /// <summary>For --bootstrap-server.</summary>
+    /// <summary>The addresses of all brokers, in the format of --bootstrap-server.</summary>
     public string Bootstrap => string.Join(',', Nodes.Select(AddressOf));
 
     public string AddressOf(int node) => $"{Host}:{BasePort + node - 1}";

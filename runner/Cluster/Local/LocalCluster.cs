@@ -6,7 +6,8 @@ using System.Threading.Tasks;
 namespace Testbed.Runner.Cluster.Local;
 
 /// <summary>
-/// The nodes of a cluster on this machine, each a process. One that dies stays dead until somebody asks.
+/// Runs the nodes of a local cluster, one process per node. A node that exits is restarted only when the user
+/// requests it.
 /// </summary>
 internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Output output) : IDisposable
 {
@@ -16,7 +17,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
 
     public string ClusterId => _clusterId;
 
-    /// <summary>Those that run, in order of their numbers.</summary>
+    /// <summary>The running nodes, ordered by node id.</summary>
     public IReadOnlyList<NodeProcess> Running
     {
         get
@@ -29,7 +30,9 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
     }
 
     /// <summary>Starts all nodes and waits until they serve.</summary>
-    /// <exception cref="CommandException">One of them does not start; it has said why.</exception>
+    /// <exception cref="CommandException">
+    /// A node failed to start. That node has printed the reason.
+    /// </exception>
     public async Task Start()
     {
         var progress = new ProgressLine(output);
@@ -50,8 +53,10 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
         progress.Clear();
     }
 
-    /// <summary>Starts a node again that has ended, and tells where it serves.</summary>
-    /// <exception cref="CommandException">It runs, is not there, or does not start.</exception>
+    /// <summary>Restarts a node that has exited. Returns a line with its address and process id.</summary>
+    /// <exception cref="CommandException">
+    /// The node is still running, does not exist, or fails to start.
+    /// </exception>
     public async Task<string> Restart(int node)
     {
         if (!shape.Nodes.Contains(node))
@@ -69,7 +74,8 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
     }
 
     /// <summary>
-    /// Stops the nodes in order, one after another while the rest can still decide, the others together.
+    /// Stops nodes one at a time while the remaining nodes still form a majority of the quorum. Then stops
+    /// the rest together.
     /// </summary>
     public async Task Stop()
     {

@@ -8,11 +8,12 @@ using Testbed.Runner.Serving;
 namespace Testbed.Runner.Cluster.Local;
 
 /// <summary>
-/// One `testbed start` as a process of its own. It stops when its input ends, so also when this process dies.
+/// A child process that runs `testbed start`. The child stops when its standard input is closed, so it also
+/// stops when the parent process dies.
 /// </summary>
 internal sealed class NodeProcess : IDisposable
 {
-    private const int KilledBySignal = 128;    // exit codes above: by which one
+    private const int KilledBySignal = 128;    // exit code 128 + N means killed by signal N
 
     private readonly Process _process;
     private readonly TaskCompletionSource<bool> _ready =
@@ -33,19 +34,19 @@ internal sealed class NodeProcess : IDisposable
 
     public int Id => _process.Id;
 
-    /// <summary>True once the node serves; false when it has ended without.</summary>
+    /// <summary>Completes with true once the node serves, or with false if it exits first.</summary>
     public Task<bool> Ready => _ready.Task;
 
     public Task Ended { get; }
 
-    /// <summary>How it has ended, in words.</summary>
+    /// <summary>Describes the exit code or the signal with which the process ended.</summary>
     public string Ending => _process.ExitCode > KilledBySignal
         ? $"killed by signal {_process.ExitCode - KilledBySignal}"
         : $"exit code {_process.ExitCode}";
 
-    /// <param name="node">Its number.</param>
-    /// <param name="settings">As name=value.</param>
-    /// <param name="errors">Gets what it says on its error stream.</param>
+    /// <param name="node">The node id.</param>
+    /// <param name="settings">The node's settings, each as name=value.</param>
+    /// <param name="errors">Receives the node's standard error.</param>
     public static NodeProcess Start(int node, IReadOnlyList<string> settings, TextWriter errors)
     {
         var program = OwnProgram.Find();
@@ -65,14 +66,14 @@ internal sealed class NodeProcess : IDisposable
         return new NodeProcess(node, process, errors);
     }
 
-    /// <summary>Asks the node to stop, and waits until it has.</summary>
+    /// <summary>Asks the node to stop and waits for the process to exit.</summary>
     public async Task Stop()
     {
         _process.StandardInput.Close();
         await Ended;
     }
 
-    /// <summary>Ends it in whatever it does.</summary>
+    /// <summary>Kills the process if it is still running.</summary>
     public void Dispose()
     {
         if (!_process.HasExited)

@@ -10,13 +10,13 @@ using System.Threading.Tasks;
 namespace Testbed.Runner.Cluster.Local;
 
 /// <summary>
-/// How another `testbed cluster` asks the running one to start a node again: a line with the node's number, a
-/// line with what came of it.
+/// The Unix socket through which `testbed cluster --restart` asks a running cluster to restart a node. The
+/// request is one line with the node id. The response is one line with the result.
 /// </summary>
 internal sealed class RestartSocket : IDisposable
 {
-    private const string Done = "done: ";    // before what came of it; else it is why not
-    private const int PathBytesMax = 103;    // that a socket's path may have on macOS; 107 on Linux
+    private const string Done = "done: ";    // prefix of a success response; any other is an error text
+    private const int PathBytesMax = 103;    // longest socket path on macOS; Linux allows 107
 
     private readonly string _path;
     private readonly Socket _socket;
@@ -27,8 +27,10 @@ internal sealed class RestartSocket : IDisposable
         _socket = socket;
     }
 
-    /// <summary>Listens for the cluster in a directory.</summary>
-    /// <exception cref="CommandException">Another process runs it.</exception>
+    /// <summary>Opens the listening socket for the cluster in the given directory.</summary>
+    /// <exception cref="CommandException">
+    /// Another process already runs this cluster, or the socket cannot be created.
+    /// </exception>
     public static async Task<RestartSocket> Listen(string directory)
     {
         var path = PathOf(directory);
@@ -41,7 +43,7 @@ internal sealed class RestartSocket : IDisposable
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            File.Delete(path);    // left by one that was killed
+            File.Delete(path);    // a killed process leaves its socket file
             socket.Bind(new UnixDomainSocketEndPoint(path));
             socket.Listen();
             return new RestartSocket(path, socket);
@@ -55,8 +57,8 @@ internal sealed class RestartSocket : IDisposable
     }
 
     /// <summary>
-    /// Answers requests, each by itself: a node may wait for the one that is asked for next.
-    /// <paramref name="restart"/> tells what came of it, or throws.
+    /// Serves requests concurrently, because a starting node may have to wait for the node of the next
+    /// request. <paramref name="restart"/> returns the result text, or throws.
     /// </summary>
     public async Task Serve(Func<int, Task<string>> restart, CancellationToken stop)
     {
@@ -66,8 +68,10 @@ internal sealed class RestartSocket : IDisposable
         }
     }
 
-    /// <summary>Has the cluster in a directory start a node again, and tells where it serves.</summary>
-    /// <exception cref="CommandException">It does not, with the reason.</exception>
+    /// <summary>
+    /// Asks the cluster in the directory to restart a node. Returns a line with the node's address.
+    /// </summary>
+    /// <exception cref="CommandException">The node was not restarted. The message has the reason.</exception>
     public static async Task<string> Ask(string directory, int node, CancellationToken stop)
     {
         using var socket = await Connect(PathOf(directory)) ?? throw new CommandException(
@@ -102,7 +106,7 @@ internal sealed class RestartSocket : IDisposable
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
         {
-            // Whoever asked has gone, or the cluster ends.
+            // The client has disconnected, or the cluster is stopping.
         }
     }
 
@@ -118,7 +122,7 @@ internal sealed class RestartSocket : IDisposable
         }
     }
 
-    /// <summary>Null when nobody listens.</summary>
+    /// <summary>Returns null if no process listens on the socket.</summary>
     private static async Task<Socket?> Connect(string path)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -135,7 +139,8 @@ internal sealed class RestartSocket : IDisposable
     }
 
     /// <summary>
-    /// Paths of sockets are short. The cluster's directory may be too long for one, and TMPDIR as well.
+    /// Chooses a socket path within the length limit. The name is a hash of the cluster's directory, which
+    /// may be too long itself. Uses /tmp if TMPDIR is too long as well.
     /// </summary>
     private static string PathOf(string directory)
     {

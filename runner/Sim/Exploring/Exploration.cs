@@ -8,30 +8,33 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim.Exploring;
 
-/// <summary>Runs one plan in one order of its events after another, and keeps what breaks promises.</summary>
+/// <summary>
+/// Runs one simulation plan with many event orders. For each promise (checked guarantee), saves the first run
+/// that breaks it.
+/// </summary>
 internal sealed class Exploration(Output output, bool isJson)
 {
     private readonly PlanRunner _runner = new(output);
     private readonly SimRunPrinter _printer = new(output, isJson);
     private readonly ProgressLine _progress = new(output);
-    private readonly SortedSet<string> _broken = new(StringComparer.Ordinal);    // promises
-    private readonly HashSet<ulong> _orders = [];    // hashes of runs: two of one hash were the same
+    private readonly SortedSet<string> _broken = new(StringComparer.Ordinal);    // ids of broken promises
+    private readonly HashSet<ulong> _orders = [];    // trace hashes; equal hashes mean identical runs
     private readonly Stopwatch _watch = new();
     private OrderSearch? _search;
     private int _runs;
     private bool _hasSeenAll;
 
-    /// <summary>With the bounds of all orders.</summary>
+    /// <summary>The plan to run. Its Order property limits how events may be reordered.</summary>
     public required Plan Plan { get; init; }
 
     public required SavedFailures Failures { get; init; }
 
     public required int RunsMax { get; init; }
 
-    /// <summary>Null: only the number of runs ends it.</summary>
+    /// <summary>The time limit in minutes; null for no time limit.</summary>
     public int? MinutesMax { get; init; }
 
-    /// <summary>Goes on until no order is left that could make a difference.</summary>
+    /// <summary>Whether to try every event order that could change the result.</summary>
     public bool IsExhaustive { get; init; }
 
     private double RunsPerSecond => _runs / Math.Max(_watch.Elapsed.TotalSeconds, 0.001);
@@ -92,8 +95,8 @@ internal sealed class Exploration(Output output, bool isJson)
         }
     }
 
-    /// <param name="result">What came of a run.</param>
-    /// <param name="plan">The plan that gives it again.</param>
+    /// <param name="result">The result of a run.</param>
+    /// <param name="plan">The plan that reproduces the run.</param>
     private void Keep(SimRunResult result, Plan plan)
     {
         _runs++;

@@ -5,7 +5,7 @@ using Testbed.Sim;
 
 namespace Testbed.Runner.Sim.Replaying;
 
-/// <summary>Prints what a node of a stopped run shows of itself, and what lies on its disks.</summary>
+/// <summary>Prints the status, partitions and files of a simulated node after a run has stopped.</summary>
 internal sealed class NodeStatePrinter(Output output, bool isJson)
 {
     public void Print(SimNode node, Instant now)

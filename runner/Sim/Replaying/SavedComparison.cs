@@ -5,17 +5,17 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Replaying;
 
 /// <summary>
-/// Whether a saved failure has happened again as it was saved. If not, either the program has changed since
-/// then, or it does not do the same twice; two fresh processes tell which.
+/// Compares a replay with the saved failure. If they differ, the program or plan has changed, or the run is
+/// not deterministic. Running the plan in two new processes distinguishes these cases.
 /// </summary>
-/// <param name="Lines">What there is to say; nothing when all was as before.</param>
-/// <param name="IsSteady">False when two processes of this build differ too.</param>
+/// <param name="Lines">The explanation to print; empty if the replay matches.</param>
+/// <param name="IsSteady">False if two processes of this build also differ from each other.</param>
 internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsSteady)
 {
     private static readonly SavedComparison Same = new([], true);
 
-    /// <param name="plan">What was run, with its outcome.</param>
-    /// <param name="now">What has come of it now.</param>
+    /// <param name="plan">The replayed plan, with its saved outcome.</param>
+    /// <param name="now">The outcome of the replay.</param>
     /// <param name="isPart">True when this run was stopped before its end.</param>
     public static SavedComparison Of(Plan plan, PlanOutcome now, bool isPart)
     {
@@ -39,11 +39,15 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsStead
         return new SavedComparison([$"{words}: {By(saved, now)}"], true);
     }
 
-    /// <summary>Where the verdict is another one than was saved: what that was; otherwise null.</summary>
+    /// <summary>
+    /// Returns a message with the saved verdict if the new verdict differs; otherwise null.
+    /// </summary>
     public static string? OtherVerdict(PlanOutcome? saved, string? promise) =>
         saved is null || saved.Promise == promise ? null : $"not what was saved ({Verdict(saved)})";
 
-    /// <summary>Of a process that died or hung nothing is known but that.</summary>
+    /// <summary>
+    /// Handles a saved run whose process died or hung, and so left no trace hash to compare.
+    /// </summary>
     private static SavedComparison HasEnded(PlanOutcome saved, PlanOutcome now)
     {
         var start = $"not what was saved ({Verdict(saved)}): this time the run came to its end";

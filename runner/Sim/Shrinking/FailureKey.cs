@@ -4,8 +4,8 @@ using Testbed.Sim;
 namespace Testbed.Runner.Sim.Shrinking;
 
 /// <summary>
-/// What two failures have in common when they are the same bug: the promise; for assertions and exceptions,
-/// which all share one, the words without their numbers too.
+/// Computes a key that is equal for failures of the same bug. The key is the id of the broken promise. All
+/// assertions share one id, as do all exceptions, so their key includes the message without its numbers.
 /// </summary>
 internal static partial class FailureKey
 {

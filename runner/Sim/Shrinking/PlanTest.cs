@@ -4,9 +4,7 @@ using Testbed.Sim.Shrink;
 
 namespace Testbed.Runner.Sim.Shrinking;
 
-/// <summary>
-/// A test that runs a plan and finds every promise kept: what is left of a bug that was fixed.
-/// </summary>
+/// <summary>Generates the source of a regression test that runs a plan and expects no violation.</summary>
 internal static class PlanTest
 {
     private const string Indent = "        ";

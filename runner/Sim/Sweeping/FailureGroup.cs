@@ -1,4 +1,6 @@
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>Seeds that broke the same promise, and what the lowest of them said.</summary>
+/// <summary>
+/// The number of seeds that broke one promise, with the lowest seed and its violation text.
+/// </summary>
 internal sealed record FailureGroup(string Promise, long Seeds, ulong FirstSeed, string Violation);

@@ -1,4 +1,6 @@
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>How many seeds reached a rare branch, how often they did, and the lowest of them.</summary>
+/// <summary>
+/// The totals of one mark (coverage counter): how many seeds reached it, how often, and the lowest such seed.
+/// </summary>
 internal sealed record MarkCount(string Name, long Seeds, long Times, ulong FirstSeed);

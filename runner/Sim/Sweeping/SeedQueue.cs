@@ -3,7 +3,7 @@ using System.Threading;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>Hands out the seeds of a range in order, each once, to whoever asks on whatever thread.</summary>
+/// <summary>A thread-safe queue that returns each seed of a range once, in order.</summary>
 internal sealed class SeedQueue(SeedRange range)
 {
     private readonly IEnumerator<ulong> _next = range.All().GetEnumerator();

@@ -4,10 +4,10 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>What came of one seed of a sweep.</summary>
-/// <param name="Plan">What was run.</param>
-/// <param name="Answer">What its process said.</param>
-/// <param name="Difference">Where a second process began to do something else; null when it did not.</param>
+/// <summary>The result of one seed of a sweep.</summary>
+/// <param name="Plan">The plan that was run.</param>
+/// <param name="Answer">The response of the worker process.</param>
+/// <param name="Difference">The events in which a second process diverged; null if none diverged.</param>
 internal sealed record SeedResult(Plan Plan, WorkerAnswer Answer, EventRange? Difference)
 {
     public static SeedResult Of(Plan plan, IReadOnlyList<WorkerAnswer> answers)

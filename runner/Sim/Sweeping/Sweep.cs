@@ -9,8 +9,8 @@ using Testbed.Runner.Sim.Workers;
 namespace Testbed.Runner.Sim.Sweeping;
 
 /// <summary>
-/// Runs the plans of many seeds in processes of their own, tells each failure as it comes, and sums up. One
-/// loop owns the tally and the output; the lanes only hand it results.
+/// Simulates many seeds in worker processes, reports each failure immediately, and prints a summary. One loop
+/// owns the totals and the output. The parallel jobs (<see cref="SweepLane"/>) only send it results.
 /// </summary>
 public sealed class Sweep
 {
@@ -21,7 +21,7 @@ public sealed class Sweep
     private readonly SweepPrinter _printer;
     private readonly SavedFailures _failures;
 
-    /// <summary>What lanes have found; null when it is time to look at the clock.</summary>
+    /// <summary>Results from the jobs. A null entry is a timer tick that updates the progress line.</summary>
     private readonly Channel<SeedResult?> _results = Channel.CreateUnbounded<SeedResult?>();
 
     public Sweep(SweepSettings settings, Output output, bool isJson)
@@ -59,7 +59,7 @@ public sealed class Sweep
         }
         finally
         {
-            await end.CancelAsync();    // of use where the output could not be written
+            await end.CancelAsync();    // stops the jobs if the loop threw, as on an output error
             await lanes;
             timer.Dispose();
             await ticks;

@@ -8,13 +8,11 @@ using Testbed.Runner.Sim.Workers;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>
-/// One of the sweep's jobs: takes seed after seed and has its processes run them, one at a time.
-/// </summary>
+/// <summary>One parallel job of a sweep. Runs queued seeds one at a time in its worker processes.</summary>
 internal sealed class SweepLane(SweepSettings settings, SeedQueue seeds, ChannelWriter<SeedResult?> results)
 {
     /// <summary>
-    /// Ends with the last seed or when asked to stop; the seed under way is forgotten then.
+    /// Runs until no seed is left. On cancellation, discards the seed in progress and returns.
     /// </summary>
     public async Task Run(CancellationToken stop)
     {
@@ -28,7 +26,7 @@ internal sealed class SweepLane(SweepSettings settings, SeedQueue seeds, Channel
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The summary has what was done by now.
+            // The summary covers the seeds completed so far.
         }
         finally
         {

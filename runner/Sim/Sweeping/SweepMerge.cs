@@ -8,14 +8,17 @@ using Testbed.Sim.Runs;
 namespace Testbed.Runner.Sim.Sweeping;
 
 /// <summary>
-/// Takes sweeps of different seeds as one, whose length decides which rare branches were due. They are read
-/// from what `testbed sim sweep --json` has printed, where other lines may stand between them.
+/// Merges the reports of sweeps over different seeds. The total seed count decides which marks (coverage
+/// counters) must have been reached. Reads the output of `testbed sim sweep --json` and skips lines that are
+/// not reports.
 /// </summary>
 internal static class SweepMerge
 {
     private const string StartOfReport = """{"ok":""";
 
-    /// <exception cref="CommandException">A file has no report, or they do not belong together.</exception>
+    /// <exception cref="CommandException">
+    /// A file has no report, or the reports have different flags or overlapping seeds.
+    /// </exception>
     public static SweepReport Read(IEnumerable<string> paths) => Of([.. paths.SelectMany(ReadFile)]);
 
     private static List<SweepReport> ReadFile(string path)
@@ -60,7 +63,7 @@ internal static class SweepMerge
         };
     }
 
-    /// <summary>What all reports say of the same thing as one, in order of the things' names.</summary>
+    /// <summary>Combines entries with the same name across all reports, and sorts them by name.</summary>
     private static List<T> Grouped<T>(
         List<SweepReport> reports,
         Func<SweepReport, IEnumerable<T>> told,
@@ -78,11 +81,13 @@ internal static class SweepMerge
         same.Sum(static mark => mark.Times),
         same.Min(static mark => mark.FirstSeed));
 
-    /// <summary>Builds of different age may ask for a mark after more seeds or fewer.</summary>
+    /// <summary>
+    /// Takes the highest seed threshold, because builds may differ in when they require a mark.
+    /// </summary>
     private static RequiredMark Latest(IEnumerable<RequiredMark> same) =>
         same.MaxBy(static mark => mark.SeedsMax)!;
 
-    /// <summary>Ranges in order, as one where the next begins behind the last.</summary>
+    /// <summary>Sorts the seed ranges and joins adjacent ranges.</summary>
     /// <exception cref="CommandException">A seed was run by two sweeps.</exception>
     private static List<string> Join(IEnumerable<string> texts)
     {

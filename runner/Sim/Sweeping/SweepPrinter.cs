@@ -7,8 +7,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Sweeping;
 
 /// <summary>
-/// What a sweep says: failures as they come and a summary at the end on standard output, as text or as JSON
-/// objects; how far it has got on standard error.
+/// Prints a sweep's failures and final summary to standard output, as text or JSON. Prints progress to
+/// standard error.
 /// </summary>
 internal sealed class SweepPrinter(Output output, SweepSettings settings, SweepTally tally, bool isJson)
 {
@@ -64,7 +64,7 @@ internal sealed class SweepPrinter(Output output, SweepSettings settings, SweepT
             + $"{report.FailureCount} failed{marks}{left}");
     }
 
-    /// <summary>To the last seed, or until time is up if that comes first.</summary>
+    /// <summary>Estimates the time until the last seed or the time limit, whichever comes first.</summary>
     private TimeSpan? TimeLeft(SweepReport report)
     {
         var limit = settings.TimeMax - TimeSpan.FromSeconds(report.WallSeconds);

@@ -8,8 +8,8 @@ using Testbed.Sim.Runs;
 namespace Testbed.Runner.Sim.Sweeping;
 
 /// <summary>
-/// What came of a sweep, or of several that are taken as one. As JSON it is the last line of a sweep; what
-/// only follows from the rest is written too, and worked out anew when it is read.
+/// The result of a sweep (a simulation of many seeds) or of several merged sweeps. With --json it is the last
+/// line of output. Derived properties are written too, but are recomputed on reading.
 /// </summary>
 internal sealed record SweepReport
 {
@@ -28,34 +28,36 @@ internal sealed record SweepReport
     [JsonPropertyName("interrupted")]
     public required bool IsInterrupted { get; init; }
 
-    /// <summary>Seeds that were run, as in 0..999; in order, and none twice.</summary>
+    /// <summary>The ranges of completed seeds, such as 0..999, sorted and without overlap.</summary>
     public required IReadOnlyList<string> Ranges { get; init; }
 
-    /// <summary>The flags besides the seed that plans were drawn with.</summary>
+    /// <summary>The flags, other than the seed, with which the plans were generated.</summary>
     public required string Flags { get; init; }
 
-    /// <summary>How many were run.</summary>
+    /// <summary>The number of completed seeds.</summary>
     public required long Seeds { get; init; }
 
-    /// <summary>Real time; where several machines took part, that of all together.</summary>
+    /// <summary>The wall-clock time, summed over all merged sweeps.</summary>
     public required double WallSeconds { get; init; }
 
     public required double SimulatedSeconds { get; init; }
 
     public required long Events { get; init; }
 
-    /// <summary>By promise.</summary>
+    /// <summary>The failures, grouped by broken promise.</summary>
     public required IReadOnlyList<FailureGroup> Failures { get; init; }
 
-    /// <summary>Rare branches that were reached, by name.</summary>
+    /// <summary>The marks (coverage counters of rare branches) that were reached, sorted by name.</summary>
     public required IReadOnlyList<MarkCount> Marks { get; init; }
 
     public required IReadOnlyList<RequiredMark> RequiredMarks { get; init; }
 
-    /// <summary>Required marks that so many seeds should have reached, and have not.</summary>
+    /// <summary>
+    /// Required marks that were not reached, although enough seeds were run to expect them.
+    /// </summary>
     public IEnumerable<RequiredMark> MissedMarks => Unseen.Where(mark => mark.SeedsMax <= Seeds);
 
-    /// <summary>Required marks that have not been reached either, but need not yet.</summary>
+    /// <summary>Required marks that were not reached, but are expected only after more seeds.</summary>
     public IEnumerable<RequiredMark> MarksToCome => Unseen.Where(mark => mark.SeedsMax > Seeds);
 
     [JsonIgnore]
@@ -67,14 +69,14 @@ internal sealed record SweepReport
     [JsonIgnore]
     public double SeedsPerSecond => Seeds / WallSeconds;
 
-    /// <summary>Simulated seconds in a second.</summary>
+    /// <summary>Simulated seconds per wall-clock second.</summary>
     [JsonIgnore]
     public double Speed => SimulatedSeconds / WallSeconds;
 
     private IEnumerable<RequiredMark> Unseen =>
         RequiredMarks.Where(mark => Marks.All(reached => reached.Name != mark.Name));
 
-    /// <exception cref="JsonException">The line is no report.</exception>
+    /// <exception cref="JsonException">The line is not a valid report.</exception>
     public static SweepReport Read(string line) => JsonSerializer.Deserialize<SweepReport>(line, Options)
         ?? throw new JsonException("null is no report");
 

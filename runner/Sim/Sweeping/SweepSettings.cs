@@ -6,39 +6,39 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>What a sweep was asked to do.</summary>
+/// <summary>The options of a sweep, which simulates a range of seeds.</summary>
 public sealed record SweepSettings
 {
     public required SeedRange Seeds { get; init; }
 
-    /// <summary>The plan of a seed.</summary>
+    /// <summary>Generates the plan for a seed.</summary>
     public required Func<ulong, Plan> Draw { get; init; }
 
-    /// <summary>The flags besides the seed that say which plan that is, as they were typed.</summary>
+    /// <summary>The command-line flags, other than the seed, that affect the generated plans.</summary>
     public string Flags { get; init; } = "";
 
-    /// <summary>Plans that are run at the same time.</summary>
+    /// <summary>The number of plans that run in parallel.</summary>
     public int Jobs { get; init; } = 1;
 
-    /// <summary>Null: to the last seed.</summary>
+    /// <summary>The wall-clock time limit; null to run all seeds.</summary>
     public TimeSpan? TimeMax { get; init; }
 
-    /// <summary>Whether the first failure ends it.</summary>
+    /// <summary>Whether the first failure ends the sweep.</summary>
     public bool IsFailFast { get; init; }
 
     /// <summary>
-    /// A process that takes so much longer for a run than the time it simulates is taken to hang.
+    /// A worker counts as hung if a run takes this much longer than its simulated duration.
     /// </summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
 
-    /// <summary>Where plans that failed are written.</summary>
+    /// <summary>The directory in which failing plans are saved.</summary>
     public required string FailuresFolder { get; init; }
 
     /// <summary>
-    /// What runs the plans; with two of them each plan is run by both, and must be the same run.
+    /// The worker programs. If there are two, both run each plan and their traces must match.
     /// </summary>
     public required IReadOnlyList<WorkerProgram> Programs { get; init; }
 
-    /// <summary>Rare branches that it must reach if it is long enough.</summary>
+    /// <summary>The marks (coverage counters) that the sweep must reach if it runs enough seeds.</summary>
     public IReadOnlyList<RequiredMark> Required { get; init; } = [];
 }

@@ -5,11 +5,11 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>What a sweep says when it is over. The last line is its verdict.</summary>
+/// <summary>Prints the final summary of a sweep. The last line is the verdict.</summary>
 internal static class SweepSummary
 {
-    /// <summary>Prints the report, for people or as a line of JSON.</summary>
-    /// <returns>The exit code that says the same as the verdict.</returns>
+    /// <summary>Prints the report as text or as one line of JSON.</summary>
+    /// <returns>The exit code that matches the verdict.</returns>
     public static int Print(Output output, SweepReport report, bool isJson)
     {
         if (isJson)
@@ -26,7 +26,8 @@ internal static class SweepSummary
     }
 
     /// <summary>
-    /// After a failure only what explains the verdict: the reader looks for the failure first.
+    /// Builds the summary. After a failure it omits the coverage details, so that the failure is easy to
+    /// find.
     /// </summary>
     private static IEnumerable<string> Lines(SweepReport report) =>
     [

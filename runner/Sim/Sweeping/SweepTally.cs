@@ -7,14 +7,14 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim.Sweeping;
 
-/// <summary>Counts what a sweep finds while it goes on.</summary>
+/// <summary>Accumulates the results of a running sweep.</summary>
 internal sealed class SweepTally(SweepSettings settings)
 {
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly SortedDictionary<string, FailureGroup> _failures = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, MarkCount> _marks = new(StringComparer.Ordinal);
-    private readonly SortedSet<ulong> _ahead = [];    // seeds that are done, while one before them is not
-    private ulong _next = settings.Seeds.First;       // all before it are done
+    private readonly SortedSet<ulong> _ahead = [];    // completed seeds above _next
+    private ulong _next = settings.Seeds.First;       // the lowest seed not completed yet
     private long _seedCount;
     private long _eventCount;
     private long _simulatedMs;
@@ -61,7 +61,7 @@ internal sealed class SweepTally(SweepSettings settings)
         }
     }
 
-    /// <summary>All that was found so far, and how fast.</summary>
+    /// <summary>Returns a report of the results and the elapsed time so far.</summary>
     public SweepReport Report(bool isInterrupted = false) => new()
     {
         IsInterrupted = isInterrupted,

@@ -10,13 +10,13 @@ using Testbed.Wire;
 namespace Testbed.Runner.Sim.View;
 
 /// <summary>
-/// Writes a recording as the page reads it: one JSON object of columns. Columns named delta hold the
-/// difference to the value before; times are ticks of 100 ns; texts, shapes, partitions and messages are
-/// referred to by position.
+/// Writes a recorded run for the HTML page, as one JSON object with an array per column. Columns named delta*
+/// contain the difference from the previous value. Times are ticks of 100 ns. Texts, shapes (event types with
+/// their fields), partitions and messages are referenced by index.
 /// </summary>
 internal sealed class RecordingWriter(Utf8JsonWriter json, RunRecording recording)
 {
-    /// <summary>Stands for what never happened or is not there.</summary>
+    /// <summary>Represents a missing time or index.</summary>
     private const long None = -1;
 
     public void WriteMembers()
@@ -132,7 +132,10 @@ internal sealed class RecordingWriter(Utf8JsonWriter json, RunRecording recordin
         json.WriteEndObject();
     }
 
-    /// <summary>A node that shows a partition no more, though it is up, no longer has it.</summary>
+    /// <summary>
+    /// Returns the replica's role. A replica that disappears is "down" if its node crashed in that step, and
+    /// "deleted" otherwise.
+    /// </summary>
     private static string RoleOf(ReplicaChange change, HashSet<(long Step, int Node)> crashes) =>
         change.View?.Role ?? (crashes.Contains((change.Step, change.Node.Value)) ? "down" : "deleted");
 
@@ -166,7 +169,7 @@ internal sealed class RecordingWriter(Utf8JsonWriter json, RunRecording recordin
         json.WriteEndArray();
     }
 
-    /// <summary>Kafka's names; the position of each is its key.</summary>
+    /// <summary>Returns Kafka's API names, indexed by API key.</summary>
     private static IEnumerable<string> ApiNames()
     {
         var last = ApiCatalogue.Keys[^1];

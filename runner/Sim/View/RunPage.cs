@@ -10,12 +10,12 @@ using Testbed.Sim.Recording;
 namespace Testbed.Runner.Sim.View;
 
 /// <summary>
-/// One run as one page that needs nothing else: page.html with the style, the scripts and the recording put
-/// in its places.
+/// Builds a self-contained HTML page for a run by inserting the style sheet, the scripts and the recording
+/// into page.html.
 /// </summary>
 internal static class RunPage
 {
-    /// <summary>Scripts in the order in which they need each other.</summary>
+    /// <summary>The scripts, in dependency order.</summary>
     private static readonly string[] Scripts =
     [
         "search.js", "recording.js", "filter.js", "replicas.js", "notable.js", "palette.js", "layout.js",

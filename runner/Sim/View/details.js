@@ -1,5 +1,5 @@
-// The panel beside the timeline: the selected event with all its fields, what a message went through, and the
-// partitions of its node before and after.
+// The panel beside the timeline. Shows the selected event's fields, the delivery of its message, and the
+// partitions of its node before and after the event.
 
 const noticesMax = 14;
 const standOutMax = 60;
@@ -57,7 +57,7 @@ function fieldTable(fields) {
         [element('dt', {}, name), element('dd', {}, value)]));
 }
 
-// Who sent a message, when it left and arrived, and its question or answer.
+// Shows a message's sender, its send and arrival times, and the matching request or response.
 function journey(app, message) {
     const { recording } = app;
     const { messages } = recording;
@@ -106,7 +106,7 @@ function notices(app, title, found) {
         element('ul', { class: 'events' }, found.map(one => eventLine(app, one))));
 }
 
-// The other events of the same unit of work: what one step did, in order.
+// Lists the other events of the same simulator step, in order.
 function companions(app, event) {
     const { recording } = app;
     const at = i => recording.step[i];
@@ -122,7 +122,7 @@ function companions(app, event) {
         element('ul', { class: 'events' }, shown.map(one => eventLine(app, one, one === event))));
 }
 
-// The partitions of the event's node, those that it is about or that changed first.
+// Shows the partitions of the event's node. Partitions that the event concerns or changed come first.
 function stateOf(app, event) {
     const { recording, replicas } = app;
     const states = replicas.all.filter(replica => replica.node === recording.node[event]).map(replica => ({

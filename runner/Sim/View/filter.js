@@ -1,5 +1,5 @@
-// What the reader wants to see: kinds, nodes, partitions, text. Applied once per change to all events; what
-// is drawn and stepped through comes from the sorted lists that are left.
+// Filters events by kind, node, partition and text. Each change of the filter rebuilds the sorted event lists
+// that drawing and keyboard navigation use.
 
 const above = 0;    // facts, nodes, faults, marks: drawn above a lane's line
 const on = 1;       // messages: on the line
@@ -43,8 +43,8 @@ class Filter {
         this.applyToMessages(keep);
     }
 
-    // Messages between shown nodes, with the latest arrival of each block of them: a stalled message from
-    // long ago is found without looking at all.
+    // Selects the messages between visible nodes. Stores the latest arrival time per block of messages, so
+    // that a long-delayed message can be found without scanning all messages.
     applyToMessages(keep) {
         const { messages, kind } = this.recording;
         const kept = [];
@@ -64,7 +64,7 @@ class Filter {
         });
     }
 
-    // Messages on their way at some time in [from, to), in order of sending; no more than the limit.
+    // Returns up to `limit` messages that are in flight during [from, to), in send order.
     messagesWithin(from, to, limit) {
         const { sent, received } = this.recording.messages;
         const last = firstNotBelow(0, this.messages.length, to, at => sent[this.messages[at]]);
@@ -84,7 +84,7 @@ class Filter {
         return found;
     }
 
-    // Messages that left in [from, to) and never arrived.
+    // Returns up to `limit` messages that were sent in [from, to) and never arrived.
     lostWithin(from, to, limit) {
         const at = row => this.recording.messages.sent[this.lost[row]];
         const first = firstNotBelow(0, this.lost.length, from, at);
@@ -92,7 +92,8 @@ class Filter {
         return this.lost.slice(first, Math.min(first + limit, end));
     }
 
-    // Every word must be in the event's name or in one of its texts, or be its node, a value or field=value.
+    // Applies the text search. Every word must occur in the event's name or texts, or match its node, one of
+    // its values, or field=value.
     matches() {
         const { recording } = this;
         const keep = new Uint8Array(recording.count).fill(1);

@@ -1,4 +1,4 @@
-// Pointer, wheel and keys.
+// Handles pointer, wheel and keyboard input.
 
 const clickReach = 4;
 
@@ -54,7 +54,8 @@ function drag(app, timeline, grip, event) {
     }
 }
 
-// Zooms at the pointer; sideways, or with Shift, it moves in time; over the names it scrolls.
+// The wheel zooms at the pointer. Horizontal or Shift scrolling pans in time. Over the node names, the wheel
+// scrolls vertically.
 function turnWheel(app, timeline, event) {
     const { x } = placeOf(event, timeline.scroller);
     if (x < gutterWidth && !event.ctrlKey) {

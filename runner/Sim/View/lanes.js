@@ -1,5 +1,5 @@
-// Draws the lanes: when a node was up, its faults, and its events as marks that turn into density where they
-// are too many to tell apart.
+// Draws one timeline lane per node, with its downtime, faults and events. Events are drawn as markers, or as
+// a density plot if there are too many to distinguish.
 
 const columnWidth = 2;
 const labelledMax = 80;
@@ -18,7 +18,7 @@ function drawLane(pen, app, lane) {
     drawMarks(pen, app, lane);
 }
 
-// The node's process is not there: before its first start, and from each crash to the next start.
+// Draws the periods in which the node is down: before its first start, and from each crash to the restart.
 function drawAbsence(pen, app, lane) {
     const { recording } = app;
     let from = -Infinity;
@@ -32,7 +32,7 @@ function drawAbsence(pen, app, lane) {
     }
 }
 
-// The process is there and does nothing.
+// Draws the periods in which the node's process is paused.
 function drawPauses(pen, app, lane) {
     for (const { kind, nodes, begin, end } of app.recording.faults) {
         if (kind === 'pause' && nodes.includes(lane.node.id)) {
@@ -52,7 +52,7 @@ function drawSilence(pen, { palette, scale }, lane, from, to, label) {
     }
 }
 
-// A tint over the lane while any fault lasts, with a bar and, where there is room, the name of each.
+// Tints the lane while a fault is active. Each fault gets a bar and, if it fits, a name.
 function drawFaults(pen, app, lane) {
     const { recording, palette, scale } = app;
     let tinted = scale.left;
@@ -93,7 +93,7 @@ function drawMarks(pen, app, lane) {
     drawBand(pen, app, lane, rows[below], lane.middle + 4, reach, 1, 'disk');
 }
 
-// One band of a lane. The direction is that in which its marks grow from the base.
+// Draws one horizontal band of event markers in a lane. The markers extend from `base` in `direction`.
 function drawBand(pen, app, lane, events, base, reach, direction, color) {
     const { recording, scale, palette } = app;
     const at = row => recording.time[events[row]];
@@ -143,7 +143,7 @@ function drawDensity(pen, app, band) {
     pen.globalAlpha = 1;
 }
 
-// Names beside marks, as far as they fit; marks at the same place share one label.
+// Draws event names beside their markers where they fit. Markers at the same position share one label.
 function labelBand(pen, app, events, y) {
     const { recording, scale, palette } = app;
     pen.font = plainFont;
@@ -166,7 +166,7 @@ function labelBand(pen, app, events, y) {
     }
 }
 
-// Text on one line, left out where there is no room; with a ground it stays legible over patterns.
+// Draws one line of text if it fits. The background colour `ground` keeps it legible over patterns.
 function write(pen, text, x, y, room, color, font, ground) {
     pen.font = font;
     const width = pen.measureText(text).width;

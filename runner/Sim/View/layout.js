@@ -1,11 +1,11 @@
-// Where everything is: the ruler, a lane per shown node, a row per shown replica. Heights depend on the
-// filter and the room there is, so nothing moves while time goes by.
+// Positions the ruler, a lane per visible node and a row per visible replica. Heights depend only on the
+// filter and the available space, so rows stay in place when the user pans or zooms.
 
 const gutterWidth = 136;
 const rulerHeight = 26;
 const headingHeight = 24;
 
-// Where the line of a lane is, and how far marks reach from it.
+// Sizes in pixels. `middle` is the position of a lane's line; markers extend up to `reach` from it.
 const roomy = {
     broker: { height: 92, middle: 54, reach: 16 }, client: { height: 32, middle: 16, reach: 8 }, replica: 46,
 };
@@ -40,7 +40,7 @@ function layOut(recording, replicas, filter, room) {
     };
 }
 
-// Whether another label is in the way; if not, the place belongs to this one from now on.
+// Returns true if the box overlaps another label. Otherwise reserves the box.
 function isTaken(labels, box) {
     const overlaps = labels.some(other => box.x < other.x + other.width + 4 && other.x < box.x + box.width + 4
         && box.y < other.y + other.height && other.y < box.y + box.height);

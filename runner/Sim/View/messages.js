@@ -1,5 +1,5 @@
-// Draws messages as arrows from lane to lane, with their names where there is room. Where they are too many
-// the lanes show their density, and only lost messages are drawn.
+// Draws messages as arrows between node lanes, with names where they fit. If there are too many messages, the
+// lanes show their density and only lost messages get arrows.
 
 const arrowsMax = 700;
 const headsMax = 300;
@@ -18,7 +18,7 @@ function drawMessages(pen, app) {
     }
 }
 
-// Ends of an arrow on the canvas; a message that never arrived ends half way.
+// Returns the canvas coordinates of an arrow. The arrow of a lost message ends halfway.
 function arrow(app, message) {
     const { recording: { messages }, scale, layout } = app;
     const [from, to] = [layout.laneOf.get(messages.from[message]), layout.laneOf.get(messages.to[message])];
@@ -105,7 +105,7 @@ function nameArrow(pen, app, message) {
     }
 }
 
-// The arrow at a place of the canvas; -1 when none is near.
+// Returns the message whose arrow is nearest to a canvas position; -1 if no arrow is near.
 function arrowAt(app, x, y) {
     let best = -1;
     let nearest = 5;

@@ -1,4 +1,4 @@
-// The few events that explain a run: faults, crashes, starts, damage, and whatever else was rare.
+// Selects the events that help to explain a run: faults, crashes, starts, damage and other rare events.
 
 const rareMax = 10;
 const causeSeconds = 10;
@@ -20,12 +20,12 @@ function isNotable(recording, i) {
     }
 }
 
-// Another leader or ISR of a partition that the broken promise names.
+// Returns true for a leader or ISR event of a partition that the violation text names.
 function isDecision(recording, i, accused) {
     return accused[recording.partition[i]] && decisions.includes(recording.kinds[recording.kind[i]].name);
 }
 
-// The last ones before an event, newest first.
+// Returns the last notable events before an event, newest first.
 function notableBefore(recording, event, limit, accused = []) {
     const found = [];
     for (let i = event - 1; i >= 0 && found.length < limit; i--) {
@@ -36,20 +36,21 @@ function notableBefore(recording, event, limit, accused = []) {
     return found;
 }
 
-// The event that broke the promise; -1 when every promise held.
+// Returns the index of the violation event; -1 if the run passed.
 function violationEvent(recording) {
     const last = recording.count - 1;
     return last >= 0 && recording.groupOf(last) === 'Violation' ? last : -1;
 }
 
-// Partitions that the broken promise names.
+// Returns for each partition whether the violation text names it.
 function accused(recording) {
     const said = recording.violation?.words ?? '';
     return recording.partitions.map(name => said.includes(name));
 }
 
-// The stretch to open with: the violation with what led to it, or everything. What led to it is the last
-// fault of a broker or of the culprit, if that is not long ago, or else the last events.
+// Returns the initial time window, which is the whole run if it passed. Otherwise the window shows the
+// violation and the last recent fault of a broker or of the violating node. Without such a fault, it shows
+// the last events.
 function openingWindow(recording) {
     const event = violationEvent(recording);
     if (event < 0) {

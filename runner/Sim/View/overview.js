@@ -1,4 +1,4 @@
-// The whole run in one strip: density of events, faults, the violation, and the part that is shown below.
+// Draws the whole run as one strip: event density, faults, the violation and the visible time window.
 
 class Overview {
     constructor(app, canvas) {
@@ -32,7 +32,7 @@ class Overview {
         return gutterWidth + part * (this.width - gutterWidth - 1);
     }
 
-    // Where in the window the pointer took hold of it; its middle when it was outside.
+    // Returns the drag point in ticks from the window's start; the middle if the pointer is outside.
     gripAt(x) {
         const [from, to] = this.app.window;
         const ticks = this.ticks(x);
@@ -49,7 +49,7 @@ class Overview {
         this.app.show(start, start + to - from);
     }
 
-    // The part that only the filter and the colours change.
+    // Paints the cached background, which depends on the filter and colours but not on the time window.
     paint() {
         const { recording, filter, palette } = this.app;
         const pen = this.picture.getContext('2d');

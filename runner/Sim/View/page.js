@@ -1,6 +1,6 @@
-// Puts the page together and holds what is shown: the window of time, the selected event, the filter.
+// Assembles the page and keeps the view state: the time window, the selected event and the filter.
 
-const spanMin = 200;    // 20 µs
+const spanMin = 200;    // smallest time window, in ticks (20 microseconds)
 
 class App {
     constructor(recording) {
@@ -29,7 +29,7 @@ class App {
         this.tellTime();
     }
 
-    // The time of the selected event, or that in the middle.
+    // Updates the time field with the selected event's time, or else the middle of the window.
     tellTime() {
         const field = document.getElementById('time');
         const middle = Math.max(0, (this.window[0] + this.window[1]) / 2);
@@ -50,7 +50,7 @@ class App {
         this.show(from + part * (to - from), to + part * (to - from));
     }
 
-    // Shows the event's fields; brings it into the window when asked to and it is outside.
+    // Selects an event and shows its fields. With `isWanted`, pans to the event if it is not visible.
     select(event, isWanted = false) {
         this.selected = event;
         const [from, to] = this.window;
@@ -59,7 +59,7 @@ class App {
         if (isWanted && event >= 0 && (at < from + margin || at > to - margin)) {
             this.show(at - (to - from) / 2, at + (to - from) / 2);
         }
-        clearTimeout(this.addressing);    // browsers refuse more than a few changes of the address a second
+        clearTimeout(this.addressing);    // browsers allow only a few URL changes per second
         this.addressing = setTimeout(() =>
             history.replaceState(null, '', event >= 0 ? `#event=${event}` : '#'), 400);
         document.getElementById('told').textContent = event < 0 ? '' : `${this.recording.title(event)}, `
@@ -101,7 +101,7 @@ class App {
     }
 }
 
-// What a node does, judged by what it asks for.
+// Infers each node's activity from the requests that it sends.
 function habits(recording) {
     const { messages, nodes } = recording;
     const asked = nodes.map(() => new Set());

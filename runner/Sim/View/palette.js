@@ -1,4 +1,4 @@
-// Colours of the style sheet for the canvases, read again when light turns to dark.
+// Reads the canvas colours from the style sheet, and again when the light or dark theme changes.
 
 const groupColors = {
     Fact: 'fact', Message: 'message', Disk: 'disk', Node: 'node', Fault: 'fault', Mark: 'mark',
@@ -22,7 +22,7 @@ class Palette {
         this.hatch = this.pattern(this.line);
     }
 
-    // Thin diagonal lines: nobody is there.
+    // Creates the diagonal hatching for periods in which a node or replica is unavailable.
     pattern(color) {
         const tile = document.createElement('canvas');
         tile.width = tile.height = 8;

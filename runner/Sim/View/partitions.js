@@ -1,5 +1,5 @@
-// Draws a row per replica: role, epoch and replicas in sync as words where they change, log end and high
-// watermark as steps. What is between the two is written and not yet committed.
+// Draws one row per replica. Role, leader epoch and ISR appear as labels where they change. Log end offset
+// and high watermark are step lines, and the area between them shows uncommitted records.
 
 function drawReplica(pen, app, row) {
     const { recording, replicas, palette, scale } = app;
@@ -27,7 +27,8 @@ function shortened(pen, text, room) {
     return short;
 }
 
-// Changes within the window with the place of each, at most one for each pixel, the first at its left edge.
+// Returns the replica's state changes in the time window with their x positions, at most one per pixel. The
+// first entry is the state at the window's left edge.
 function replicaSteps(app, replica) {
     const { replicas, scale, recording } = app;
     const at = row => replicas.time[replica.changes[row]];
@@ -67,7 +68,7 @@ function drawRoles(pen, app, { y, height }, steps) {
     }
 }
 
-// Steps put together as long as the same is said of them.
+// Merges consecutive steps that have the same label.
 function stretches(steps) {
     const found = [];
     for (const { x, right, state, absence } of steps) {
@@ -118,7 +119,7 @@ function drawSteps(pen, steps, place, color) {
     pen.stroke();
 }
 
-// The offsets at one time, in the gutter below the name.
+// Draws the replica's offsets at the given time in the left margin, below its name.
 function drawOffsetsAt(pen, app, { replica, y }, ticks) {
     const change = app.replicas.at(replica, ticks);
     const state = app.replicas.state(change);

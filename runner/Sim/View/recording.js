@@ -1,6 +1,6 @@
-// The run: columns of events, messages and replica changes, as the program wrote them.
+// Decodes the recorded run: the columns of events, messages and replica changes from RecordingWriter.cs.
 
-const world = -1;    // the node id of what no node did
+const world = -1;    // the node id of events that belong to no node
 const groups = ['Fact', 'Message', 'Disk', 'Node', 'Fault', 'Mark', 'Violation'];
 
 async function unpack(base64) {
@@ -22,7 +22,8 @@ class Recording {
         this.readLives();
     }
 
-    // Brokers first; the world is a node when it did something. A fault of two nodes is shown at the first.
+    // Lists the nodes, brokers first. Adds the pseudo-node `world` if any event belongs to no node. A fault
+    // that involves two nodes is shown at the first node.
     readNodes(data) {
         const ids = data.events.node.map((id, i) =>
             id === world && this.groupOf(i) === 'Fault' ? this.faultOf(i)?.nodes[0] ?? world : id);
@@ -65,7 +66,7 @@ class Recording {
         }
     }
 
-    // A kind is what the reader can switch on and off: the name of a fact, the API of a message.
+    // Collects the event kinds that the user can filter by: a trace event's name, or a message's API.
     readKinds(shapes) {
         const found = new Map();
         const kindOf = (group, name) => {
@@ -93,7 +94,7 @@ class Recording {
         this.kinds = [...found.values()];
     }
 
-    // When each node was up: [from, to) in ticks.
+    // Collects each node's uptime intervals, as [from, to) in ticks.
     readLives() {
         this.lives = this.nodes.map(() => []);
         for (let i = 0; i < this.count; i++) {
@@ -160,7 +161,7 @@ class Recording {
         return this.faults.findLast(fault => fault.id === id);
     }
 
-    // What a line of a list says of an event besides its title.
+    // Returns the short description that follows an event's title in lists.
     gist(i) {
         const fields = new Map(this.fields(i));
         if (this.messageOf(i) >= 0) {

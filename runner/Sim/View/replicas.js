@@ -1,5 +1,5 @@
-// What each broker showed of each partition, at any event or time: one sorted list of changes per replica, so
-// that a state is found by a binary search and nothing is replayed.
+// Looks up the state of a replica at any event or time. Each replica has a sorted list of changes, so a
+// lookup is a binary search and needs no replay.
 
 const replicaFields = ['role', 'epoch', 'inSync', 'start', 'stable', 'highWatermark', 'end'];
 const replicaLabels = {
@@ -23,7 +23,7 @@ class Replicas {
             }
             found.get(key).changes.push(c);
         }
-        // What the broken promise names comes first, what only the cluster uses last.
+        // Partitions that the violation text names come first, and internal topics come last.
         const isAccused = accused(recording);
         const name = replica => recording.partitions[replica.partition];
         const rank = replica => name(replica).startsWith('__') - isAccused[replica.partition];
@@ -31,19 +31,19 @@ class Replicas {
             rank(a) - rank(b) || name(a).localeCompare(name(b), 'en', { numeric: true }) || a.node - b.node);
     }
 
-    // The change in force at a time; -1 before the first.
+    // Returns the latest change at or before the time; -1 if there is none.
     at(replica, ticks) {
         const { changes } = replica;
         const next = firstNotBelow(0, changes.length, ticks + 0.5, at => this.time[changes[at]]);
         return next === 0 ? -1 : changes[next - 1];
     }
 
-    // The change in force before the event's unit of work.
+    // Returns the latest change before the event's simulator step.
     before(replica, event) {
         return this.atStep(replica, this.recording.step[event]);
     }
 
-    // The change in force once that was done.
+    // Returns the latest change up to and including the event's simulator step.
     after(replica, event) {
         return this.atStep(replica, this.recording.step[event] + 1);
     }
@@ -54,7 +54,7 @@ class Replicas {
         return next === 0 ? -1 : changes[next - 1];
     }
 
-    // Why there is nothing to show of a replica; null when there is.
+    // Returns the reason why the replica has no state; null if it has a state.
     absence(change) {
         const role = change < 0 ? 'not there yet' : this.columns.roles[this.columns.role[change]];
         return ['not there yet', 'down', 'deleted'].includes(role) ? role : null;

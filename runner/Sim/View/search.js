@@ -1,6 +1,6 @@
-// Looking things up in sorted columns, and small tools for text.
+// Binary search in sorted columns, and small helpers for text and DOM elements.
 
-// First position in [low, high) of rows whose at(row) is not below the value; high when there is none.
+// Returns the first row in [low, high) with at(row) >= value; `high` if there is none.
 function firstNotBelow(low, high, value, at) {
     while (low < high) {
         const middle = (low + high) >>> 1;
@@ -13,7 +13,7 @@ function firstNotBelow(low, high, value, at) {
     return low;
 }
 
-// Deltas back to values.
+// Decodes a delta-encoded column.
 function sums(deltas) {
     const values = new Float64Array(deltas.length);
     let value = 0;
@@ -41,12 +41,12 @@ function grouped(number) {
     return Number(number).toLocaleString('en-US');
 }
 
-// ProcessCrash, process-crash: process crash.
+// Turns "ProcessCrash" or "process-crash" into "process crash".
 function words(name) {
     return name.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/-/g, ' ').toLowerCase();
 }
 
-// An element with attributes (functions are listeners) and children (text is never read as markup).
+// Creates a DOM element. Function attributes become event listeners. Text is never parsed as markup.
 function element(tag, attributes, ...children) {
     const made = document.createElement(tag);
     for (const [name, value] of Object.entries(attributes ?? {})) {

@@ -1,4 +1,4 @@
-// Checkboxes for kinds of events, nodes and partitions. The colours make it the key to the timeline too.
+// Checkboxes for event kinds, nodes and partitions. Their colours also serve as the timeline's legend.
 
 const groupTitles = {
     Fact: 'Facts', Message: 'Messages', Disk: 'Disk', Node: 'Processes', Fault: 'Faults',
@@ -39,7 +39,7 @@ function keyList() {
         element('dl', {}, keys.map(([key, does]) => [element('dt', {}, key), element('dd', {}, does)]))));
 }
 
-// A group that can be switched as a whole, folded, or reduced to one of its rows.
+// Creates a group of checkboxes. The user can toggle the whole group, collapse it, or select only one row.
 function checklist(app, title, flags, rows, color) {
     const boxes = rows.map(row => element('input', { type: 'checkbox', checked: true, change: () => {
         flags[row.id] = boxes[rows.indexOf(row)].checked ? 1 : 0;
@@ -77,7 +77,7 @@ function checklist(app, title, flags, rows, color) {
         all);
 }
 
-// What the colours of arrows mean.
+// Creates the legend for the arrow colours.
 function arrowKey() {
     const colors = [['message', 'request'], ['response', 'response'], ['violation', 'lost']];
     return element('p', { class: 'arrows' }, colors.map(([color, name]) =>

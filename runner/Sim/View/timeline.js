@@ -1,5 +1,4 @@
-// The main canvas and the one above it for what follows the pointer. Drawing happens once per frame, however
-// often it is asked for.
+// The main canvas and an overlay canvas for the pointer and the selection. Redraws at most once per frame.
 
 class Timeline {
     constructor(app, scroller) {
@@ -36,7 +35,7 @@ class Timeline {
         this.redraw();
     }
 
-    // Places and times for the current window.
+    // Computes the mapping between x positions and times for the current time window.
     measure() {
         const [from, to] = this.app.window;
         const left = gutterWidth;
@@ -111,7 +110,7 @@ class Timeline {
         write(pen, habits[index], x, middle + 4, gutterWidth - x, palette.soft, plainFont);
     }
 
-    // Selection, violation, and the line under the pointer with its time.
+    // Draws the overlay: the selection, the violation, and a line with the time at the pointer.
     drawCover(pen) {
         const { app, pointer } = this;
         const { recording, palette, scale, selected } = app;
@@ -142,7 +141,7 @@ class Timeline {
         pen.restore();
     }
 
-    // Marks the selected event in its lane, and the whole way of a message.
+    // Highlights the selected event in its lane and, for a message, its whole arrow.
     ring(pen, event) {
         const { app } = this;
         const { recording, palette, scale, layout } = app;
@@ -176,7 +175,7 @@ class Timeline {
         pen.restore();
     }
 
-    // The event that began the fault whose bar is at a place of a lane.
+    // Returns the start event of the fault whose bar covers position x of the lane.
     faultAt(lane, x) {
         const { recording, scale } = this.app;
         const fault = recording.faults.findLast(one => isHit(lane, one)
@@ -190,7 +189,7 @@ class Timeline {
         return -1;
     }
 
-    // The event at a place of the canvas; -1 when there is none. Events at one place come in turn.
+    // Returns the event at a canvas position, or -1. Repeated clicks cycle through overlapping events.
     pick(x, y) {
         const { recording, layout, filter, scale, selected } = this.app;
         const at = y + this.scroller.scrollTop;
@@ -221,7 +220,7 @@ class Timeline {
     }
 }
 
-// The event nearest to a place, with all others of its lane and band at the same time.
+// Returns the event nearest to position x, together with all other given events of the same time.
 function nearEvents(recording, events, scale, x) {
     const at = row => recording.time[events[row]];
     let row = firstNotBelow(0, events.length, scale.ticks(x), at);
@@ -257,7 +256,7 @@ function drawRuler(pen, app, width) {
     }
 }
 
-// A time as a line from top to bottom, with words in the ruler.
+// Draws a vertical line at the given time, with a label in the ruler.
 function drawMoment(pen, app, ticks, color, height, text) {
     const x = app.scale.x(ticks);
     if (x < app.scale.left || x > app.scale.left + app.scale.width) {

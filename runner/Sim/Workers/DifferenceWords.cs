@@ -2,7 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Runner.Sim.Workers;
 
-/// <summary>How people are told where two processes part.</summary>
+/// <summary>Formats the point at which two processes that ran the same plan diverged.</summary>
 internal static class DifferenceWords
 {
     public static IReadOnlyList<string> Of(PlanDifference difference)

@@ -6,7 +6,9 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim.Workers;
 
-/// <summary>Events of a run by number, both included; what was before the first event has number 0.</summary>
+/// <summary>
+/// An inclusive range of event numbers in a simulated run. Number 0 covers everything before the first event.
+/// </summary>
 public readonly record struct EventRange(long First, long Last)
 {
     /// <summary>Reads what <see cref="ToString"/> writes.</summary>
@@ -17,10 +19,13 @@ public readonly record struct EventRange(long First, long Last)
     }
 
     /// <summary>
-    /// Where two runs begin to differ, as closely as their checkpoints tell; null when they were the same.
+    /// Finds the range in which two runs first differ by comparing their periodic trace hashes (checkpoints).
+    /// Returns null if the runs match.
     /// </summary>
-    /// <param name="one">A run that is over.</param>
-    /// <param name="other">Another; how far it got does not matter where <paramref name="isPart"/>.</param>
+    /// <param name="one">A completed run.</param>
+    /// <param name="other">
+    /// The second run. Its length is ignored if <paramref name="isPart"/> is true.
+    /// </param>
     /// <param name="isPart">True when the second run was stopped before its end.</param>
     public static EventRange? OfDifference(PlanOutcome one, PlanOutcome other, bool isPart = false)
     {
@@ -42,6 +47,6 @@ public readonly record struct EventRange(long First, long Last)
 
     public override string ToString() => $"{First}..{Last}";
 
-    /// <summary>The event at which so many checkpoints had been taken.</summary>
+    /// <summary>Converts a number of checkpoints to the event number at the last of them.</summary>
     private static long EventOf(int checkpoints) => (long)checkpoints * TraceHash.CheckpointInterval;
 }

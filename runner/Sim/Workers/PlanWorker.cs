@@ -9,16 +9,16 @@ using Testbed.Sim.Runs;
 namespace Testbed.Runner.Sim.Workers;
 
 /// <summary>
-/// Runs the plans that come in, a line each, and answers each with a line. It ends when no more can come; a
-/// run that cannot be replayed ends it too, with a message on standard error.
+/// The main loop of a worker process. Reads one plan per line, runs it, and prints the result as one line.
+/// Exits at the end of the input, or with an error if a run blocks or uses another thread.
 /// </summary>
-/// <param name="output">Where plans come from and answers go.</param>
-/// <param name="prepare">Makes a run of a plan.</param>
+/// <param name="output">The streams for reading plans and printing results.</param>
+/// <param name="prepare">Creates the run for a plan.</param>
 public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
 {
     private readonly SimulationGuard _guard = new(output.OwnsProcess);
 
-    /// <param name="shown">Events whose lines are printed before the answer.</param>
+    /// <param name="shown">The events whose trace lines are printed before the result; null for none.</param>
     public int Run(EventRange? shown)
     {
         using var plans = new StreamReader(output.In, Encoding.UTF8);
@@ -43,7 +43,9 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
             PlanOutcome.Of(world, ProgramVersion.Text), run.AcknowledgedCount, world.Trace.Marks);
     }
 
-    /// <summary>The line comes with the hash, which has what a line leaves out.</summary>
+    /// <summary>
+    /// Prints a trace line with the trace hash, which also covers details that the line omits.
+    /// </summary>
     private void Show(World world, EventRange range, string line)
     {
         if (range.Contains(world.EventCount))

@@ -8,20 +8,21 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Workers;
 
 /// <summary>
-/// Runs a plan in two fresh processes and finds the first event at which they part, if they do. What no run
-/// may depend on (hash codes, for one) differs from process to process, and within one it cannot be seen.
+/// Runs a plan in two new processes and finds the first event at which they diverge. Some sources of
+/// nondeterminism, such as hash codes, are constant within a process and only show between processes.
 /// </summary>
-/// <param name="programs">Two of them; they may differ in their settings.</param>
+/// <param name="programs">The two worker programs. Their runtime settings may differ.</param>
 public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
 {
     /// <summary>
-    /// Processes may part at another place each time; then the place is no more than a stretch.
+    /// Processes may diverge at a different point each time. After this many attempts, only an event range is
+    /// reported.
     /// </summary>
     private const int AttemptsMax = 4;
 
-    /// <param name="plan">What is run.</param>
-    /// <param name="suspected">Where to look first.</param>
-    /// <returns>Null when both processes have done the same.</returns>
+    /// <param name="plan">The plan to run.</param>
+    /// <param name="suspected">The event range to trace first.</param>
+    /// <returns>Null if both runs are identical.</returns>
     public PlanDifference? Find(Plan plan, EventRange suspected)
     {
         var range = suspected;
@@ -53,11 +54,13 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
             Words(second));
     }
 
-    /// <summary>A line without the event's number and the hash.</summary>
+    /// <summary>Removes the event number and the hash from a trace line.</summary>
     private static string Words(string? line) =>
         line is null ? "(the run is over)" : line.Split(' ', 3)[2].Trim();
 
-    /// <summary>Both at the same time; each has its plan before the first is read.</summary>
+    /// <summary>
+    /// Sends the plan to both processes before reading any output, so that they run in parallel.
+    /// </summary>
     private List<(List<string> Lines, WorkerAnswer Answer)> RunAll(Plan plan, EventRange shown)
     {
         var processes = programs.Select(program => program.Start("--events", shown.ToString())).ToList();

@@ -1,11 +1,11 @@
 namespace Testbed.Runner.Sim.Workers;
 
-/// <summary>Ids of the promises that only show from outside a run.</summary>
+/// <summary>Ids of the promises (checked guarantees) that only the parent of a worker can check.</summary>
 internal static class ProcessPromises
 {
-    /// <summary>A run neither brings its process down nor goes on for ever.</summary>
+    /// <summary>A run neither crashes its process nor hangs.</summary>
     public const string Ends = "run-ends";
 
-    /// <summary>A plan is the same run in every process.</summary>
+    /// <summary>A plan produces the same run in every process.</summary>
     public const string Same = "same-everywhere";
 }

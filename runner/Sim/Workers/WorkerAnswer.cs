@@ -5,9 +5,11 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim.Workers;
 
-/// <summary>What a worker says of a plan it has run: one line of JSON.</summary>
-/// <param name="Outcome">As a saved failure has it.</param>
-/// <param name="AcknowledgedCount">Records that were acknowledged and therefore checked.</param>
+/// <summary>A worker's result for one plan, sent as one line of JSON.</summary>
+/// <param name="Outcome">The outcome, in the form stored in a saved failure.</param>
+/// <param name="AcknowledgedCount">
+/// The number of records that were acknowledged and therefore checked.
+/// </param>
 /// <param name="Marks">How often each rare branch was reached.</param>
 public sealed record WorkerAnswer(
     PlanOutcome Outcome, long AcknowledgedCount, IReadOnlyDictionary<string, long> Marks)

@@ -10,8 +10,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Workers;
 
 /// <summary>
-/// A process that runs plans for a sweep, one at a time. One that dies or hangs is told as a broken promise
-/// of the plan it had, and is of no use afterwards.
+/// A child process that runs plans for a sweep, one at a time. If the process dies or hangs, its current plan
+/// is reported as failed and the process cannot be reused.
 /// </summary>
 internal sealed class WorkerProcess : IDisposable
 {
@@ -24,18 +24,20 @@ internal sealed class WorkerProcess : IDisposable
         _errors = _process.StandardError.ReadToEndAsync();
     }
 
-    /// <summary>False once it has failed at a plan.</summary>
+    /// <summary>False after the process has died or hung.</summary>
     public bool IsUsable { get; private set; } = true;
 
-    /// <summary>Plans it was given.</summary>
+    /// <summary>The number of plans sent to the process.</summary>
     public int RunCount { get; private set; }
 
-    /// <summary>Strings in JSON have no line ends of their own.</summary>
+    /// <summary>
+    /// Serializes a plan on one line. This is safe because JSON strings escape their line breaks.
+    /// </summary>
     public static string LineOf(Plan plan) => PlanText.Write(plan).ReplaceLineEndings(" ");
 
-    /// <param name="plan">What is to be run.</param>
-    /// <param name="limit">Real time after which the process counts as hanging.</param>
-    /// <param name="stop">Gives the plan up.</param>
+    /// <param name="plan">The plan to run.</param>
+    /// <param name="limit">The wall-clock time after which the process counts as hung.</param>
+    /// <param name="stop">Cancels the wait for the result.</param>
     public async Task<WorkerAnswer> Run(Plan plan, TimeSpan limit, CancellationToken stop)
     {
         RunCount++;

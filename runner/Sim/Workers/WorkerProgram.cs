@@ -4,9 +4,9 @@ using System.Diagnostics;
 
 namespace Testbed.Runner.Sim.Workers;
 
-/// <summary>What is started for a process that runs plans; see <see cref="PlanWorker"/>.</summary>
-/// <param name="File">The program.</param>
-/// <param name="Arguments">What comes before the worker's own flags.</param>
+/// <summary>The command line and environment of a worker process; see <see cref="PlanWorker"/>.</summary>
+/// <param name="File">The executable.</param>
+/// <param name="Arguments">The arguments that precede the worker's own flags.</param>
 /// <param name="Settings">Environment variables of the process, as NAME=VALUE.</param>
 public sealed record WorkerProgram(
     string File, IReadOnlyList<string> Arguments, params IReadOnlyList<string> Settings)
@@ -15,19 +15,18 @@ public sealed record WorkerProgram(
     public const string Command = "worker";
 
     /// <summary>
-    /// Setting of processes that run many short plans: compiled once and fully, they take two thirds of the
-    /// time.
+    /// Turns off tiered compilation. Workers that run many short plans then take two thirds of the time.
     /// </summary>
     public const string Fast = "DOTNET_TieredCompilation=0";
 
-    /// <summary>This program once more.</summary>
+    /// <summary>Returns a worker that is another instance of this program.</summary>
     public static WorkerProgram Own(params IReadOnlyList<string> settings)
     {
         var own = OwnProgram.Find();
         return new WorkerProgram(own.File, [.. own.Arguments, "sim", Command], settings);
     }
 
-    /// <summary>Two ways to run it that differ in what no run may depend on.</summary>
+    /// <summary>Returns two workers that differ in runtime settings which must not affect a run.</summary>
     public static IReadOnlyList<WorkerProgram> Unlike() =>
     [
         Own("DOTNET_PROCESSOR_COUNT=1", "DOTNET_TieredCompilation=0"),

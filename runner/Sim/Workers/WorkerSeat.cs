@@ -6,13 +6,11 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Workers;
 
 /// <summary>
-/// Always has a process for the next plan: a new one after a failure, and after some hundred plans, so that
-/// what a long life would add up to stays small.
+/// Keeps a worker process available. Replaces the process after it dies or hangs, and after 300 plans, so
+/// that little state accumulates in it.
 /// </summary>
-/// <param name="program">What is started.</param>
-/// <param name="patience">
-/// Real time that any run may take; one second more for each that it simulates.
-/// </param>
+/// <param name="program">The worker program to start.</param>
+/// <param name="patience">The base timeout of a run. The plan's simulated duration is added to it.</param>
 internal sealed class WorkerSeat(WorkerProgram program, TimeSpan patience) : IDisposable
 {
     private const int RunsPerProcessMax = 300;
