@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 
 namespace Testbed.Runner;
@@ -128,4 +129,16 @@ public sealed class Output : IDisposable
             // An earlier flush has already thrown this error. The remaining bytes cannot be written.
         }
     }
+}
+
+/// <summary>The program's options for writing and reading JSON.</summary>
+internal static class JsonStyle
+{
+    /// <summary>
+    /// Leaves non-ASCII and HTML characters unescaped, as the output is not embedded in HTML.
+    /// </summary>
+    public static readonly JsonWriterOptions Writing =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    public static readonly JsonDocumentOptions Reading = new() { AllowTrailingCommas = false, MaxDepth = 16 };
 }

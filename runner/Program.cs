@@ -1,3 +1,7 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Reflection;
 using System.Threading.Tasks;
 
 namespace Testbed.Runner;
@@ -9,5 +13,28 @@ public static class Program
     {
         using var output = Output.Standard();
         return await CommandLine.Run(args, output);
+    }
+}
+
+/// <summary>Identifies this build of the program.</summary>
+internal static class ProgramVersion
+{
+    /// <summary>The version and the commit it was built from, as in 1.0.0+605ab17e.</summary>
+    public static string Text { get; } = typeof(Program).Assembly
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+}
+
+/// <summary>The command line that starts another instance of this program.</summary>
+/// <param name="File">The executable: this program or `dotnet`.</param>
+/// <param name="Arguments">The arguments that precede the program's own, such as the path of its DLL.</param>
+public sealed record OwnProgram(string File, IReadOnlyList<string> Arguments)
+{
+    public static OwnProgram Find()
+    {
+        var library = typeof(Program).Assembly.GetName().Name!;
+        var host = Environment.ProcessPath;
+        return Path.GetFileNameWithoutExtension(host) == library
+            ? new OwnProgram(host!, [])
+            : new OwnProgram("dotnet", [Path.Combine(AppContext.BaseDirectory, $"{library}.dll")]);
     }
 }

@@ -85,3 +85,12 @@ internal sealed class StandardOutput : Stream
     [DllImport("libc", SetLastError = true)]
     private static extern nint write(int descriptor, ref byte bytes, nint count);
 }
+
+/// <summary>The reader of standard output has closed the pipe. The command ends with exit code 0.</summary>
+public sealed class OutputClosedException() : IOException("nobody reads the output any more");
+
+/// <summary>
+/// Standard output cannot be written, for example on a full disk. The reason is the OS error message.
+/// </summary>
+public sealed class OutputFailedException(string reason)
+    : IOException($"standard output cannot be written: {reason}");

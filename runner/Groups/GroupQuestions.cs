@@ -105,3 +105,14 @@ internal sealed class GroupQuestions(ClientSession session, long timeoutMs, Canc
     private static CommandException NoSuchGroup(string id) =>
         new($"group '{id}' does not exist. To see which do: testbed groups --list");
 }
+
+/// <summary>A group's committed offset and lag in one partition.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Committed">The committed offset; null if there is none.</param>
+/// <param name="End">The partition's latest offset; null if the lookup failed.</param>
+/// <param name="Member">The member that the partition is assigned to; null if it is unassigned.</param>
+internal sealed record GroupProgress(
+    TopicPartition Partition, OffsetAndMetadata? Committed, Offset? End, GroupMemberDescription? Member)
+{
+    public long? Lag => End is { } end && Committed is { } committed ? end - committed.Offset : null;
+}

@@ -220,3 +220,13 @@ internal sealed class GroupsFlags
     private static bool IsSame(string left, string right) =>
         left.Equals(right.Trim(), StringComparison.OrdinalIgnoreCase);
 }
+
+/// <summary>The action that `testbed groups` performs.</summary>
+internal enum GroupsVerb
+{
+    List,
+    Describe,
+    ResetOffsets,
+    DeleteOffsets,
+    Delete,
+}

@@ -88,3 +88,31 @@ internal sealed class OffsetsReset(
     private static long Sum(long from, long count) =>
         count > long.MaxValue - from ? long.MaxValue : from + count;
 }
+
+/// <summary>The position to which a group's offsets are reset.</summary>
+/// <param name="Kind">The way to choose the new offset.</param>
+/// <param name="Value">
+/// The offset, the shift, or the Unix time in milliseconds; unused for the other kinds.
+/// </param>
+internal readonly record struct ResetTarget(ResetKind Kind, long Value = 0);
+
+/// <summary>The ways to choose the new offset in a reset.</summary>
+internal enum ResetKind
+{
+    Earliest,
+    Latest,
+
+    /// <summary>The committed offset, or the latest offset if none is committed.</summary>
+    Current,
+
+    Offset,
+
+    /// <summary>The committed offset plus a positive or negative number.</summary>
+    Shift,
+
+    /// <summary>The first record at or after a timestamp, or the latest offset if there is none.</summary>
+    Time,
+
+    /// <summary>The offsets in the file given with --from-file.</summary>
+    File,
+}

@@ -148,3 +148,6 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
     }
 }
+
+/// <summary>Checks the next batch in a buffered part of a file, or asks for more bytes.</summary>
+internal delegate WalkStep WindowStep(ReadOnlySpan<byte> window);

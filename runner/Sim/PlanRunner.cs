@@ -1,4 +1,7 @@
+using System;
 using System.Diagnostics;
+using System.IO;
+using System.Runtime.ExceptionServices;
 using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Exploring;
@@ -36,4 +39,50 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
             IsStopped = run.World.Violation is null && run.World.Now >= until,
         };
     }
+}
+
+/// <summary>The result of one simulated run.</summary>
+/// <param name="World">The simulation in its final state.</param>
+/// <param name="Replay">The command line that reproduces the run.</param>
+/// <param name="AcknowledgedCount">
+/// The number of records that were acknowledged and therefore checked.
+/// </param>
+/// <param name="Wall">The wall-clock duration of the run.</param>
+internal sealed record SimRunResult(World World, string Replay, long AcknowledgedCount, TimeSpan Wall)
+{
+    public SimulationReport Report { get; } = World.Report();
+
+    public bool IsOk => Report.Violation is null;
+
+    /// <summary>The plan of the run, including any event order choices that a strategy made.</summary>
+    public required Plan Plan { get; init; }
+
+    /// <summary>True if the run was stopped early, so that the end-of-run checks were skipped.</summary>
+    public bool IsStopped { get; init; }
+}
+
+/// <summary>
+/// Prints the trace lines of a simulated run. A write failure ends the run with an exception, which the
+/// simulator may report as a violation. The printer therefore keeps the exception, to rethrow it after the
+/// run.
+/// </summary>
+internal sealed class TracePrinter(Output output)
+{
+    private ExceptionDispatchInfo? _failure;
+
+    public void Print(string line)
+    {
+        ThrowIfFailed();
+        try
+        {
+            output.WriteLine(line);
+        }
+        catch (IOException error)
+        {
+            _failure = ExceptionDispatchInfo.Capture(error);
+            throw;
+        }
+    }
+
+    public void ThrowIfFailed() => _failure?.Throw();
 }

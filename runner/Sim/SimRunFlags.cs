@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Sim;
@@ -34,4 +35,18 @@ internal sealed class SimRunFlags
     /// <summary>Returns the command line that repeats a run and prints all its events.</summary>
     public string Replay(ParseResult parsed, ulong seed) =>
         $"testbed sim run --seed {seed}{_plan.Given(parsed)} --trace";
+}
+
+/// <summary>The --trace flag of `sim run` and `sim replay`.</summary>
+internal static class TraceFlag
+{
+    public static Option<bool> New() => new("--trace") { Description = "Prints one line for each event." };
+
+    public static void Check(CommandResult result, Option<bool> trace, Option<bool> json)
+    {
+        if (result.GetValue(trace) && result.GetValue(json))
+        {
+            result.AddError("--trace does not go with --json: the lines of a trace are no JSON.");
+        }
+    }
 }

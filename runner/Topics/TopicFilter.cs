@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -68,4 +69,48 @@ public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly,
     }
 
     private bool Asks(PartitionTrouble trouble) => (Troubles & trouble) != PartitionTrouble.None;
+}
+
+/// <summary>The replication problems by which `testbed topics --describe` can filter partitions.</summary>
+[Flags]
+public enum PartitionTrouble
+{
+    None = 0,
+
+    /// <summary>Not all replicas are in sync; those that a reassignment adds do not count.</summary>
+    UnderReplicated = 1,
+
+    /// <summary>The partition has no leader.</summary>
+    Unavailable = 2,
+
+    /// <summary>The ISR is smaller than min.insync.replicas, so writes with acks=all fail.</summary>
+    UnderMinIsr = 4,
+
+    /// <summary>The ISR size equals min.insync.replicas. If it shrinks, writes with acks=all fail.</summary>
+    AtMinIsr = 8,
+}
+
+/// <summary>Selects the kinds of lines that --describe prints. It does not affect JSON output.</summary>
+public enum TopicLines
+{
+    All,
+    TopicsOnly,
+    PartitionsOnly,
+}
+
+/// <summary>A topic with the settings and partitions selected for printing.</summary>
+/// <param name="Topic">The full description of the topic.</param>
+/// <param name="Overrides">The non-default settings, in the order that the broker returned.</param>
+/// <param name="Partitions">The partitions that pass the filter, in order.</param>
+public sealed record ShownTopic(
+    TopicDescription Topic,
+    IReadOnlyList<ConfigEntry> Overrides,
+    IReadOnlyList<PartitionDescription> Partitions)
+{
+    /// <summary>The replication factor of the first partition; 0 if there are no partitions.</summary>
+    public int ReplicationFactor => Topic.Partitions.Count == 0 ? 0 : FactorOf(Topic.Partitions[0]);
+
+    /// <summary>Counts the replicas, except those that a running reassignment is adding.</summary>
+    public static int FactorOf(PartitionDescription partition) =>
+        partition.Replicas.Except(partition.Adding).Count();
 }

@@ -213,3 +213,13 @@ internal sealed class TopicsFlags
         }
     }
 }
+
+/// <summary>The action that `testbed topics` performs.</summary>
+internal enum TopicsVerb
+{
+    Create,
+    List,
+    Describe,
+    Delete,
+    Alter,
+}

@@ -82,3 +82,13 @@ internal sealed record SweepReport
 
     public void Write(Utf8JsonWriter json) => JsonSerializer.Serialize(json, this, Options);
 }
+
+/// <summary>
+/// The number of seeds that broke one promise, with the lowest seed and its violation text.
+/// </summary>
+internal sealed record FailureGroup(string Promise, long Seeds, ulong FirstSeed, string Violation);
+
+/// <summary>
+/// The totals of one mark (coverage counter): how many seeds reached it, how often, and the lowest such seed.
+/// </summary>
+internal sealed record MarkCount(string Name, long Seeds, long Times, ulong FirstSeed);

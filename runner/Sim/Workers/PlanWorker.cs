@@ -1,7 +1,10 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
@@ -54,4 +57,23 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
                 CultureInfo.InvariantCulture, $"{world.EventCount} {world.Trace.Hash.Value:x16} {line}"));
         }
     }
+}
+
+/// <summary>A worker's result for one plan, sent as one line of JSON.</summary>
+/// <param name="Outcome">The outcome, in the form stored in a saved failure.</param>
+/// <param name="AcknowledgedCount">
+/// The number of records that were acknowledged and therefore checked.
+/// </param>
+/// <param name="Marks">How often each rare branch was reached.</param>
+public sealed record WorkerAnswer(
+    PlanOutcome Outcome, long AcknowledgedCount, IReadOnlyDictionary<string, long> Marks)
+{
+    private static readonly JsonSerializerOptions Options = new()
+    {
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    };
+
+    public static WorkerAnswer Read(string line) => JsonSerializer.Deserialize<WorkerAnswer>(line, Options)!;
+
+    public string Write() => JsonSerializer.Serialize(this, Options);
 }

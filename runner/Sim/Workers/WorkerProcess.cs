@@ -83,3 +83,13 @@ internal sealed class WorkerProcess : IDisposable
         return new WorkerAnswer(outcome, 0, new Dictionary<string, long>());
     }
 }
+
+/// <summary>Ids of the promises (checked guarantees) that only the parent of a worker can check.</summary>
+internal static class ProcessPromises
+{
+    /// <summary>A run neither crashes its process nor hangs.</summary>
+    public const string Ends = "run-ends";
+
+    /// <summary>A plan produces the same run in every process.</summary>
+    public const string Same = "same-everywhere";
+}
