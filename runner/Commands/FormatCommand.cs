@@ -66,16 +66,16 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             return Refuse("--no-initial-controllers says that there are voters already; "
                 + "leave out --standalone and --initial-controllers");
         }
-        var spared = settings.LogDirectories.Where(static one => !IsNew(one)).ToList();
+        var existing = settings.LogDirectories.Where(static one => !IsNew(one)).ToList();
 
         // True if neither a flag nor a formatted directory determines the initial voters.
-        var isSilent = !isStandalone && founders.Count == 0 && spared.Count == 0;
-        if (settings.IsOwnBootstrap && isSilent && !isJoining)
+        var lacksVoters = !isStandalone && founders.Count == 0 && existing.Count == 0;
+        if (settings.IsOwnBootstrap && lacksVoters && !isJoining)
         {
             return Refuse("controller.quorum.bootstrap.servers names only this node: add --standalone to "
                 + "found a cluster, or --no-initial-controllers to join one");
         }
-        if (settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0, ClusterId: null } && isSilent)
+        if (settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0, ClusterId: null } && lacksVoters)
         {
             return Refuse("this node joins a cluster that others have founded: say which with --cluster-id, "
                 + "as `testbed quorum describe` shows it");
@@ -90,20 +90,20 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         {
             return Refuse(problem);
         }
-        Tell(settings, spared);
+        Tell(settings, existing);
         return ExitCode.Ok;
     }
 
-    private void Tell(NodeSettings settings, List<string> spared)
+    private void Tell(NodeSettings settings, List<string> existing)
     {
-        var formatted = settings.LogDirectories.Except(spared).ToList();
+        var formatted = settings.LogDirectories.Except(existing).ToList();
         if (formatted.Count > 0)
         {
             output.WriteLine($"formatted {string.Join(", ", formatted)} for node {settings.NodeId}");
         }
-        if (spared.Count > 0)
+        if (existing.Count > 0)
         {
-            output.WriteLine($"formatted already, and left as before: {string.Join(", ", spared)}");
+            output.WriteLine($"formatted already, and left as before: {string.Join(", ", existing)}");
         }
     }
 

@@ -46,23 +46,23 @@ internal sealed class GroupsCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_flags.Client.Bootstrap(_parsed));
-        var questions = new GroupQuestions(session, _timeoutMs, cancel);
+        var queries = new GroupQuestions(session, _timeoutMs, cancel);
         await session.FindBrokers(cancel);
         var work = _flags.Verb(_parsed) switch
         {
-            GroupsVerb.List => List(questions),
-            GroupsVerb.Describe => Describe(questions),
-            GroupsVerb.ResetOffsets => Reset(session, questions, cancel),
-            GroupsVerb.DeleteOffsets => DeleteOffsets(session, questions, cancel),
-            _ => Delete(session, questions, cancel),
+            GroupsVerb.List => List(queries),
+            GroupsVerb.Describe => Describe(queries),
+            GroupsVerb.ResetOffsets => Reset(session, queries, cancel),
+            GroupsVerb.DeleteOffsets => DeleteOffsets(session, queries, cancel),
+            _ => Delete(session, queries, cancel),
         };
         await work;
         return ExitCode.Ok;
     }
 
-    private async Task<IReadOnlyList<string>> Names(GroupQuestions questions) =>
+    private async Task<IReadOnlyList<string>> Names(GroupQuestions queries) =>
         _parsed.GetValue(_flags.AllGroups)
-            ? [.. (await questions.List()).Where(IsOfConsumers).Select(static group => group.Id)]
+            ? [.. (await queries.List()).Where(IsOfConsumers).Select(static group => group.Id)]
             : [.. _parsed.GetValue(_flags.Groups)!.Distinct()];
 
     /// <summary>
@@ -71,11 +71,11 @@ internal sealed class GroupsCommand
     /// </summary>
     private static bool IsOfConsumers(GroupListing group) => group.ProtocolType is "consumer" or "";
 
-    private async Task List(GroupQuestions questions)
+    private async Task List(GroupQuestions queries)
     {
         var states = GroupsFlags.Filter(_parsed.GetValue(_flags.State));
         var types = GroupsFlags.Filter(_parsed.GetValue(_flags.Type));
-        var groups = (await questions.List()).Where(group =>
+        var groups = (await queries.List()).Where(group =>
             (states.Count == 0 || states.Contains(group.State))
             && (types.Count == 0 || types.Contains(group.Type, StringComparer.OrdinalIgnoreCase))).ToList();
         if (_json is not null)
@@ -88,17 +88,17 @@ internal sealed class GroupsCommand
         _printer.PrintList(groups, withTypes, withStates);
     }
 
-    private async Task Describe(GroupQuestions questions)
+    private async Task Describe(GroupQuestions queries)
     {
         var withMembers = _parsed.GetValue(_flags.Members);
         var withState = FlagRules.IsGiven(_parsed.CommandResult, _flags.State);
         var isVerbose = _parsed.GetValue(_flags.Verbose);
         var described = new List<(GroupDescription, IReadOnlyList<GroupProgress>)>();
-        foreach (var name in await Names(questions))
+        foreach (var name in await Names(queries))
         {
-            var group = await questions.Describe(name);
+            var group = await queries.Describe(name);
             var needsProgress = _json is not null || (!withMembers && !withState);
-            described.Add((group, needsProgress ? await questions.Progress(group) : []));
+            described.Add((group, needsProgress ? await queries.Progress(group) : []));
         }
         if (_json is not null)
         {
@@ -126,15 +126,15 @@ internal sealed class GroupsCommand
         }
     }
 
-    private async Task Reset(ClientSession session, GroupQuestions questions, CancellationToken cancel)
+    private async Task Reset(ClientSession session, GroupQuestions queries, CancellationToken cancel)
     {
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var reset = new OffsetsReset(
-            questions, _flags.Reset.Target(_parsed, nowMs), _flags.Reset.File(_parsed), _output.Error);
+            queries, _flags.Reset.Target(_parsed, nowMs), _flags.Reset.File(_parsed), _output.Error);
         var plans = new List<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)>();
-        foreach (var name in await Names(questions))
+        foreach (var name in await Names(queries))
         {
-            if (await questions.Find(name) is { Members.Count: > 0 } group)
+            if (await queries.Find(name) is { Members.Count: > 0 } group)
             {
                 throw new CommandException($"group '{name}' is {group.State}: offsets can be set when nobody "
                     + $"reads. To see who does: testbed groups --describe --members --group {name}");
@@ -189,12 +189,12 @@ internal sealed class GroupsCommand
 
     /// <summary>Deletes as many of the offsets as possible, then reports all failures.</summary>
     private async Task DeleteOffsets(
-        ClientSession session, GroupQuestions questions, CancellationToken cancel)
+        ClientSession session, GroupQuestions queries, CancellationToken cancel)
     {
-        var partitions = await questions.Partitions(_flags.Topics(_parsed));
+        var partitions = await queries.Partitions(_flags.Topics(_parsed));
         var done = new List<string>();
         var problems = new List<string>();
-        foreach (var name in await Names(questions))
+        foreach (var name in await Names(queries))
         {
             var result = await session.Run(
                 cluster => new Admin(cluster).DeleteGroupOffsets(name, partitions, _timeoutMs), cancel);
@@ -226,11 +226,11 @@ internal sealed class GroupsCommand
     }
 
     /// <summary>Deletes as many of the groups as possible, then reports the first failure.</summary>
-    private async Task Delete(ClientSession session, GroupQuestions questions, CancellationToken cancel)
+    private async Task Delete(ClientSession session, GroupQuestions queries, CancellationToken cancel)
     {
         var deleted = new List<string>();
         var failures = new List<GroupOutcome>();
-        foreach (var name in await Names(questions))
+        foreach (var name in await Names(queries))
         {
             var outcome = await session.Run(
                 cluster => new Admin(cluster).DeleteGroup(name, _timeoutMs), cancel);

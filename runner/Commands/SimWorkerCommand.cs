@@ -20,7 +20,7 @@ internal static class SimWorkerCommand
 
     private static int Run(Output output, string? events)
     {
-        using var deaf = Interruption.Ignored();
+        using var ignoredCtrlC = Interruption.Ignored();
         return new PlanWorker(output, static plan => new PlanRun(plan))
             .Run(events is null ? null : EventRange.Parse(events));
     }

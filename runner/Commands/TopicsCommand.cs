@@ -67,34 +67,34 @@ internal sealed class TopicsCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_bootstrap);
-        var questions = new TopicQuestions(session, cancel);
+        var queries = new TopicQuestions(session, cancel);
         var work = _verb switch
         {
             TopicsVerb.Create => CreateTopic(session, cancel),
-            TopicsVerb.List => PrintNames(questions),
-            TopicsVerb.Describe => Describe(questions),
+            TopicsVerb.List => PrintNames(queries),
+            TopicsVerb.Describe => Describe(queries),
             TopicsVerb.Delete => Delete(session, cancel),
-            _ => Alter(session, questions, cancel),
+            _ => Alter(session, queries, cancel),
         };
         await work;
         return ExitCode.Ok;
     }
 
-    private async Task PrintNames(TopicQuestions questions)
+    private async Task PrintNames(TopicQuestions queries)
     {
-        var listed = await questions.List();
+        var listed = await queries.List();
         _printer.PrintNames(
             [.. listed.Where(topic => _filter.Lists(topic) && (_name is null || topic.Name == _name))]);
     }
 
-    private async Task Describe(TopicQuestions questions)
+    private async Task Describe(TopicQuestions queries)
     {
-        var known = await Known(questions);
-        var configs = await questions.Configs(known);
+        var known = await Known(queries);
+        var configs = await queries.Configs(known);
         var whole = known;
         try
         {
-            whole = await questions.AddReassignments(known);
+            whole = await queries.AddReassignments(known);
         }
         finally
         {
@@ -107,14 +107,14 @@ internal sealed class TopicsCommand
     /// <summary>
     /// Describes the topic selected by name or id, or else all topics that pass the filter.
     /// </summary>
-    private async Task<IReadOnlyList<TopicDescription>> Known(TopicQuestions questions)
+    private async Task<IReadOnlyList<TopicDescription>> Known(TopicQuestions queries)
     {
         if (_name is null && _id is null)
         {
-            var listed = await questions.List();
-            return await questions.Describe([.. listed.Where(_filter.Lists).Select(topic => topic.Name)]);
+            var listed = await queries.List();
+            return await queries.Describe([.. listed.Where(_filter.Lists).Select(topic => topic.Name)]);
         }
-        var known = _id is { } id ? await questions.Describe(id) : await questions.Describe([Topic]);
+        var known = _id is { } id ? await queries.Describe(id) : await queries.Describe([Topic]);
         return known.Count > 0 || _mayBeMissing ? known
             : _id is null ? throw ClientErrors.NoSuchTopic(Topic)
             : throw new CommandException(
@@ -151,14 +151,14 @@ internal sealed class TopicsCommand
         _printer.PrintDone("deleted", Topic, !isMissing, "");
     }
 
-    private async Task Alter(ClientSession session, TopicQuestions questions, CancellationToken cancel)
+    private async Task Alter(ClientSession session, TopicQuestions queries, CancellationToken cancel)
     {
         var count = _partitionCount!.Value;
         IReadOnlyList<IReadOnlyList<int>>? added = null;
         if (_assignment.Count > 0)
         {
             // If the topic does not exist, the CreatePartitions request below reports that.
-            var known = await questions.Describe([Topic]);
+            var known = await queries.Describe([Topic]);
             added = [.. _assignment.Skip(known.Count == 0 ? 0 : known[0].Partitions.Count)];
         }
         var outcomes = await session.Change(

@@ -11,26 +11,26 @@ namespace Testbed.Runner;
 /// Computes the offsets that a reset would commit. Explicit and shifted offsets are clamped to the
 /// partition's offset range.
 /// </summary>
-/// <param name="questions">Queries the cluster.</param>
+/// <param name="queries">Queries the cluster.</param>
 /// <param name="target">The position to reset to.</param>
 /// <param name="file">The path given with --from-file, or null.</param>
 /// <param name="warnings">Receives a warning for each clamped offset.</param>
 internal sealed class OffsetsReset(
-    GroupQuestions questions, ResetTarget target, string? file, TextWriter warnings)
+    GroupQuestions queries, ResetTarget target, string? file, TextWriter warnings)
 {
     /// <param name="group">The group id. The group need not exist.</param>
     /// <param name="scopes">The partitions to reset; empty for all that have a committed offset.</param>
     public async Task<SortedDictionary<TopicPartition, Offset>> Plan(
         string group, IReadOnlyList<TopicScope> scopes)
     {
-        var committed = await questions.Committed(group);
+        var committed = await queries.Committed(group);
         var wanted = file is null ? null : OffsetsFile.Read(file, group);
         if (wanted is { Count: 0 })
         {
             throw new CommandException($"--from-file {file}: no line is of group '{group}'");
         }
         var partitions = wanted is not null ? await Check([.. wanted.Keys])
-            : scopes.Count > 0 ? await questions.Partitions(scopes)
+            : scopes.Count > 0 ? await queries.Partitions(scopes)
             : [.. committed.Keys];
         var plan = new SortedDictionary<TopicPartition, Offset>();
         foreach (var partition in partitions)
@@ -44,7 +44,7 @@ internal sealed class OffsetsReset(
     }
 
     private Task<IReadOnlyList<TopicPartition>> Check(List<TopicPartition> partitions) =>
-        questions.Partitions(partitions.ConvertAll(static one => new TopicScope(one.Topic, [one.Partition])));
+        queries.Partitions(partitions.ConvertAll(static one => new TopicScope(one.Topic, [one.Partition])));
 
     private async Task<Offset> Aim(TopicPartition partition, Offset? current) => target.Kind switch
     {
@@ -78,7 +78,7 @@ internal sealed class OffsetsReset(
 
     private async Task<Offset> Find(TopicPartition partition, long timestampMs)
     {
-        var found = await questions.Find(partition, timestampMs);
+        var found = await queries.Find(partition, timestampMs);
         return found.Error == ErrorCode.None
             ? found.Offset
             : throw new CommandException($"{partition}: {ClientErrors.Words(found.Error)}");

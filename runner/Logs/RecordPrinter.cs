@@ -34,11 +34,11 @@ internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meaning
             line.Append("  control ").Append(ControlOf(record));
         }
         var (key, value) = MeaningOf(batch, record);
-        line.Append("  key ").Append(key ?? Said(record.Key));
-        line.Append("  value ").Append(value ?? Said(record.Value));
+        line.Append("  key ").Append(key ?? Format(record.Key));
+        line.Append("  value ").Append(value ?? Format(record.Value));
         foreach (var header in record.Headers)
         {
-            line.Append("  header ").Append(Said(header.Key)).Append(' ').Append(Said(header.Value));
+            line.Append("  header ").Append(Format(header.Key)).Append(' ').Append(Format(header.Value));
         }
         printer.Below(line.ToString());
     }
@@ -106,7 +106,7 @@ internal sealed class RecordPrinter(RowPrinter printer, InternalRecords? meaning
                 : name;
     }
 
-    private static string Said(OptionalBytes bytes)
+    private static string Format(OptionalBytes bytes)
     {
         if (bytes.IsNull)
         {

@@ -40,7 +40,7 @@ internal sealed class RowPrinter(Output output, bool isJson)
             _kind = kind;
             output.WriteLine(Joined(fields, static field => field.Column));
         }
-        output.WriteLine(Joined(fields, static field => Said(field.Value)));
+        output.WriteLine(Joined(fields, static field => Format(field.Value)));
     }
 
     /// <summary>Prints an indented detail line below a row.</summary>
@@ -99,12 +99,12 @@ internal sealed class RowPrinter(Output output, bool isJson)
     }
 
     /// <summary>Joins the cells of a row, with numbers aligned right and text aligned left.</summary>
-    private static string Joined(ReadOnlySpan<DumpField> fields, Func<DumpField, string> said)
+    private static string Joined(ReadOnlySpan<DumpField> fields, Func<DumpField, string> format)
     {
         var line = new StringBuilder();
         foreach (var field in fields)
         {
-            var text = said(field);
+            var text = format(field);
             line.Append("  ").Append(field.Value is string or bool or null && !field.Column.StartsWith(' ')
                 ? text.PadRight(field.Column.Length)
                 : text.PadLeft(field.Column.Length));
@@ -112,7 +112,7 @@ internal sealed class RowPrinter(Output output, bool isJson)
         return line.ToString().TrimEnd();
     }
 
-    private static string Said(object? value) => value switch
+    private static string Format(object? value) => value switch
     {
         null => "-",
         bool flag => flag ? "yes" : "no",

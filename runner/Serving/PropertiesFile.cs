@@ -71,12 +71,12 @@ public static class PropertiesFile
                 continue;
             }
             var line = new StringBuilder();
-            at = ReadLine(text, at, line, out var isGoingOn);
-            while (isGoingOn && line.Length > 0)
+            at = ReadLine(text, at, line, out var continues);
+            while (continues && line.Length > 0)
             {
-                at = ReadLine(text, SkipBlank(text, at, isNewLineBlank: false), line, out isGoingOn);
+                at = ReadLine(text, SkipBlank(text, at, isNewLineBlank: false), line, out continues);
             }
-            if (!isGoingOn)
+            if (!continues)
             {
                 yield return (start, line.ToString());
             }
@@ -87,16 +87,16 @@ public static class PropertiesFile
     /// Appends the rest of a physical line and returns the index of the next line. An unescaped trailing
     /// backslash marks a continuation and is not appended.
     /// </summary>
-    private static int ReadLine(string text, int at, StringBuilder line, out bool isGoingOn)
+    private static int ReadLine(string text, int at, StringBuilder line, out bool continues)
     {
-        isGoingOn = false;
+        continues = false;
         var end = LineEnd(text, at);
         while (at < end)
         {
             var isEscape = text[at] == '\\';
             if (isEscape && at + 1 == end)
             {
-                isGoingOn = end < text.Length;
+                continues = end < text.Length;
                 break;
             }
             line.Append(text, at, isEscape ? 2 : 1);

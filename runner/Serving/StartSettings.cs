@@ -18,7 +18,7 @@ namespace Testbed.Runner.Serving;
 public sealed class StartSettings(
     string? file, IReadOnlyList<string> overrides, IReadOnlyDictionary<string, string> environment)
 {
-    private static readonly KeyValuePair<string, string>[] FirstTry =
+    private static readonly KeyValuePair<string, string>[] QuickStart =
     [
         new("node.id", "1"),
         new("listeners", "PLAINTEXT://127.0.0.1:9092"),
@@ -82,7 +82,7 @@ public sealed class StartSettings(
             // ignoring them.
             var protective = variables.Where(static one =>
                 ProtectiveSettings.Problem(one.Key, one.Value.Trim()) is not null).ToList();
-            return protective.Count == 0 ? FirstTry : [.. FirstTry, .. protective];
+            return protective.Count == 0 ? QuickStart : [.. QuickStart, .. protective];
         }
         Notice = $"{variables.Count} settings are read from the KAFKA_ variables of the environment, as "
             + "Kafka's container image does; --config turns that off";
@@ -114,7 +114,7 @@ public sealed class StartSettings(
             }
             var name = text[..equals].Trim();
             collected.RemoveAll(entry => entry.Key == name
-                || (name == "broker.id" && entry.Key == "node.id" && ReferenceEquals(given, FirstTry)));
+                || (name == "broker.id" && entry.Key == "node.id" && ReferenceEquals(given, QuickStart)));
             collected.Add(new KeyValuePair<string, string>(name, text[(equals + 1)..]));
         }
         return collected;

@@ -17,8 +17,8 @@ internal sealed class ClientSession : IAsyncDisposable
     /// <summary>The time after which a command stops trying to reach a cluster or to find a topic.</summary>
     public const long PatienceMs = 10_000;
 
-    private static readonly NodeId Nobody = new(0);
-    private readonly ShardHost _shard = new(new ShardOptions { Id = new ShardId(Nobody, 0) });
+    private static readonly NodeId ClientNode = new(0);
+    private readonly ShardHost _shard = new(new ShardOptions { Id = new ShardId(ClientNode, 0) });
     private readonly ClusterOptions _options;
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
@@ -50,10 +50,10 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>
-    public async Task<T> Ask<T>(Func<Admin, EngineTask<AdminResult<T>>> question, CancellationToken cancel)
+    public async Task<T> Ask<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
         where T : class
     {
-        var result = await Run(cluster => question(new Admin(cluster)), cancel);
+        var result = await Run(cluster => query(new Admin(cluster)), cancel);
         return result.IsOk ? result.Value : throw ClientErrors.Of(result, _options.Bootstrap);
     }
 

@@ -17,12 +17,12 @@ internal sealed class SweepLane(SweepSettings settings, SeedQueue seeds, Channel
     /// </summary>
     public async Task Run(CancellationToken stop)
     {
-        var seats = settings.Programs.Select(program => new WorkerSeat(program, settings.Patience)).ToList();
+        var workers = settings.Programs.Select(program => new WorkerSeat(program, settings.Patience)).ToList();
         try
         {
             while (!stop.IsCancellationRequested && seeds.Take() is { } seed)
             {
-                await results.WriteAsync(await Run(seed, seats, stop), stop);
+                await results.WriteAsync(await Run(seed, workers, stop), stop);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -31,17 +31,17 @@ internal sealed class SweepLane(SweepSettings settings, SeedQueue seeds, Channel
         }
         finally
         {
-            seats.ForEach(static seat => seat.Dispose());
+            workers.ForEach(static worker => worker.Dispose());
         }
     }
 
-    private async Task<SeedResult> Run(ulong seed, List<WorkerSeat> seats, CancellationToken stop)
+    private async Task<SeedResult> Run(ulong seed, List<WorkerSeat> workers, CancellationToken stop)
     {
         var plan = settings.Draw(seed);
         var answers = new List<WorkerAnswer>();
-        foreach (var seat in seats)
+        foreach (var worker in workers)
         {
-            answers.Add(await seat.Run(plan, stop));
+            answers.Add(await worker.Run(plan, stop));
         }
         return SeedResult.Of(plan, answers);
     }

@@ -25,7 +25,7 @@ function drawAbsence(pen, app, lane) {
     if (lane.node.id === world) {
         return;
     }
-    for (const [start, end] of [...recording.lives[lane.index], [Infinity, Infinity]]) {
+    for (const [start, end] of [...recording.uptimes[lane.index], [Infinity, Infinity]]) {
         const label = from < 0 ? 'not started yet' : 'down';
         drawSilence(pen, app, lane, from, Math.min(start, recording.end), label);
         from = end;

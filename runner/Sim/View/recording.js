@@ -19,7 +19,7 @@ class Recording {
         this.readNodes(data);
         this.readMessages(data.messages);
         this.readKinds(data.shapes);
-        this.readLives();
+        this.readUptimes();
     }
 
     // Lists the nodes, brokers first. Adds the pseudo-node `world` if any event belongs to no node. A fault
@@ -95,11 +95,11 @@ class Recording {
     }
 
     // Collects each node's uptime intervals, as [from, to) in ticks.
-    readLives() {
-        this.lives = this.nodes.map(() => []);
+    readUptimes() {
+        this.uptimes = this.nodes.map(() => []);
         for (let i = 0; i < this.count; i++) {
             const name = this.shapes[this.shape[i]].name;
-            const lives = this.lives[this.node[i]];
+            const lives = this.uptimes[this.node[i]];
             if (name === 'node-started') {
                 lives.push([this.time[i], Infinity]);
             } else if (name === 'node-crashed' && lives.length > 0) {

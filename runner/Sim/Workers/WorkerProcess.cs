@@ -41,19 +41,19 @@ internal sealed class WorkerProcess : IDisposable
     public async Task<WorkerAnswer> Run(Plan plan, TimeSpan limit, CancellationToken stop)
     {
         RunCount++;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        patience.CancelAfter(limit);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        timeout.CancelAfter(limit);
         try
         {
-            await _process.StandardInput.WriteLineAsync(LineOf(plan).AsMemory(), patience.Token);
-            await _process.StandardInput.FlushAsync(patience.Token);
-            return await _process.StandardOutput.ReadLineAsync(patience.Token) is { } line
+            await _process.StandardInput.WriteLineAsync(LineOf(plan).AsMemory(), timeout.Token);
+            await _process.StandardInput.FlushAsync(timeout.Token);
+            return await _process.StandardOutput.ReadLineAsync(timeout.Token) is { } line
                 ? WorkerAnswer.Read(line)
-                : Failed(ProcessPromises.Ends, await WordsOfDeath(patience.Token));
+                : Failed(ProcessPromises.Ends, await DescribeExit(timeout.Token));
         }
         catch (IOException)
         {
-            return Failed(ProcessPromises.Ends, await WordsOfDeath(patience.Token));
+            return Failed(ProcessPromises.Ends, await DescribeExit(timeout.Token));
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
@@ -68,10 +68,10 @@ internal sealed class WorkerProcess : IDisposable
         _process.Dispose();
     }
 
-    private async Task<string> WordsOfDeath(CancellationToken patience)
+    private async Task<string> DescribeExit(CancellationToken timeout)
     {
-        await _process.WaitForExitAsync(patience);
-        var errors = await _errors.WaitAsync(patience);
+        await _process.WaitForExitAsync(timeout);
+        var errors = await _errors.WaitAsync(timeout);
         var why = errors.Split('\n').FirstOrDefault(static line => line.Length > 0) ?? "it said nothing";
         return $"a run comes to its end: its process ended with exit code {_process.ExitCode}: {why}";
     }

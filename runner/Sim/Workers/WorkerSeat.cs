@@ -10,8 +10,8 @@ namespace Testbed.Runner.Sim.Workers;
 /// that little state accumulates in it.
 /// </summary>
 /// <param name="program">The worker program to start.</param>
-/// <param name="patience">The base timeout of a run. The plan's simulated duration is added to it.</param>
-internal sealed class WorkerSeat(WorkerProgram program, TimeSpan patience) : IDisposable
+/// <param name="timeout">The base timeout of a run. The plan's simulated duration is added to it.</param>
+internal sealed class WorkerSeat(WorkerProgram program, TimeSpan timeout) : IDisposable
 {
     private const int RunsPerProcessMax = 300;
 
@@ -24,7 +24,7 @@ internal sealed class WorkerSeat(WorkerProgram program, TimeSpan patience) : IDi
             _process?.Dispose();
             _process = new WorkerProcess(program);
         }
-        return await _process.Run(plan, patience + TimeSpan.FromMilliseconds(plan.DurationMs), stop);
+        return await _process.Run(plan, timeout + TimeSpan.FromMilliseconds(plan.DurationMs), stop);
     }
 
     public void Dispose() => _process?.Dispose();
