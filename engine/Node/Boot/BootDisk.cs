@@ -3,23 +3,25 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>What a start has found out about one of log.dirs.</summary>
+/// <summary>The state of one entry of log.dirs, collected during startup.</summary>
 internal sealed class BootDisk(IDisk disk)
 {
     public IDisk Disk { get; } = disk;
 
-    /// <summary>What the directory says of itself; null for a new one.</summary>
+    /// <summary>The directory's meta.properties; null for a new directory.</summary>
     public MetaProperties? Meta { get; set; }
 
-    /// <summary>The names in the directory; empty until it has been listed.</summary>
+    /// <summary>The directory's entries; empty until it has been listed.</summary>
     public IReadOnlyList<string> Names { get; set; } = [];
 
     /// <summary>
-    /// Why the directory cannot be used, for people; null while it can. The node starts without it.
+    /// An error message if the directory is unusable and must start offline; otherwise null.
     /// </summary>
     public string? Refusal { get; set; }
 
-    /// <summary>A sync has failed there, and the volume has not been mounted again since.</summary>
+    /// <summary>
+    /// True if an fsync failed in the directory and its volume has not been remounted since.
+    /// </summary>
     public bool NeedsMount { get; set; }
 
     public bool IsUsable => Refusal is null;

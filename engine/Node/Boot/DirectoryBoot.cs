@@ -7,8 +7,8 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Reads what the log directories are, and makes the new ones part of the cluster. One that the disk refuses
-/// to read or to write is offline from the start.
+/// Reads meta.properties in all log directories and writes it in new ones. A directory that cannot be read or
+/// written starts offline.
 /// </summary>
 internal sealed class DirectoryBoot(IShard shard, NodeSettings settings, IReadOnlyList<BootDisk> disks)
 {
@@ -16,13 +16,13 @@ internal sealed class DirectoryBoot(IShard shard, NodeSettings settings, IReadOn
 
     public string ClusterId { get; private set; } = "";
 
-    /// <summary>The id that the metadata's directory gets when it is new; drawn when null.</summary>
+    /// <summary>The directory id to give a new metadata log directory; random if null.</summary>
     public Uuid? MetadataId { get; init; }
 
-    /// <summary>Somebody has asked for the new ones to be made part of the cluster.</summary>
+    /// <summary>True for an explicit `testbed format`, false for a normal startup.</summary>
     public bool IsFormatting { get; init; }
 
-    /// <summary>Reads without changing anything. Null when all is well.</summary>
+    /// <summary>Reads and checks meta.properties without writing. Returns an error message or null.</summary>
     public async EngineTask<string?> Read()
     {
         foreach (var one in disks)
@@ -47,8 +47,11 @@ internal sealed class DirectoryBoot(IShard shard, NodeSettings settings, IReadOn
             [.. disks.Select(static one => one.Meta)]);
     }
 
-    /// <summary>Writes meta.properties where it is missing, in the metadata's directory first.</summary>
-    /// <returns>Null when all is well.</returns>
+    /// <summary>
+    /// Writes meta.properties where it is missing, starting with the metadata log directory, and fills
+    /// <see cref="Directories"/>.
+    /// </summary>
+    /// <returns>An error message if the metadata log directory is unusable; otherwise null.</returns>
     public async EngineTask<string?> Claim(IDisk metadata)
     {
         var random = shard.Random("ids");

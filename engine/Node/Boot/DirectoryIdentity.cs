@@ -7,14 +7,14 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Decides, from what the log directories say of themselves, which cluster and node this is. Directories that
-/// contradict each other or the settings are refused before anything is written.
+/// Determines the cluster id and checks the ids in meta.properties. Log directories that contradict each
+/// other or the settings are rejected before anything is written.
 /// </summary>
 public static class DirectoryIdentity
 {
     /// <summary>
-    /// Null when everything fits; otherwise one sentence that names the setting and the fix. An entry is null
-    /// for a directory without meta.properties, which is new.
+    /// Returns null if all ids are consistent; otherwise an error message that names the setting and the fix.
+    /// An entry of <paramref name="found"/> is null for a new directory without meta.properties.
     /// </summary>
     public static string? Problem(
         NodeSettings settings, IReadOnlyList<string> directories, IReadOnlyList<MetaProperties?> found)
@@ -43,8 +43,8 @@ public static class DirectoryIdentity
     }
 
     /// <summary>
-    /// The cluster the directories belong to, else the one that is set, else the one that the voters found;
-    /// null for a node that founds one alone.
+    /// Returns the cluster id from meta.properties, else from cluster.id, else derived from
+    /// controller.quorum.voters. Returns null for a new standalone node, which generates an id.
     /// </summary>
     public static string? ClusterId(NodeSettings settings, IReadOnlyList<MetaProperties?> found) =>
         found.FirstOrDefault(static meta => meta is not null)?.ClusterId
@@ -52,8 +52,8 @@ public static class DirectoryIdentity
             ?? (settings.Voters.Count > 0 ? IdOf(settings.Voters) : null);
 
     /// <summary>
-    /// Nodes that are started on empty directories with the same controller.quorum.voters make one cluster:
-    /// its id follows from them.
+    /// Hashes controller.quorum.voters into a cluster id, so that unformatted nodes with the same voters form
+    /// one cluster.
     /// </summary>
     private static string IdOf(IReadOnlyList<QuorumVoter> voters)
     {

@@ -8,20 +8,21 @@ using Testbed.Node.Metadata;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Remembers across restarts of the node in which log directories a sync has failed. The kernel marks the
-/// pages of a failed sync as clean: it still shows bytes that the disk does not have, and later syncs of them
-/// succeed. The node refuses such a directory until its volume is mounted again or the operator accepts it.
+/// Remembers across restarts in which log directories an fsync failed. After such a failure the kernel marks
+/// the pages as clean, so reads return data that is not on disk and later syncs succeed. The node refuses the
+/// directory until its volume is remounted or the operator accepts it.
 /// </summary>
 /// <remarks>
-/// The record is the name of an empty file with the directory's id and a hash of the mount. Each log
-/// directory gets one, because the failed one may not take it. A file system that refuses names refuses all
-/// changes until it is mounted again, so the node cannot start there before the record is obsolete.
+/// A failure is recorded as an empty marker file, named after the directory id and a hash of the mount. Every
+/// log directory gets the marker, because the failed directory may reject it. A file system that rejects even
+/// a new name rejects all writes until it is remounted. The node cannot start on it before then, and the
+/// marker is obsolete afterwards.
 /// </remarks>
 public sealed class FailedDirectories : ILogDirectoryListener, IWork
 {
     /// <summary>
-    /// An operator leaves this file in a log directory after the last failure: the next start uses the
-    /// directory as after a power cut.
+    /// The file that an operator creates in a log directory to accept the last failed fsync. The next startup
+    /// then recovers the directory as after a power failure.
     /// </summary>
     public const string AcceptedFile = "failed-sync-accepted";
 
@@ -44,12 +45,12 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
 
     public void OnFailed(LogDirectory directory) => Remember();
 
-    /// <summary>A sync has failed, maybe in a directory that was offline before.</summary>
+    /// <summary>Called by the disk when an fsync fails, even if its directory is already offline.</summary>
     void IWork.Run(long token) => Remember();
 
     /// <summary>
-    /// Refuses the disks with a record of this mount. Removes obsolete and accepted records. The listings of
-    /// all disks are known by then.
+    /// Marks directories as unusable if they have a failure marker for the current mount. Deletes obsolete
+    /// and accepted markers. All directories must have been listed before.
     /// </summary>
     internal static async EngineTask Refuse(IShard shard, IReadOnlyList<BootDisk> disks)
     {
@@ -61,7 +62,7 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             var isRecorded = usable.Exists(other => other.Names.Contains(record));
             if (isRecorded)
             {
-                await BrokerLife.Disown(one.Disk);    // the disk may have refused that when the sync failed
+                await BrokerLife.Disown(one.Disk);    // this deletion may have failed along with the fsync
             }
             if (isRecorded && !isAccepted)
             {
@@ -74,7 +75,7 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             await Forget(usable, $"{Prefix}{one.Meta.DirectoryId}-");
             if (isAccepted)
             {
-                await one.Disk.Delete(AcceptedFile);    // last: an interrupted start does this again
+                await one.Disk.Delete(AcceptedFile);    // last, so that an interrupted startup accepts again
             }
         }
     }
@@ -97,8 +98,8 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
     }
 
     /// <summary>
-    /// Records failed syncs in directories that are offline. A compaction that fails to sync its new files
-    /// removes them, and the directory serves on.
+    /// Records failed syncs, but only for offline directories. If compaction fails to sync its new files, it
+    /// deletes them and the directory stays online.
     /// </summary>
     private void Remember()
     {
@@ -114,13 +115,14 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
         }
         foreach (var directory in offline.Count > 0 ? _directories : [])
         {
-            _ = Note(directory.Disk, records);    // side by side: a failed disk may take long to refuse it
+            _ = Note(directory.Disk, records);    // concurrently, because a failed disk may be slow
         }
     }
 
     /// <summary>
-    /// Leaves the records, and removes the note by which the next life of the broker would claim that it has
-    /// lost nothing. The page cache keeps both changes even if the disk does not take them.
+    /// Creates the failure markers and deletes the <see cref="BrokerLife"/> file, with which the next
+    /// incarnation would claim to have lost no data. The page cache keeps both changes even if the disk
+    /// rejects them.
     /// </summary>
     private static async EngineTask Note(IDisk disk, List<string> records)
     {
@@ -134,7 +136,7 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             }
             else
             {
-                await disk.Rename(BrokerLife.FileName, record);    // a full disk has no room for a new file
+                await disk.Rename(BrokerLife.FileName, record);    // a full disk may still allow a rename
             }
         }
         await BrokerLife.Disown(disk);

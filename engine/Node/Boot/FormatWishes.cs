@@ -3,18 +3,18 @@ using Testbed.Node.Quorum;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>How log directories are formatted, besides what the settings say.</summary>
+/// <summary>The options of `testbed format` that are not node settings.</summary>
 public sealed record FormatWishes
 {
-    /// <summary>Directories that are formatted already stay as they are; else they are a problem.</summary>
+    /// <summary>Skips formatted directories instead of failing (--ignore-formatted).</summary>
     public bool SparesFormatted { get; init; }
 
     /// <summary>
-    /// The first voters of a quorum that can change them later (KIP-853), each with the id of its metadata
-    /// directory; none for a quorum of controller.quorum.voters, or one that this node joins.
+    /// The initial voters of a dynamic quorum (KIP-853), with their metadata directory ids. Empty for a
+    /// static quorum or a node that joins an existing quorum.
     /// </summary>
     public IReadOnlyList<Voter> Founders { get; init; } = [];
 
-    /// <summary>This controller alone is the first voter.</summary>
+    /// <summary>Makes this controller the only initial voter (--standalone).</summary>
     public bool IsStandalone { get; init; }
 }

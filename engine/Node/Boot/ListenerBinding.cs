@@ -6,14 +6,17 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>Binds listeners; nothing on disk is touched before, so a port in use changes nothing.</summary>
+/// <summary>
+/// Binds the node's listeners. This runs before any disk access, so a port conflict leaves the log
+/// directories unchanged.
+/// </summary>
 internal static class ListenerBinding
 {
-    /// <param name="shard">Whose network.</param>
-    /// <param name="listeners">What to bind.</param>
-    /// <param name="server">Takes the connections.</param>
-    /// <param name="ports">Gets the ports really bound, one a listener.</param>
-    /// <returns>Null when all are bound.</returns>
+    /// <param name="shard">Provides the network.</param>
+    /// <param name="listeners">The listeners to bind.</param>
+    /// <param name="server">Accepts the connections.</param>
+    /// <param name="ports">Receives the bound port of each listener.</param>
+    /// <returns>An error message, or null if all listeners are bound.</returns>
     public static string? Bind(
         IShard shard, IReadOnlyList<Listener> listeners, RequestServer server, List<int> ports)
     {
@@ -30,8 +33,8 @@ internal static class ListenerBinding
     }
 
     /// <summary>
-    /// 0.0.0.0 takes clients of IPv6 too, as in Java, unless another listener has an IPv6 address on the same
-    /// port.
+    /// Returns the address to bind. As in Java, 0.0.0.0 also accepts IPv6 clients, unless another listener
+    /// has an IPv6 address with the same port.
     /// </summary>
     private static NetworkAddress AddressOf(Listener listener, IReadOnlyList<Listener> all) =>
         listener.IsOnEveryAddress && !all.Any(listener.IsBesideIPv6)

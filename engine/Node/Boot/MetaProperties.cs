@@ -5,16 +5,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>
-/// Kafka's meta.properties, version 1: which cluster and node a log directory belongs to, and the directory's
-/// own id.
-/// </summary>
+/// <summary>Kafka's meta.properties, version 1: the cluster id, node id and id of a log directory.</summary>
 public sealed record MetaProperties(string ClusterId, NodeId NodeId, Uuid DirectoryId)
 {
     public const string FileName = "meta.properties";
 
     /// <summary>
-    /// False when nobody has formatted the directory: a node was started on it while it was empty.
+    /// False if a node initialized the empty directory at startup, without an explicit format.
     /// </summary>
     public bool IsFormatted { get; init; } = true;
 
@@ -23,8 +20,8 @@ public sealed record MetaProperties(string ClusterId, NodeId NodeId, Uuid Direct
         + (IsFormatted ? "" : "formatted=false\n");
 
     /// <summary>
-    /// Reads a file; null, the reason and what helps when it cannot be used. Version 0 has broker.id and no
-    /// directory.id.
+    /// Parses the file. Returns null and an error message if it is unusable. Version 0 has broker.id instead
+    /// of node.id, and is rejected unless it has a directory.id.
     /// </summary>
     public static MetaProperties? TryParse(string text, out string problem)
     {

@@ -7,16 +7,15 @@ using Testbed.Node.Quorum;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Finds the log directory that has the metadata log: the first of a new cluster, later the one that has it,
-/// wherever it stands in log.dirs. Partitions without metadata are never taken for a new cluster's, and none
-/// is founded while a directory cannot be looked into.
+/// Finds the entry of log.dirs that contains the metadata log; a new node uses the first entry. A node does
+/// not count as new if it has partitions or if one of its directories is unreadable.
 /// </summary>
 internal sealed class MetadataDirectory(IReadOnlyList<BootDisk> disks)
 {
-    /// <summary>The directory's disk, once <see cref="Find"/> has found no problem.</summary>
+    /// <summary>The metadata log directory; valid after <see cref="Find"/> has succeeded.</summary>
     public IDisk Disk { get; private set; } = disks[0].Disk;
 
-    /// <summary>Reads without changing anything. Null when all is well.</summary>
+    /// <summary>Lists all log directories without writing. Returns an error message or null.</summary>
     public async EngineTask<string?> Find()
     {
         IDisk? found = null;

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>A node has read everything and answers requests.</summary>
+/// <summary>A node finished its startup and serves requests.</summary>
 public readonly record struct NodeBooted(NodeId Node, int PartitionCount) : ITraceEvent
 {
     public string Name => "node-booted";

@@ -7,12 +7,12 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Makes log directories part of a cluster before a node is started on them. A start does so by itself, but
-/// for the first voters of a quorum that can change them.
+/// Formats log directories before a node's first start. Startup also initializes empty directories, but the
+/// initial voters of a dynamic quorum are set here.
 /// </summary>
 public static class NodeFormat
 {
-    /// <returns>Null when it is done; otherwise one sentence that names what is wrong and the fix.</returns>
+    /// <returns>Null on success; otherwise an error message that names the fix.</returns>
     public static async EngineTask<string?> Run(IShard shard, NodeSettings settings, FormatWishes wishes)
     {
         var disks = shard.Disks.Select(static disk => new BootDisk(disk)).ToList();

@@ -8,24 +8,26 @@ using Testbed.Node.Requests;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>A node's log directories, and what they say of how it stopped last.</summary>
+/// <summary>
+/// Opens a node's log directories and determines whether its last shutdown may have lost data.
+/// </summary>
 internal sealed class NodeStorage(NodeContext node)
 {
     public IReadOnlyList<LogDirectory> Directories { get; private set; } = [];
 
-    /// <summary>The one with the metadata log; known once all is open.</summary>
+    /// <summary>The metadata log directory; set by <see cref="Open"/>.</summary>
     public LogDirectory Metadata { get; private set; } = null!;
 
-    /// <summary>False when the metadata's directory was empty at the node's first start.</summary>
+    /// <summary>False if the metadata log directory was empty at the node's first start.</summary>
     public bool IsFormatted { get; private set; }
 
     /// <summary>
-    /// Epoch of the broker that was here last, if all that it has written is; -1 otherwise.
+    /// The previous incarnation's broker epoch if none of its writes were lost; otherwise -1.
     /// </summary>
     public long PreviousEpoch { get; private set; } = -1;
 
-    /// <summary>Reads the directories, and makes new ones part of the cluster, or of a new one.</summary>
-    /// <returns>Null when all is well; otherwise one sentence that names the setting and the fix.</returns>
+    /// <summary>Validates the log directories and initializes the empty ones.</summary>
+    /// <returns>Null on success; otherwise an error message that names the setting and the fix.</returns>
     public async EngineTask<string?> Open()
     {
         var disks = node.Shard.Disks.Select(static disk => new BootDisk(disk)).ToList();
@@ -60,7 +62,9 @@ internal sealed class NodeStorage(NodeContext node)
         return problem;
     }
 
-    /// <summary>Who joins a cluster has to know which.</summary>
+    /// <summary>
+    /// Returns an error if a new node is to join an existing cluster but has no cluster id.
+    /// </summary>
     private string? Stranger(List<BootDisk> disks) =>
         node.Settings is
             { QuorumBootstrap.Count: > 0, Voters.Count: 0, IsOwnBootstrap: false, ClusterId: null }

@@ -8,19 +8,21 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Boot;
 
 /// <summary>
-/// Founds the quorum of a controller whose controller.quorum.bootstrap.servers names only itself, as Kafka's
-/// own server.properties does. No other node could tell it the voters, so it would wait for them forever.
+/// Bootstraps a single-voter quorum if controller.quorum.bootstrap.servers names only this controller, as
+/// Kafka's default server.properties does. Otherwise the node would wait forever to learn the voters.
 /// </summary>
 internal sealed class OwnQuorum(IShard shard, NodeSettings settings)
 {
     private bool _isWithoutVoters;
 
     /// <summary>
-    /// Call it before the directories are claimed. Null when the node has a quorum or may found one.
+    /// Returns null if the node has a quorum or may bootstrap one; otherwise an error message. Must be called
+    /// before meta.properties is written.
     /// </summary>
     /// <remarks>
-    /// A cluster id or a formatted directory may belong to a cluster that runs. A replaced disk must not
-    /// found a second quorum with the id of the first, so an administrator has to ask for it.
+    /// With a configured cluster id or a formatted directory, the cluster may already be running. A node with
+    /// a replaced disk must not create a second quorum with that cluster id, so the operator must format it
+    /// explicitly.
     /// </remarks>
     public async EngineTask<string?> Check(IReadOnlyList<BootDisk> disks, IDisk metadata)
     {
@@ -34,9 +36,11 @@ internal sealed class OwnQuorum(IShard shard, NodeSettings settings)
             : null;
     }
 
-    /// <summary>Makes this node the first voter where there is none. Null when all is well.</summary>
-    /// <param name="metadata">The disk that <see cref="Check"/> has looked at.</param>
-    /// <param name="directory">Its id.</param>
+    /// <summary>
+    /// Makes this node the initial voter if it has no quorum. Returns an error message or null.
+    /// </summary>
+    /// <param name="metadata">The metadata log directory that was passed to <see cref="Check"/>.</param>
+    /// <param name="directory">The id of that directory.</param>
     public async EngineTask<string?> Found(IDisk metadata, Uuid directory)
     {
         if (!_isWithoutVoters)
@@ -50,7 +54,7 @@ internal sealed class OwnQuorum(IShard shard, NodeSettings settings)
             : $"log.dirs: {metadata.Name} cannot be written ({status}); free space or check its permissions";
     }
 
-    /// <summary>No segment and no snapshot of the metadata log.</summary>
+    /// <summary>True if the metadata log has neither segments nor snapshots.</summary>
     private static async EngineTask<bool> IsEmpty(IDisk disk)
     {
         var listing = await disk.List(MetadataQuorum.Directory);

@@ -9,10 +9,12 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Node.Boot;
 
-/// <summary>What the node's settings mean for its parts in the cluster.</summary>
+/// <summary>
+/// Derives the settings of the Raft replica, the controller and the broker from the node's.
+/// </summary>
 internal static class QuorumRoles
 {
-    /// <summary>The replica of the metadata log; a node alone is its only voter.</summary>
+    /// <summary>Returns the Raft replica's settings. A standalone node is its own only voter.</summary>
     public static QuorumSettings Of(NodeSettings settings, string clusterId, bool isFormatted) => new()
     {
         IsFormatted = isFormatted,
@@ -44,7 +46,7 @@ internal static class QuorumRoles
         Topics = new TopicDefaults(settings.PartitionCount, settings.ReplicationFactor),
     };
 
-    /// <summary>This incarnation of the node, as it speaks of itself.</summary>
+    /// <summary>Returns the identity with which the node registers, with a new incarnation id.</summary>
     public static BrokerIdentity BrokerOf(NodeContext node, IReadOnlyList<BrokerEndpoint> endpoints) => new(
         node.Settings.NodeId,
         node.Shard.Random("ids").NextUuid(),
@@ -56,7 +58,7 @@ internal static class QuorumRoles
         TimeoutMs = node.Settings.Values.Period("broker.session.timeout.ms"),
     };
 
-    /// <summary>This node as a voter, where its settings have it listen.</summary>
+    /// <summary>Describes this node as a voter with its advertised controller listeners.</summary>
     public static Voter OwnVoter(NodeSettings settings, Uuid directory) =>
         new(new ReplicaKey(settings.NodeId, directory))
         {

@@ -3,11 +3,12 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Why something was not done, for a client: the code and a sentence that names the fix.</summary>
+/// <summary>The error code and message with which an admin operation is rejected.</summary>
 public sealed record AdminError
 {
     /// <summary>
-    /// The message may quote the client; it is cut to <see cref="Limits.ErrorMessageMaxLength"/>.
+    /// Truncates the message to <see cref="Limits.ErrorMessageMaxLength"/>, because it may quote client
+    /// input.
     /// </summary>
     public AdminError(ErrorCode code, string message)
     {
@@ -17,6 +18,6 @@ public sealed record AdminError
 
     public ErrorCode Code { get; }
 
-    /// <summary>For the client: what is wrong, and what is allowed.</summary>
+    /// <summary>Tells the client what is wrong and how to fix it.</summary>
     public string Message { get; }
 }

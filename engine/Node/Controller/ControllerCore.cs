@@ -4,23 +4,24 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// The active controller for as long as it leads one epoch of the quorum. It decides on the committed
-/// metadata and everything it has written since, committed or not. Losing the lead needs no undoing: this
-/// object is dropped with what it had in mind, and the image that follows the committed log never knew of it.
+/// The state of the active controller for one quorum epoch. Decisions are based on the committed metadata
+/// plus this controller's own uncommitted records. Losing leadership needs no rollback, because this object
+/// is discarded and the node's committed metadata image is a separate copy.
 /// </summary>
 /// <remarks>
-/// Whoever runs it appends the records of each decision as one batch, in the order of the decisions, and
-/// answers when they are committed. When an append is refused, or the lead is lost, nothing may be asked of
-/// it any more.
+/// The caller must append each decision's records as one batch, in decision order, and respond after the
+/// commit. After a rejected append or a loss of leadership, this object must not be used.
 /// </remarks>
 public sealed class ControllerCore
 {
     private readonly ControllerSettings _settings;
 
-    /// <param name="settings">The node's own.</param>
-    /// <param name="committed">Replayed up to the beginning of this epoch; it is not changed.</param>
-    /// <param name="logEnd">Where this epoch begins to write.</param>
-    /// <param name="now">Every broker has a whole session from here to report.</param>
+    /// <param name="settings">This node's static controller settings.</param>
+    /// <param name="committed">
+    /// The metadata replayed up to the start of this epoch; it is not modified.
+    /// </param>
+    /// <param name="logEnd">The offset of the first record that this controller will write.</param>
+    /// <param name="now">The current time, at which every broker gets a full session timeout.</param>
     public ControllerCore(ControllerSettings settings, MetadataImage committed, Offset logEnd, Instant now)
     {
         _settings = settings;
@@ -29,18 +30,18 @@ public sealed class ControllerCore
         Sessions.Begin(Image, logEnd, now);
     }
 
-    /// <summary>The metadata with all that has been decided.</summary>
+    /// <summary>The metadata including all decisions, committed or not.</summary>
     public MetadataImage Image { get; private set; }
 
-    /// <summary>Who has been heard of when: known to this controller only, and not in the log.</summary>
+    /// <summary>The brokers' heartbeat state, which is kept only in this controller's memory.</summary>
     public BrokerSessions Sessions { get; }
 
     /// <summary>
-    /// Takes a decision. It counts from here on for those that follow, and for the world when its records are
-    /// committed.
+    /// Runs one controller operation. Later operations see its changes at once; brokers and clients see them
+    /// after the commit.
     /// </summary>
-    /// <param name="logEnd">Offset that the first record will have.</param>
-    /// <param name="rule">Writes to the draft and says what to answer.</param>
+    /// <param name="logEnd">The offset that the first record will get.</param>
+    /// <param name="rule">Adds records to the draft and returns the response.</param>
     public Decision<T> Decide<T>(Offset logEnd, Func<MetadataDraft, T> rule)
     {
         var draft = new MetadataDraft(Image, _settings, Sessions, logEnd);
@@ -49,7 +50,7 @@ public sealed class ControllerCore
         return new Decision<T>(answer, draft.Records);
     }
 
-    /// <summary>What the answer would be, with nothing done (validate only).</summary>
+    /// <summary>Runs an operation and discards its records, for ValidateOnly requests.</summary>
     public T Preview<T>(Offset logEnd, Func<MetadataDraft, T> rule) =>
         rule(new MetadataDraft(Image, _settings, Sessions, logEnd));
 }

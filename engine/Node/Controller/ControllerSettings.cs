@@ -2,22 +2,22 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What a controller decides by where the metadata log says nothing else.</summary>
+/// <summary>The controller's static settings, which apply unless the metadata log overrides them.</summary>
 public sealed record ControllerSettings
 {
-    /// <summary>The cluster that brokers must belong to.</summary>
+    /// <summary>The cluster id that registering brokers must have.</summary>
     public required string ClusterId { get; init; }
 
-    /// <summary>min.insync.replicas of topics without their own.</summary>
+    /// <summary>The default of min.insync.replicas.</summary>
     public int MinInSyncReplicas { get; init; } = 1;
 
-    /// <summary>unclean.leader.election.enable of topics without their own.</summary>
+    /// <summary>The default of unclean.leader.election.enable.</summary>
     public bool IsUncleanElectionEnabled { get; init; }
 
-    /// <summary>broker.session.timeout.ms: a broker that is silent for longer is fenced.</summary>
+    /// <summary>broker.session.timeout.ms: a broker without a heartbeat for this long is fenced.</summary>
     public long SessionTimeoutMs { get; init; } = 9000;
 
-    /// <summary>The node's file, for bounds that nothing else knows.</summary>
+    /// <summary>The node's static config, which supplies the bounds for validating dynamic configs.</summary>
     public SettingValues File { get; init; } = BrokerSettingTable.NothingGiven;
 
     public TopicDefaults Topics { get; init; } = new(1, 1);

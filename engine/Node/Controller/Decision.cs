@@ -4,7 +4,7 @@ using Testbed.Wire;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What a controller decided: the answer, and the records to append first, as one batch. Without records
-/// there is nothing to wait for but the decisions before it.
+/// The result of a controller operation: a response, and the records to commit as one batch before sending
+/// it. Without records, the response waits only for earlier decisions to commit.
 /// </summary>
 public sealed record Decision<T>(T Answer, IReadOnlyList<IMetadataRecord> Records);

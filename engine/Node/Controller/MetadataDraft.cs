@@ -5,21 +5,21 @@ using Testbed.Wire;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What one request makes of the metadata, while it is being decided: records that will be appended as one
-/// batch, all or nothing, and an image that has them already. Each decision in it sees those before it;
-/// nobody else sees any until the batch is committed. A draft that is not wanted is dropped.
+/// Collects the records of one controller operation, which are appended as one atomic batch. Each record is
+/// applied at once to a copy of the metadata image, so that later steps see it. Brokers see nothing until the
+/// batch is committed, and discarding the draft discards its records.
 /// </summary>
 public sealed class MetadataDraft(
     MetadataImage basis, ControllerSettings settings, BrokerSessions sessions, Offset firstOffset)
 {
     private readonly List<IMetadataRecord> _records = [];
 
-    /// <summary>The metadata with everything that has been decided so far.</summary>
+    /// <summary>The metadata including the records added so far.</summary>
     public MetadataImage Image { get; } = basis.Copy();
 
     public ControllerSettings Settings { get; } = settings;
 
-    /// <summary>Of the controller that decides.</summary>
+    /// <summary>The active controller's broker sessions.</summary>
     public BrokerSessions Sessions { get; } = sessions;
 
     public IReadOnlyList<IMetadataRecord> Records => _records;

@@ -6,9 +6,9 @@ using Testbed.Log;
 namespace Testbed.Node.Logs;
 
 /// <summary>
-/// Kafka's marker of a log directory that was closed cleanly, .kafka_cleanshutdown: everything in it is on
-/// the disk for good, and nothing has to be examined. It is taken away before anything is opened, so that it
-/// never speaks of a later start (KAFKA-10471).
+/// Reads and writes Kafka's .kafka_cleanshutdown marker, which means that a log directory is fully synced and
+/// needs no recovery. The marker is deleted before any log is opened, so that it cannot survive a later crash
+/// (KAFKA-10471).
 /// </summary>
 internal static class CleanShutdown
 {
@@ -16,7 +16,7 @@ internal static class CleanShutdown
     private const string EpochKey = "\"brokerEpoch\":";
     private const long NoEpoch = -1;
 
-    /// <summary>Leaves the marker, durably. False when the disk fails.</summary>
+    /// <summary>Writes the marker durably. Returns false on a disk error.</summary>
     public static async EngineTask<bool> Leave(IDisk disk, long brokerEpoch)
     {
         var text = $$"""{"version":0,"brokerEpoch":{{brokerEpoch}}}""";
@@ -24,8 +24,8 @@ internal static class CleanShutdown
     }
 
     /// <summary>
-    /// Takes the marker away, durably. What an earlier start has deleted may still come back at a power cut:
-    /// that it is missing is made sure of, too.
+    /// Reads and durably deletes the marker. The directory is synced even if there is no marker, because a
+    /// power failure could undo an earlier startup's unsynced deletion.
     /// </summary>
     public static async EngineTask<TakenMarker> Take(IDisk disk)
     {
@@ -44,7 +44,7 @@ internal static class CleanShutdown
         var key = text.IndexOf(EpochKey, StringComparison.Ordinal);
         if (key < 0)
         {
-            return NoEpoch;    // damaged, or of a Kafka that wrote none
+            return NoEpoch;    // corrupt, or from a Kafka version that wrote no epoch
         }
         var start = key + EpochKey.Length;
         var end = start;

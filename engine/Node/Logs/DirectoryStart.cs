@@ -7,8 +7,8 @@ using Testbed.Node.Metadata;
 namespace Testbed.Node.Logs;
 
 /// <summary>
-/// Reads what the log directories say about the logs in them before any of these is opened. A directory that
-/// cannot say it, or cannot be written, goes offline.
+/// Reads the checkpoint files and clean shutdown markers of the log directories before any log is opened. A
+/// directory goes offline if a required checkpoint is unreadable or the marker cannot be deleted.
 /// </summary>
 internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> directories)
 {
@@ -18,13 +18,13 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
     public SortedSet<Uuid> Clean { get; } = [];
 
     /// <summary>
-    /// Epoch of the broker that stopped cleanly here, in all directories; -1 when there was none.
+    /// The broker epoch of the last shutdown if it was clean in all directories; otherwise -1.
     /// </summary>
     public long BrokerEpoch =>
         Clean.Count == directories.Count && _epochs is { Count: 1 } ? _epochs.Min : -1;
 
-    /// <summary>The directory with the metadata comes first.</summary>
-    /// <returns>Null when that directory can be used; otherwise a sentence with the fix.</returns>
+    /// <summary>Processes all directories, starting with the metadata log directory.</summary>
+    /// <returns>An error message if the metadata log directory is unusable; otherwise null.</returns>
     public async EngineTask<string?> Run(LogDirectory metadata)
     {
         foreach (var directory in directories.OrderBy(directory => directory != metadata))
@@ -42,8 +42,9 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
     }
 
     /// <summary>
-    /// Where logs begin must be known: deleted records would come back; and where they may have gaps: they
-    /// would be cut there. The other files only save work.
+    /// Reads the checkpoints, two of which are required. Without the log start offsets, deleted records would
+    /// reappear. Without the record of compaction gaps, recovery would truncate logs at such a gap. The other
+    /// files only save work.
     /// </summary>
     private async EngineTask<string?> Read(LogDirectory directory)
     {
@@ -71,8 +72,9 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
     }
 
     /// <summary>
-    /// Takes the marker of a clean stop away. Null when all is well; nothing may be opened otherwise. A
-    /// marker beside the note of a running broker is ignored, because older files were restored there.
+    /// Deletes the clean shutdown marker. If this returns an error message, no log in the directory may be
+    /// opened. The marker is ignored if a running broker's <see cref="BrokerLife"/> file also exists, because
+    /// old files must have been restored.
     /// </summary>
     private async EngineTask<string?> TakeMarker(LogDirectory directory)
     {

@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Logs;
 
-/// <summary>Something done from time to time.</summary>
-/// <param name="Interval">
-/// The setting that says how long after it was done last it is done again, in milliseconds.
-/// </param>
-/// <param name="Work">What is done.</param>
+/// <summary>A periodic log maintenance task.</summary>
+/// <param name="Interval">The name of the setting that gives the pause between runs, in milliseconds.</param>
+/// <param name="Work">Runs the task once.</param>
 internal sealed record LogChore(string Interval, Func<EngineTask> Work);

@@ -7,9 +7,9 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Logs;
 
 /// <summary>
-/// Compacts the logs of a node, one at a time, the dirtiest first, until none is due any more. A log that
-/// cannot be compacted keeps no other waiting: it is passed over until the next time, or, where that would be
-/// no better, until the node starts again.
+/// The log cleaner. Compacts the node's logs one at a time, dirtiest first, until none is due. A log whose
+/// compaction fails is skipped until the next run. A damaged or uncleanable log is skipped until the node
+/// restarts.
 /// </summary>
 internal sealed class LogCleaning(NodeContext node)
 {
@@ -19,7 +19,7 @@ internal sealed class LogCleaning(NodeContext node)
     private PartitionLog? _running;
     private bool _isStopped;
 
-    /// <summary>Ends the cleaning that runs, soon, and begins no other.</summary>
+    /// <summary>Asks the running compaction to stop and prevents new ones.</summary>
     public void Stop()
     {
         _isStopped = true;
@@ -82,7 +82,7 @@ internal sealed class LogCleaning(NodeContext node)
         IoBytesPerSecond = BytesPerSecond(node.Values.InForce.Double("log.cleaner.io.max.bytes.per.second")),
     };
 
-    /// <summary>Returns 0, no limit, for rates that no disk has, for 0 and less, and for NaN.</summary>
+    /// <summary>Returns 0 (unlimited) for rates below 1, unrealistically high rates, and NaN.</summary>
     private static long BytesPerSecond(double setting) =>
         setting is >= 1 and <= MaxBytesPerSecond ? (long)setting : 0;
 }

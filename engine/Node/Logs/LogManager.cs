@@ -11,8 +11,8 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Logs;
 
 /// <summary>
-/// What is done with all logs of a node from time to time: writing down how far they are, and at the end
-/// closing them so that the next start has nothing to examine.
+/// Runs the periodic tasks for all logs of a node: checkpoints, retention and compaction. At shutdown it
+/// flushes the logs, so that the next startup needs no recovery.
 /// </summary>
 public sealed class LogManager : IWork
 {
@@ -22,8 +22,8 @@ public sealed class LogManager : IWork
     private readonly IReadOnlyList<LogDirectory> _directories;
     private readonly SortedDictionary<long, LogChore> _chores = [];
     private readonly LogCleaning _cleaning;
-    private readonly SortedSet<Uuid> _unflushed = [];    // directories, at the stop
-    private readonly List<EngineOp<bool>> _waiting = [];     // for the end of a stop that is under way
+    private readonly SortedSet<Uuid> _unflushed = [];    // directories whose shutdown flush failed
+    private readonly List<EngineOp<bool>> _waiting = [];     // further callers of Stop
     private bool _isStopping;
     private bool _isStopped;
 
@@ -42,7 +42,7 @@ public sealed class LogManager : IWork
         }
     }
 
-    /// <summary>The chores begin; each has its first turn after its interval.</summary>
+    /// <summary>Schedules the periodic tasks. Each first runs after one interval.</summary>
     public void Start()
     {
         foreach (var (number, chore) in _chores)
@@ -60,8 +60,8 @@ public sealed class LogManager : IWork
     }
 
     /// <summary>
-    /// Brings every log to the disk for good, that of the metadata last, and leaves the markers of a clean
-    /// stop where all went well. Clients append nothing any more. It is done once: who asks again, waits.
+    /// Flushes all logs, the metadata log last, and writes a clean shutdown marker in each directory that had
+    /// no error. Appends must have stopped before. Later calls only wait for the first to complete.
     /// </summary>
     public async EngineTask Stop(MetadataQuorum metadata)
     {
@@ -96,12 +96,13 @@ public sealed class LogManager : IWork
         await WriteRecoveryPoints();
         await WriteLogStarts();
         await WriteHighWatermarks();
-        // A directory that has failed just now is taken out of the registration, in the metadata.
+        // Stop the metadata log last, because a directory failure during the flush must still be recorded in
+        // the broker's registration.
         if (!await metadata.Stop())
         {
             return;
         }
-        var epoch = _node.Image.Broker(_node.Settings.NodeId)?.Epoch ?? -1;    // it may have been taken out
+        var epoch = _node.Image.Broker(_node.Settings.NodeId)?.Epoch ?? -1;    // -1 if unregistered
         foreach (var directory in _directories.Where(
             directory => !directory.IsOffline && !_unflushed.Contains(directory.Id)))
         {

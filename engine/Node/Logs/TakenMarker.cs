@@ -1,8 +1,8 @@
 namespace Testbed.Node.Logs;
 
-/// <summary>What came of taking the marker of a clean stop away.</summary>
-/// <param name="IsTaken">False when the disk failed.</param>
+/// <summary>The result of deleting the clean shutdown marker.</summary>
+/// <param name="IsTaken">False on a disk error.</param>
 /// <param name="BrokerEpoch">
-/// Epoch of the broker that left it, -1 when it did not say; null when there was no marker.
+/// The broker epoch in the marker; -1 if it had none, null if there was no marker.
 /// </param>
 internal readonly record struct TakenMarker(bool IsTaken, long? BrokerEpoch);

@@ -10,13 +10,13 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// The controller of this node. While the node leads the metadata quorum it decides on requests, one after
-/// another, and answers each when what it has decided is committed. It founds the cluster when there is none
-/// yet, and fences brokers that have fallen silent.
+/// Runs the controller while this node leads the metadata quorum. It processes requests one at a time and
+/// responds when their records are committed. It also writes a new cluster's initial metadata and fences
+/// brokers whose sessions expire.
 /// </summary>
 public sealed class ActiveController : IMetadataWatcher, IWork
 {
-    private const long ReportMaxMs = 50;    // brokers tell a new controller at once that they are there
+    private const long ReportMaxMs = 50;    // time for brokers to contact a new controller
     private const long ReportLookMs = 5;
 
     private readonly IShard _shard;
@@ -28,10 +28,10 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     private readonly SortedDictionary<ApiKey, Func<IRequest, EngineTask<IResponse>>> _ofQuorum = [];
     private readonly SortedDictionary<ApiKey, Func<IRequest, IResponse, EngineTask<IResponse?>>> _rest = [];
     private readonly BrokerLifelines _lifelines;
-    private ControllerCore? _core;    // while this node leads
-    private LeaderEpoch _epoch;       // in which it does
-    private Instant _reportsDue;      // in this epoch
-    private TimerId _timer;           // for sessions
+    private ControllerCore? _core;    // null unless this node leads
+    private LeaderEpoch _epoch;       // the quorum epoch that this node leads
+    private Instant _reportsDue;      // when the brokers' first heartbeats are due
+    private TimerId _timer;           // next session expiry check
 
     public ActiveController(
         IShard shard,
@@ -51,34 +51,37 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         OnChanged([]);
     }
 
-    /// <summary>What is decided here, by ascending key.</summary>
+    /// <summary>The APIs that have a <see cref="ControllerRule"/>, by ascending key.</summary>
     public IEnumerable<ApiKey> Decisions => _rules.Keys;
 
-    /// <summary>Whether requests of this API are for the controller.</summary>
+    /// <summary>Whether the controller handles this API.</summary>
     public bool Takes(ApiKey api) => _rules.ContainsKey(api) || _ofQuorum.ContainsKey(api);
 
-    /// <summary>Requests that are decided on.</summary>
+    /// <summary>Registers a handler that works on the controller's metadata.</summary>
     public void Add(ApiKey api, ControllerRule rule) => _rules.Add(api, rule);
 
-    /// <summary>Requests that the quorum answers while it is led from here.</summary>
+    /// <summary>
+    /// Registers a handler that works on the Raft quorum. It runs only while this node leads.
+    /// </summary>
     public void Add(ApiKey api, Func<IRequest, EngineTask<IResponse>> ofQuorum) =>
         _ofQuorum.Add(api, ofQuorum);
 
     /// <summary>
-    /// What is left to do for a request once its decision is committed; it may give another answer, or null.
+    /// Registers a step that runs after a request's records are committed. Its result replaces the response
+    /// and may be null.
     /// </summary>
     public void AddRest(ApiKey api, Func<IRequest, IResponse, EngineTask<IResponse?>> rest) =>
         _rest.Add(api, rest);
 
     /// <summary>
-    /// Decides and answers. Null when this node is not the controller, or was not for long enough: then
-    /// nobody knows whether what was decided will count.
+    /// Handles a request. Returns null if this node is not the active controller, or lost leadership before
+    /// the commit. In the second case the request may still take effect.
     /// </summary>
     public async EngineTask<IResponse?> Answer(IRequest request)
     {
         if (_core is null && _quorum.Leader == _self.Id)
         {
-            // It has won, and is about to know everything before its epoch.
+            // This node won the election but is still replaying the records of earlier epochs.
             await _metadata.Until(() => _core is not null || _quorum.Leader != _self.Id);
         }
         if (_rules.TryGetValue(request.ApiKey, out var rule))
@@ -92,13 +95,16 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// Gives partitions to their preferred leaders. True when there are more of them than should be moved at
-    /// once; false also when this node is not the controller.
+    /// Runs one batch of preferred leader elections. Returns true if more remain, and false if none do or
+    /// this node is not the active controller.
     /// </summary>
     public async EngineTask<bool> BalanceLeaders() =>
         await Decide(static (_, draft) => LeaderBalancing.Step(draft) ? "more" : "") is "more";
 
-    /// <summary>The node has won or lost an epoch.</summary>
+    /// <summary>
+    /// Activates or deactivates the controller when the quorum leader changes, and updates the connections
+    /// that detect dead brokers.
+    /// </summary>
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
         var isLeading = _metadata.Controller == _self.Id && _metadata.Problem is null;
@@ -117,7 +123,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
     }
 
-    /// <summary>A session may have ended.</summary>
+    /// <summary>Runs when a broker session may have expired.</summary>
     void IWork.Run(long token)
     {
         if (_core is { } core && _epoch.Value == token)
@@ -140,7 +146,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
             }
             else
             {
-                _core.Sessions.End(_self.Id);    // it died before this process was started
+                _core.Sessions.End(_self.Id);    // this node's previous incarnation is dead
             }
         }
         if (_core.Image.FeatureLevel(Features.MetadataVersion) == 0)
@@ -172,8 +178,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// A broker's process is gone: its session need not run out. Where only its connection broke it has to
-    /// report soon.
+    /// Called when the monitoring connection to a broker fails. A dead broker is fenced at once. If only the
+    /// connection broke, the broker's session is shortened.
     /// </summary>
     private void OnLost(NodeId broker, long epoch, bool isDead)
     {
@@ -193,8 +199,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// Takes out whoever has fallen silent. That waits a moment for leaders that have had no time yet to
-    /// report to this controller: they would lose their partitions, and get them back.
+    /// Fences brokers whose sessions have expired. A new controller first waits briefly for the heartbeats of
+    /// affected partition leaders. Otherwise those would lose leadership only to regain it moments later.
     /// </summary>
     private void FenceSilent(ControllerCore core)
     {
@@ -213,7 +219,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
 
     private void WatchSessions(ControllerCore core)
     {
-        // Nobody's session ends sooner than one that begins now.
+        // Check again within one session timeout, because no future session can expire earlier.
         var latest = _shard.Now.PlusMs(_settings.SessionTimeoutMs);
         var next = core.Sessions.NextExpiry(core.Image);
         SetTimer(Instant.Min(next, latest));
@@ -231,7 +237,9 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         return "";
     }
 
-    /// <summary>A new cluster begins with what its directory was formatted with, or all features.</summary>
+    /// <summary>
+    /// Writes a new cluster's bootstrap records, and the default feature levels if those records set none.
+    /// </summary>
     private string Found(ControllerCore core, MetadataDraft draft)
     {
         foreach (var record in _quorum.Founding)

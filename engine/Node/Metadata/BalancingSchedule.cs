@@ -3,20 +3,20 @@ using Testbed.Foundation;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// Has partitions given back to their preferred leaders now and then, while this node is the controller
+/// Periodically triggers preferred leader elections while this node is the active controller
 /// (auto.leader.rebalance.enable).
 /// </summary>
 internal sealed class BalancingSchedule : IWork
 {
     private const long MsPerSecond = 1_000;
-    private const long SoonMs = 100;    // so many are moved at once that others are decided on in between
+    private const long SoonMs = 100;    // pause between election batches, so other requests can run
 
     private readonly IShard _shard;
     private readonly ActiveController _controller;
     private readonly long _intervalMs;
 
-    /// <param name="shard">Of the node.</param>
-    /// <param name="controller">Of the node.</param>
+    /// <param name="shard">Provides the timer.</param>
+    /// <param name="controller">This node's controller.</param>
     /// <param name="intervalSeconds">leader.imbalance.check.interval.seconds.</param>
     public BalancingSchedule(IShard shard, ActiveController controller, long intervalSeconds)
     {

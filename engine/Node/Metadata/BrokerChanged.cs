@@ -2,11 +2,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>The active controller has taken a broker in, or out: fenced or shutting down.</summary>
-/// <param name="Broker">Its node id.</param>
-/// <param name="Epoch">Of its registration.</param>
-/// <param name="IsActive">Whether it can lead partitions and be in an ISR.</param>
-/// <param name="IsOwn">Whether the broker is on the node of the controller.</param>
+/// <summary>The controller made a broker active, or inactive (fenced or shutting down).</summary>
+/// <param name="Broker">The broker's node id.</param>
+/// <param name="Epoch">The broker epoch.</param>
+/// <param name="IsActive">Whether the broker can lead partitions and be in an ISR.</param>
+/// <param name="IsOwn">Whether the broker runs on the same node as the controller.</param>
 public readonly record struct BrokerChanged(NodeId Broker, long Epoch, bool IsActive, bool IsOwn)
     : ITraceEvent
 {

@@ -4,18 +4,18 @@ using Testbed.Node.Controller;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>What a broker says of itself, and how often.</summary>
+/// <summary>The data with which a broker registers, and its heartbeat timing.</summary>
 /// <param name="Id">node.id.</param>
-/// <param name="Incarnation">Drawn at each start.</param>
-/// <param name="ClusterId">Of its log directories.</param>
+/// <param name="Incarnation">A random id generated at each start.</param>
+/// <param name="ClusterId">The cluster id in the broker's log directories.</param>
 /// <param name="Rack">broker.rack; null when not set.</param>
-/// <param name="Endpoints">Where clients reach it.</param>
+/// <param name="Endpoints">The advertised listeners.</param>
 public sealed record BrokerIdentity(
     NodeId Id, Uuid Incarnation, string ClusterId, string? Rack, IReadOnlyList<BrokerEndpoint> Endpoints)
 {
     /// <summary>broker.heartbeat.interval.ms.</summary>
     public long HeartbeatMs { get; init; } = 2_000;
 
-    /// <summary>broker.session.timeout.ms: no answer is worth waiting for longer.</summary>
+    /// <summary>broker.session.timeout.ms, also used as the timeout of requests to the controller.</summary>
     public long TimeoutMs { get; init; } = 9_000;
 }

@@ -8,10 +8,11 @@ using Testbed.Log;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// Notes in each log directory which life of the broker uses it, in which run of the machine, on which mount
-/// of the volume and with which files. While all are known and unchanged, a killed broker has lost nothing:
-/// the page cache has all that it wrote. The next life then names its predecessor, as after a clean stop, and
-/// its replicas stay eligible (KIP-966). After a power cut, a new mount or a restored copy it must not.
+/// A file in each log directory that records the running broker's epoch, the machine's boot id, the mount id,
+/// and an id of the files. If these ids are known and unchanged after the broker is killed, the page cache
+/// has kept all its writes. The next incarnation then reports the previous epoch, as after a clean shutdown,
+/// and its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored backup changes
+/// an id and prevents that.
 /// </summary>
 internal static class BrokerLife
 {
@@ -19,7 +20,9 @@ internal static class BrokerLife
 
     private const long NoEpoch = -1;
 
-    /// <summary>Notes the life that has begun. Without a note it will seem to have ended uncleanly.</summary>
+    /// <summary>
+    /// Writes the file after registration. If the write fails, a later kill counts as unclean.
+    /// </summary>
     public static async EngineTask Begin(IShard shard, IReadOnlyList<LogDirectory> directories, long epoch)
     {
         foreach (var directory in directories.Where(static directory => !directory.IsOffline))
@@ -30,19 +33,22 @@ internal static class BrokerLife
         }
     }
 
-    /// <summary>Whether a life has begun here and not ended cleanly.</summary>
+    /// <summary>
+    /// Whether the file exists, which means that a broker started and did not shut down cleanly.
+    /// </summary>
     public static async EngineTask<bool> IsNoted(IDisk disk) =>
         (await AtomicText.Read(disk, FileName)).Status == IoStatus.Ok;
 
     /// <summary>
-    /// Removes a note: after a clean stop, and after a directory has failed, because the page cache may lose
-    /// data before the disk has it.
+    /// Deletes the file after a clean shutdown. It is also deleted after a directory failure, because the
+    /// page cache may then drop unwritten data.
     /// </summary>
     public static async EngineTask Disown(IDisk disk) => await disk.Delete(FileName);
 
     /// <summary>
-    /// Epoch of the broker that used these directories last, if the page cache has all that it wrote; -1
-    /// otherwise. Where notes differ, the broker died while it wrote them, or an old directory was put back.
+    /// Returns the previous broker epoch if the page cache has kept all of that broker's writes; otherwise
+    /// -1. All directories must agree. They differ if the broker died while writing the files or an old
+    /// directory was restored.
     /// </summary>
     public static async EngineTask<long> Last(IShard shard, IReadOnlyList<LogDirectory> directories)
     {
@@ -64,8 +70,8 @@ internal static class BrokerLife
         $"{shard.BootId} {disk.MountId} {await disk.FilesId()}";
 
     /// <summary>
-    /// Notes without a mount are of a program that did not know it; the first start of a newer one believes
-    /// them, so that an upgrade costs no eligibility.
+    /// Returns the file's epoch if its ids still match; otherwise -1. Files from older releases have only the
+    /// boot id. They are trusted, so that replicas stay eligible across an upgrade.
     /// </summary>
     private static async EngineTask<long> EpochIn(string text, IShard shard, IDisk disk)
     {

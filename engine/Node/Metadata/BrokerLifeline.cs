@@ -4,13 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// The controller's connection to one broker, made anew until the broker is found dead. Nothing is said on
-/// it: it is renewed before the broker finds it idle, which would look as if it had died.
+/// An idle connection with which the controller detects that a broker's process has died. It reconnects until
+/// a connection is refused. It also reconnects before the broker's idle timeout, because a close by the
+/// broker would look like a crash.
 /// </summary>
 internal sealed class BrokerLifeline : IConnectionHost, IConnectionSink, IWork
 {
     private const long ConnectMaxMs = 2_000;
-    private const long RetryMinMs = 5;    // a process that ends may close its listener last
+    private const long RetryMinMs = 5;    // a dying process may close its listening socket last
     private const long RetryMaxMs = 1_000;
     private const long RenewMinMs = 10_000;
     private const long RenewMaxMs = 300_000;    // half of Kafka's connections.max.idle.ms
@@ -20,11 +21,11 @@ internal sealed class BrokerLifeline : IConnectionHost, IConnectionSink, IWork
     private readonly NodeId _broker;
     private readonly Action<NodeId, long, bool> _onLost;
     private readonly DoublingPause _pause = new(RetryMinMs, RetryMaxMs);
-    private readonly byte[] _unread = new byte[16];    // brokers have nothing to say here
+    private readonly byte[] _unread = new byte[16];    // no data is expected
     private IConnection? _connection;
     private Instant _triedAt;
     private long _renewMs = RenewMaxMs;
-    private long _timer;    // the one that counts
+    private long _timer;    // token of the latest timer; older timers are ignored
     private bool _isOver;
 
     public BrokerLifeline(
@@ -34,7 +35,7 @@ internal sealed class BrokerLifeline : IConnectionHost, IConnectionSink, IWork
         Connect();
     }
 
-    /// <summary>Of the broker's life.</summary>
+    /// <summary>The broker epoch of the monitored incarnation.</summary>
     public long Epoch { get; }
 
     public void Close()
@@ -86,8 +87,8 @@ internal sealed class BrokerLifeline : IConnectionHost, IConnectionSink, IWork
     }
 
     /// <summary>
-    /// The broker has died, or finds the connection idle earlier than others: trying again may tell which. It
-    /// does not when another process of the broker is there already.
+    /// A remote close means that the broker died or has a short idle timeout. Reconnecting distinguishes the
+    /// two, unless the broker has already restarted.
     /// </summary>
     public void OnClosed(CloseReason reason)
     {

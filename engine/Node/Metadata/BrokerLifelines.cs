@@ -6,24 +6,26 @@ using Testbed.Node.Controller;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// Connections of the active controller to all brokers, on which nothing is said. When a process dies its
-/// machine closes them, and refuses others: nobody has to wait for the broker's session to end then.
+/// The active controller's idle monitoring connections to all brokers. When a broker process dies, its
+/// operating system closes the connection and refuses new ones. The controller can then fence the broker
+/// without waiting for the session timeout.
 /// </summary>
 /// <remarks>
-/// Silence, a timeout or a host without a route prove nothing: for those there is the session. Nor does a
-/// refusal where the broker goes on reporting: something in between refuses then, and this broker is not
-/// judged by its connection again.
+/// A timeout or an unreachable host does not prove that the broker is dead, so those cases are left to the
+/// session timeout. If a broker keeps sending heartbeats after a refused connection, the refusal came from
+/// the network. That broker incarnation is not monitored again.
 /// </remarks>
-/// <param name="shard">Of the controller.</param>
-/// <param name="listenerName">Of the listeners by which nodes reach brokers.</param>
+/// <param name="shard">Provides the network and timers.</param>
+/// <param name="listenerName">inter.broker.listener.name; null for each broker's first listener.</param>
 /// <param name="onLost">
-/// Told the id and the epoch of a broker whose connection broke, and whether it is known to be dead.
+/// Called when a connection fails, with the broker id, the broker epoch, and whether the broker is known to
+/// be dead.
 /// </param>
 internal sealed class BrokerLifelines(IShard shard, string? listenerName, Action<NodeId, long, bool> onLost)
 {
     private readonly SortedDictionary<int, BrokerLifeline> _lines = [];
 
-    /// <summary>Holds a line to each broker that is there, but not to <paramref name="self"/>.</summary>
+    /// <summary>Connects to each new unfenced broker incarnation, except <paramref name="self"/>.</summary>
     public void Follow(MetadataImage image, NodeId self)
     {
         foreach (var broker in image.LiveBrokers)

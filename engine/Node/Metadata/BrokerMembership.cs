@@ -10,8 +10,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// This node as a broker of the cluster (KIP-631): it registers, keeps its session with heartbeats, tells
-/// when log directories fail, and gives its partitions away before it stops.
+/// The broker's side of its lifecycle (KIP-631). It registers, sends heartbeats, reports failed log
+/// directories, and requests a controlled shutdown.
 /// </summary>
 public sealed class BrokerMembership(
     IShard shard,
@@ -22,30 +22,31 @@ public sealed class BrokerMembership(
     : IWork, ILogDirectoryListener, IMetadataWatcher
 {
     private const long RetryMs = 100;
-    private const long SilenceMaxMs = 1_500;       // most elections are over by then
-    private const long PatienceMs = 3_000;         // then a person may want to know what is waited for
+    private const long SilenceMaxMs = 1_500;       // most controller elections finish within this time
+    private const long PatienceMs = 3_000;         // then tell the operator that no controller responds
     private const long OtherJoinsMs = 1_000;
 
     private readonly long _heartbeatMs = self.HeartbeatMs;
     private long _epoch;
-    private LeaderEpoch _reportedIn = LeaderEpoch.None;    // of the controllers
+    private LeaderEpoch _reportedIn = LeaderEpoch.None;    // quorum epoch of the last known controller
     private TimerId _timer;
     private bool _isLeaving;
     private bool _isBeating;
-    private bool _isHurried;    // something is to be told that the heartbeat on its way does not say
+    private bool _isHurried;    // send another heartbeat right after the one in flight
 
-    /// <summary>The registration in the image is this incarnation's, and it takes part.</summary>
+    /// <summary>True if the metadata shows this incarnation as registered and unfenced.</summary>
     public bool IsActive =>
         metadata.Image.Broker(self.Id) is { IsFenced: false } known && known.Epoch == _epoch;
 
     /// <summary>
-    /// Another process has come in its place, with copies of the same log directories, and takes part.
+    /// True if another process with copies of the same log directories has registered under this broker id
+    /// and is unfenced.
     /// </summary>
     public bool IsReplaced => Other is { IsFenced: false };
 
     /// <summary>
-    /// A later registration than this one's, of another process. That may be one that has died: its request
-    /// came late.
+    /// A newer registration of this broker id by another incarnation; null if there is none. It may come from
+    /// the delayed request of a dead process.
     /// </summary>
     private BrokerImage? Other => metadata.Image.Broker(self.Id) is { } known
         && known.Epoch > _epoch
@@ -54,7 +55,8 @@ public sealed class BrokerMembership(
             : null;
 
     /// <summary>
-    /// Registers, fenced at first. Null when it has; else why the cluster does not take this node.
+    /// Registers the broker, which starts fenced, and retries on transient errors. Returns null on success;
+    /// otherwise an error message.
     /// </summary>
     public async EngineTask<string?> Register(long previousEpoch)
     {
@@ -76,7 +78,8 @@ public sealed class BrokerMembership(
             if (response is { ErrorCode: ErrorCode.None })
             {
                 _epoch = response.BrokerEpoch;
-                // Its epoch is where its record is. It may be taken out of the cluster again right behind.
+                // The broker epoch is the offset of the registration record. Wait for that offset and not for
+                // the registration itself, because the next record may already remove it.
                 await metadata.Until(() => metadata.Image.AppliedEnd.Value > _epoch);
                 await BrokerLife.Begin(shard, directories, _epoch);
                 break;
@@ -91,7 +94,8 @@ public sealed class BrokerMembership(
     }
 
     /// <summary>
-    /// Completes once the broker takes part: from then on it may lead partitions. Heartbeats go on from here.
+    /// Starts the heartbeats and completes when the broker is unfenced. Returns false if the metadata log
+    /// fails first.
     /// </summary>
     public async EngineTask<bool> Join()
     {
@@ -106,14 +110,14 @@ public sealed class BrokerMembership(
     }
 
     /// <summary>
-    /// Lets others lead, and waits until they do: for as long as a session lasts, and for less when there is
-    /// no controller to arrange it, as in a cluster that is stopped as a whole.
+    /// Requests a controlled shutdown and waits until the controller allows it, at most for one session
+    /// timeout. Gives up sooner if no controller responds, as when the whole cluster is stopping.
     /// </summary>
     public async EngineTask Leave()
     {
         _isLeaving = true;
         var deadline = shard.Now.PlusMs(self.TimeoutMs);
-        var heard = shard.Now;    // of a controller; one that is known may be dead
+        var heard = shard.Now;    // last controller response; the known controller may be dead
         while (metadata.Problem is null && shard.Now < deadline && shard.Now.MsSince(heard) < SilenceMaxMs)
         {
             var response = await Beat(SilenceMaxMs / 2);
@@ -127,7 +131,8 @@ public sealed class BrokerMembership(
     }
 
     /// <summary>
-    /// A new controller has not heard of anybody, and leaves no partition to those who say nothing.
+    /// Sends a heartbeat to a new controller at once, because a controller elects only brokers that have
+    /// contacted it.
     /// </summary>
     void IMetadataWatcher.OnChanged(IReadOnlyCollection<Uuid> topics)
     {
@@ -138,12 +143,12 @@ public sealed class BrokerMembership(
         }
     }
 
-    /// <summary>Time for the next heartbeat.</summary>
+    /// <summary>Runs when the next heartbeat is due.</summary>
     void IWork.Run(long token) => Hurry();
 
     void ILogDirectoryListener.OnFailed(LogDirectory directory) => Hurry();
 
-    /// <summary>What is wrong for good; null for what passes by itself.</summary>
+    /// <summary>Returns the message for a fatal registration error; null for a retriable error.</summary>
     private string? Refusal(ErrorCode error) => error switch
     {
         ErrorCode.InconsistentClusterId =>
@@ -225,8 +230,8 @@ public sealed class BrokerMembership(
     }
 
     /// <summary>
-    /// Registers again, because somebody has taken it out of the cluster, or another registration counts. A
-    /// process that lives is given time to show it.
+    /// Registers again after this broker was unregistered or its registration was superseded. A competing
+    /// process first gets time to become unfenced, which shows that it is alive.
     /// </summary>
     private async EngineTask ComeBack()
     {

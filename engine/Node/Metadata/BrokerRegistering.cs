@@ -2,11 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>A life of this node asks to be a broker of its cluster.</summary>
-/// <param name="Incarnation">Which life.</param>
-/// <param name="PreviousEpoch">
-/// Of the broker that it follows and has lost nothing of; -1 when it may have.
-/// </param>
+/// <summary>This node is about to register as a broker.</summary>
+/// <param name="Incarnation">The incarnation id in the request.</param>
+/// <param name="PreviousEpoch">The previous broker epoch if no data was lost since; otherwise -1.</param>
 public readonly record struct BrokerRegistering(Uuid Incarnation, long PreviousEpoch) : ITraceEvent
 {
     public string Name => "broker-registering";

@@ -8,28 +8,32 @@ using Testbed.Wire;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// What this node knows of the cluster: the metadata log replayed as far as it is committed. Everything that
-/// clients are told comes from here.
+/// Replays the committed metadata log into this node's metadata image and notifies watchers. All metadata
+/// sent to clients comes from this image.
 /// </summary>
 public sealed class ClusterMetadata(IShard shard) : IMetadataListener
 {
     private readonly List<IMetadataWatcher> _watchers = [];
-    private readonly List<EngineOp<bool>> _waiting = [];    // for the next news, whatever they are
+    private readonly List<EngineOp<bool>> _waiting = [];    // completed at the next change of any kind
 
-    /// <summary>Another object after a snapshot was loaded: ask for it each time.</summary>
+    /// <summary>
+    /// The current metadata. Do not cache the reference, because loading a snapshot replaces it.
+    /// </summary>
     public MetadataImage Image { get; private set; } = new();
 
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.None;
 
-    /// <summary>The active controller; None while nobody is known to be.</summary>
+    /// <summary>The active controller; None if unknown.</summary>
     public NodeId Controller { get; private set; } = NodeId.None;
 
-    /// <summary>Why this node hears nothing more of the cluster; null while all is well.</summary>
+    /// <summary>The error that stopped metadata updates on this node; null if there is none.</summary>
     public string? Problem { get; private set; }
 
     public void Watch(IMetadataWatcher watcher) => _watchers.Add(watcher);
 
-    /// <summary>Completes with true when that is so, and with false when it never will be.</summary>
+    /// <summary>
+    /// Waits until the condition holds and returns true, or returns false if metadata updates fail.
+    /// </summary>
     public async EngineTask<bool> Until(Func<bool> isSo)
     {
         while (Problem is null && !isSo())
@@ -45,7 +49,7 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
     {
         if (Problem is not null)
         {
-            return;    // a part of the node has stopped, and would not hear of it
+            return;    // some components have already stopped and would miss the update
         }
         var topics = new SortedSet<Uuid>();
         AddAll(topics);
@@ -57,7 +61,7 @@ public sealed class ClusterMetadata(IShard shard) : IMetadataListener
 
     void IMetadataListener.OnCommitted(LeaderEpoch epoch, Offset end, IReadOnlyList<IMetadataRecord> records)
     {
-        if (Problem is null)    // what was read before the log failed may still come
+        if (Problem is null)    // batches read before a failure may still arrive
         {
             Apply(end, records);
             Tell(TouchedTopics.Of(records, Image));

@@ -2,9 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>This node wants to join its cluster, and no controller answers.</summary>
+/// <summary>This node is trying to register, but no controller responds.</summary>
 /// <param name="Voters">
-/// The controllers that there are, with addresses where those are known. Empty while the node knows no voter.
+/// The known controllers, with their addresses if available; empty if no voter is known.
 /// </param>
 public readonly record struct ControllerAwaited(string Voters) : ITraceEvent
 {

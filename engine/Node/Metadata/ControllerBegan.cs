@@ -2,10 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>This node begins to decide as the active controller.</summary>
-/// <param name="Epoch">Of the quorum, which the node leads.</param>
-/// <param name="Applied">Its metadata has every record below.</param>
-/// <param name="LogEnd">Where its first decision will be.</param>
+/// <summary>This node became the active controller.</summary>
+/// <param name="Epoch">The quorum epoch that the node leads.</param>
+/// <param name="Applied">The node has applied all metadata records below this offset.</param>
+/// <param name="LogEnd">The offset of the first record that the controller will write.</param>
 public readonly record struct ControllerBegan(LeaderEpoch Epoch, Offset Applied, Offset LogEnd) : ITraceEvent
 {
     public string Name => "controller-began";

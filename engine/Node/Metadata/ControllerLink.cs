@@ -10,26 +10,26 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// The way of this node's requests to the active controller, here or elsewhere. Asks again until somebody has
-/// decided: what was asked may then be done twice.
+/// Sends requests to the active controller, whether it is local or remote. Requests are retried until the
+/// timeout, so the controller may execute one more than once.
 /// </summary>
 public sealed class ControllerLink : IMetadataWatcher
 {
     private const long RetryMs = 20;
-    private const long AttemptMaxMs = 2_000;    // the controller may have died without a word
-    private const long LastWordsMs = 100;       // of one that steps down because of what it has decided
+    private const long AttemptMaxMs = 2_000;    // a dead controller may not close the connection
+    private const long LastWordsMs = 100;       // time to respond for a controller that a request made resign
 
     private readonly IShard _shard;
     private readonly ClusterMetadata _metadata;
     private readonly MetadataQuorum _quorum;
     private readonly ActiveController? _own;
-    private BrokerConnection? _connection;    // to the controller, when that is elsewhere
+    private BrokerConnection? _connection;    // to the remote controller
     private NodeId _connectedTo = NodeId.None;
 
-    /// <param name="shard">Of this node.</param>
-    /// <param name="metadata">Says who the controller is.</param>
-    /// <param name="quorum">Says where it is.</param>
-    /// <param name="own">The controller of this node; null when it has none.</param>
+    /// <param name="shard">Provides the network and timers.</param>
+    /// <param name="metadata">Provides the active controller's id.</param>
+    /// <param name="quorum">Provides the controllers' addresses.</param>
+    /// <param name="own">This node's controller; null on a broker-only node.</param>
     public ControllerLink(
         IShard shard, ClusterMetadata metadata, MetadataQuorum quorum, ActiveController? own)
     {
@@ -40,13 +40,16 @@ public sealed class ControllerLink : IMetadataWatcher
         metadata.Watch(this);
     }
 
-    /// <summary>The controllers that there are, for people: `1 at host:9093, 2 at host:9094`.</summary>
+    /// <summary>The voters, formatted for log messages as `1 at host:9093, 2 at host:9094`.</summary>
     public string Controllers => string.Join(", ", _quorum.Voters.Voters.Select(static voter =>
         voter.Endpoints is [var endpoint, ..]
             ? $"{voter.Key.Node} at {endpoint.Address}"
             : $"{voter.Key.Node}"));
 
-    /// <summary>Nobody waits long for one that is not the controller any more: it may be dead.</summary>
+    /// <summary>
+    /// Closes the connection soon after the controller changes, so that requests do not wait for a former
+    /// controller that may be dead.
+    /// </summary>
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
         if (_connectedTo != _metadata.Controller)
@@ -65,10 +68,14 @@ public sealed class ControllerLink : IMetadataWatcher
         left.Close();
     }
 
-    /// <summary>Null when nobody has answered in time. It may have been done all the same.</summary>
-    /// <param name="request">What is asked.</param>
-    /// <param name="timeoutMs">How long there may be no answer.</param>
-    /// <param name="clientVersion">The version that a client has asked in; the newest when null.</param>
+    /// <summary>
+    /// Sends a request. Returns null on timeout, although the request may have taken effect.
+    /// </summary>
+    /// <param name="request">The request for the controller.</param>
+    /// <param name="timeoutMs">The total time for all attempts.</param>
+    /// <param name="clientVersion">
+    /// The API version of a forwarded client request; null for the highest version.
+    /// </param>
     public async EngineTask<TResponse?> Ask<TResponse>(
         IRequest request, long timeoutMs, short? clientVersion = null)
         where TResponse : class, IResponse
@@ -103,7 +110,7 @@ public sealed class ControllerLink : IMetadataWatcher
             : null;
     }
 
-    /// <summary>Null while nobody says where the controller listens.</summary>
+    /// <summary>Returns the connection to the controller; null while its address is unknown.</summary>
     private BrokerConnection? Connection()
     {
         if (_quorum.Voters.Find(_metadata.Controller) is not { Endpoints: [var endpoint, ..] })

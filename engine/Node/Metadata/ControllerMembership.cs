@@ -9,15 +9,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// This node as a controller of the cluster. In each life it tells once what it can, as features are only
-/// finalized at levels that all controllers work at (KIP-919); and where it listens, when that has changed
-/// since it became a voter (KIP-853).
+/// Registers this controller once per incarnation, so that only feature levels that all controllers support
+/// are finalized (KIP-919). It also updates the voter set if this controller's endpoints changed (KIP-853).
 /// </summary>
-/// <param name="self">This life of the node.</param>
-/// <param name="own">This node as its settings have it.</param>
-/// <param name="quorum">Knows the voters.</param>
-/// <param name="metadata">Of this node.</param>
-/// <param name="controller">Whom to tell.</param>
+/// <param name="self">The identity of this incarnation.</param>
+/// <param name="own">This node's voter entry according to its settings.</param>
+/// <param name="quorum">Provides the current voters.</param>
+/// <param name="metadata">This node's committed metadata.</param>
+/// <param name="controller">Sends requests to the active controller.</param>
 public sealed class ControllerMembership(
     BrokerIdentity self,
     Voter own,
@@ -27,7 +26,10 @@ public sealed class ControllerMembership(
 {
     private const long RetryMs = 500;
 
-    /// <summary>Completes when all is told that is to be told; never for a node alone.</summary>
+    /// <summary>
+    /// Completes when the controller is registered. Never completes on a standalone node that has no voter
+    /// endpoint.
+    /// </summary>
     public async EngineTask Join(IShard shard)
     {
         await metadata.Until(() => quorum.Voters.Find(self.Id)?.Endpoints.Count > 0);
@@ -37,13 +39,13 @@ public sealed class ControllerMembership(
         }
     }
 
-    /// <summary>False when there is more to tell, or nobody has heard.</summary>
+    /// <summary>Sends the next required request. Returns true once the registration has succeeded.</summary>
     private async EngineTask<bool> Tell()
     {
         if (HasMoved())
         {
             _ = await controller.Ask<UpdateRaftVoterResponse>(Move(), self.TimeoutMs);
-            return false;    // done when this node knows of it
+            return false;    // repeat until the local voter set shows the update
         }
         var request = Registration(quorum.Voters.Find(self.Id)?.Endpoints ?? []);
         var told = await controller.Ask<ControllerRegistrationResponse>(request, self.TimeoutMs);

@@ -3,5 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>How the controller decides on a request: what it changes goes to the draft.</summary>
+/// <summary>
+/// A controller request handler. It adds its records to the draft and returns the response.
+/// </summary>
 public delegate IResponse ControllerRule(ControllerCore core, MetadataDraft draft, IRequest request);

@@ -8,17 +8,17 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// The partitions and brokers that a decision of the active controller has changed, for the trace.
+/// Collects trace events for the partitions and brokers that a controller operation changed.
 /// </summary>
 internal sealed class DecisionFacts
 {
     private readonly List<PartitionChanged> _partitions = [];
     private readonly List<BrokerChanged> _brokers = [];
 
-    /// <param name="records">Of the decision.</param>
-    /// <param name="before">Without them.</param>
-    /// <param name="after">With them.</param>
-    /// <param name="self">The node of the controller.</param>
+    /// <param name="records">The records that the operation produced.</param>
+    /// <param name="before">The metadata before the records.</param>
+    /// <param name="after">The metadata after the records.</param>
+    /// <param name="self">The controller's node id.</param>
     public DecisionFacts(
         IReadOnlyList<IMetadataRecord> records, MetadataImage before, MetadataImage after, NodeId self)
     {

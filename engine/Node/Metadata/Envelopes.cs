@@ -6,15 +6,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// Requests on their way to the controller through another node (KIP-590). Within an envelope lies what a
-/// frame has behind its size.
+/// Wraps and unwraps messages that are forwarded to the controller (KIP-590). An envelope contains the header
+/// and body of a message, without the size prefix.
 /// </summary>
 internal static class Envelopes
 {
     private const int FrameSizeBytes = 4;
 
     /// <summary>
-    /// In the version that the client has asked in: another may lack fields that it has used.
+    /// Wraps a request. Pass the client's API version, because another version may lack fields that the
+    /// client set.
     /// </summary>
     public static EnvelopeRequest Wrap(IBuffers buffers, IRequest request, short version) => new()
     {
@@ -23,7 +24,7 @@ internal static class Envelopes
         RequestPrincipal = null,
     };
 
-    /// <summary>Null when nobody here knows the request in that version.</summary>
+    /// <summary>Returns the inner request; null if its API or version is unsupported.</summary>
     public static IRequest? Unwrap(EnvelopeRequest envelope, out short version)
     {
         var reader = new WireReader(envelope.RequestData);
@@ -34,7 +35,7 @@ internal static class Envelopes
             : null;
     }
 
-    /// <summary>In the version that the question had.</summary>
+    /// <summary>Wraps a response, which must use the version of the inner request.</summary>
     public static EnvelopeResponse Wrap(IBuffers buffers, IResponse response, short version) => new()
     {
         ResponseData = Written(buffers, writer => ResponseFrame.Write(writer, 0, response, version)),
@@ -47,7 +48,7 @@ internal static class Envelopes
         return ApiCatalogue.ReadResponse(api, ref reader, version);
     }
 
-    /// <summary>What nodes of a cluster speak among themselves.</summary>
+    /// <summary>Returns the API version for requests that originate on a node.</summary>
     public static short NewestOf(ApiKey api) => ApiCatalogue.Of(api).HighestStableVersion;
 
     private static byte[] Written(IBuffers buffers, Action<WireWriter> write)

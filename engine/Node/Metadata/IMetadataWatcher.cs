@@ -3,9 +3,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>Acts on committed changes of the metadata; the image has them already.</summary>
+/// <summary>
+/// Called by <see cref="ClusterMetadata"/> after it has applied committed records, and when the controller
+/// changes or metadata updates fail.
+/// </summary>
 public interface IMetadataWatcher
 {
-    /// <param name="topics">Ids of the topics that are new, gone or others than before; each once.</param>
+    /// <param name="topics">The distinct ids of the created, deleted or changed topics.</param>
     void OnChanged(IReadOnlyCollection<Uuid> topics);
 }

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>The metadata log cannot be followed any more: this process learns nothing new.</summary>
+/// <summary>The local metadata log failed, so this process receives no more metadata updates.</summary>
 public readonly record struct MetadataStopped(string Reason) : ITraceEvent
 {
     public string Name => "metadata-stopped";

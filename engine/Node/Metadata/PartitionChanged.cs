@@ -3,13 +3,11 @@ using Testbed.Node.Controller;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>
-/// The active controller has committed another leader, ISR or set of replicas for a partition.
-/// </summary>
-/// <param name="Partition">By name.</param>
-/// <param name="Before">What the controller knew when it decided; null for a new partition.</param>
-/// <param name="After">What counts from now on.</param>
-/// <param name="ToCome">How many changes of the same decision follow this one.</param>
+/// <summary>The active controller committed a change to a partition's leader, ISR or replicas.</summary>
+/// <param name="Partition">The topic name and partition number.</param>
+/// <param name="Before">The state before the change; null for a new partition.</param>
+/// <param name="After">The state after the change.</param>
+/// <param name="ToCome">The number of partition changes that follow in the same batch.</param>
 public readonly record struct PartitionChanged(
     TopicPartition Partition, PartitionImage? Before, PartitionImage After, int ToCome) : ITraceEvent
 {

@@ -6,8 +6,8 @@ using Testbed.Node.Quorum;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// Has a snapshot of the metadata written when so much was committed since the last one, or after so long
-/// (KIP-630): then the log before it may go, and a start need not read it.
+/// Triggers a metadata snapshot after a configured number of committed bytes or a time interval (KIP-630).
+/// Older records can then be deleted and need not be replayed at startup.
 /// </summary>
 internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
 {
@@ -16,11 +16,11 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     private readonly MetadataQuorum _quorum;
     private readonly long _bytesMax;
     private readonly long _intervalMs;
-    private long _bytesBefore;    // committed when the last one was asked for
+    private long _bytesBefore;    // committed bytes when the last snapshot was requested
 
-    /// <param name="shard">Of the node.</param>
-    /// <param name="metadata">What snapshots are of.</param>
-    /// <param name="quorum">Who writes them.</param>
+    /// <param name="shard">Provides the timer.</param>
+    /// <param name="metadata">Provides the metadata image to save.</param>
+    /// <param name="quorum">Writes the snapshots.</param>
     /// <param name="bytesMax">metadata.log.max.record.bytes.between.snapshots.</param>
     /// <param name="intervalMs">metadata.log.max.snapshot.interval.ms; 0 for no limit.</param>
     public SnapshotSchedule(

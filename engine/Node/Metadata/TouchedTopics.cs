@@ -7,14 +7,14 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Metadata;
 
-/// <summary>Which topics a batch of the metadata log is about.</summary>
+/// <summary>Finds the topics that a batch of metadata records affects.</summary>
 internal static class TouchedTopics
 {
     /// <param name="records">The batch.</param>
-    /// <param name="image">With the batch applied.</param>
+    /// <param name="image">The metadata with the batch applied.</param>
     public static IReadOnlyCollection<Uuid> Of(IReadOnlyList<IMetadataRecord> records, MetadataImage image)
     {
-        // What topics do not say themselves they take from their broker.
+        // A broker config change may affect every topic, because topics inherit broker defaults.
         if (records.Any(static record =>
             record is ConfigRecord { ResourceType: (sbyte)ConfigResourceType.Broker }))
         {
@@ -31,7 +31,9 @@ internal static class TouchedTopics
         return topics;
     }
 
-    /// <summary>Null when it is about none. Settings of a topic that is gone are about nothing.</summary>
+    /// <summary>
+    /// Returns the record's topic id; null for other records and for configs of a deleted topic.
+    /// </summary>
     private static Uuid? TopicOf(IMetadataRecord record, MetadataImage image) => record switch
     {
         TopicRecord topic => topic.TopicId,

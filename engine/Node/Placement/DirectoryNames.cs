@@ -5,15 +5,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Placement;
 
-/// <summary>How the directories in a log directory are called.</summary>
+/// <summary>Builds and parses the names of partition directories.</summary>
 /// <remarks>
 /// <code>
 ///   topic-7                        a partition
-///   topic-7.UUID-delete            deleted; its files go soon
+///   topic-7.UUID-delete            waiting for deletion
 ///   topic-7.UUID-future            being copied from another log directory
-///   topic-7.UUID-stray             of no partition that is known; kept for people to look at
+///   topic-7.UUID-stray             belongs to no known partition; kept for the operator to inspect
 /// </code>
-/// The topic's name is cut where the whole would be too long for a file system.
+/// The topic name is shortened if the result would exceed the file name limit.
 /// </remarks>
 internal static class DirectoryNames
 {
@@ -28,12 +28,16 @@ internal static class DirectoryNames
 
     public static string OfFuture(string directory, Uuid unique) => Aside(directory, unique, Future);
 
-    /// <summary>Of a partition that gets no directory; there is none of that name.</summary>
+    /// <summary>
+    /// Returns a placeholder name, never created on disk, for a partition without a directory.
+    /// </summary>
     public static string OfNone(string directory, Uuid topicId) => Aside(directory, topicId, None);
 
     public static bool IsFuture(string directory) => directory.EndsWith(Future, StringComparison.Ordinal);
 
-    /// <summary>Index of the partition that is copied; null when the directory is somebody else's.</summary>
+    /// <summary>
+    /// Returns the partition number of a future directory; null if the name has another format.
+    /// </summary>
     public static int? IndexOfFuture(string directory) =>
         TryParse(directory[..Math.Max(0, directory.LastIndexOf('.'))], out var partition)
             ? partition.Partition
@@ -41,7 +45,7 @@ internal static class DirectoryNames
 
     public static bool IsDeleted(string directory) => directory.EndsWith(Deleted, StringComparison.Ordinal);
 
-    /// <summary>Whether it is called like a partition: topic-7.</summary>
+    /// <summary>Parses a name of the form topic-7.</summary>
     public static bool TryParse(string directory, out TopicPartition partition)
     {
         partition = default;
@@ -54,7 +58,9 @@ internal static class DirectoryNames
         return dash > 0 && partition.ToString() == directory;
     }
 
-    /// <summary>The partition's index stays, to be read again.</summary>
+    /// <summary>
+    /// Adds a suffix. Only the topic name is shortened, so the partition number stays parsable.
+    /// </summary>
     private static string Aside(string directory, Uuid unique, string kind)
     {
         var dash = directory.LastIndexOf('-');

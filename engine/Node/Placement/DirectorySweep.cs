@@ -7,15 +7,18 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Clears the log directories of what belongs to no partition here: directories that were renamed away before
-/// the node stopped, copies that were not finished, partitions that the metadata do not have (any more).
+/// Cleans up leftovers in the log directories: directories marked for deletion, unfinished future replicas,
+/// and stray partitions that the metadata does not assign to this node.
 /// </summary>
 internal sealed class DirectorySweep(
     NodeContext node, IReadOnlyList<LogDirectory> directories, ReplicaMoves moves)
 {
     private readonly NameTwins _twins = new(node);
 
-    /// <summary>A topic of the same name that is made later begins anew.</summary>
+    /// <summary>
+    /// Removes the checkpoint entries of unknown partitions, so that a later topic with the same name does
+    /// not inherit them.
+    /// </summary>
     public async EngineTask ForgetOffsets()
     {
         foreach (var directory in Working())
@@ -24,7 +27,9 @@ internal sealed class DirectorySweep(
         }
     }
 
-    /// <summary>At the start, once all partitions are open.</summary>
+    /// <summary>
+    /// Deletes or renames leftover directories. Runs at startup, after all partitions are open.
+    /// </summary>
     public async EngineTask ClearAway()
     {
         foreach (var directory in Working().ToList())
@@ -59,7 +64,7 @@ internal sealed class DirectorySweep(
         }
     }
 
-    /// <summary>A copy that was not finished when the node stopped.</summary>
+    /// <summary>Deletes a future replica that was unfinished at shutdown, and restarts its move.</summary>
     private async EngineTask BeginAnew(LogDirectory place, string directory)
     {
         var topic = await PartitionDirectory.TopicOf(place.Disk, directory);
@@ -73,7 +78,8 @@ internal sealed class DirectorySweep(
     }
 
     /// <summary>
-    /// A partition that is offline may have its files anywhere: nothing of its name is touched.
+    /// Whether the partition may have files in this log directory. An offline partition's files may be in any
+    /// directory, so nothing with its name is removed.
     /// </summary>
     private bool IsKnown(LogDirectory place, TopicPartition name) =>
         node.Partitions.Find(name.Topic, name.Partition) is { } known

@@ -4,7 +4,7 @@ using Testbed.Log;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A deleted partition whose files still wait for their readers to finish. Without a directory when it could
-/// not be renamed: then its files stay.
+/// A removed partition whose files are kept until running reads finish. <paramref name="Directory"/> is null
+/// if the rename failed; the files are then not deleted.
 /// </summary>
 public sealed record DoomedPartition(IDisk Disk, string? Directory, PartitionLog Log);

@@ -10,16 +10,18 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Finds out whose a directory is on a file system that ignores case: partitions of topics whose names differ
-/// only in case have one directory there. The controllers refuse such topics once a broker has told them of
-/// its file system; older ones may exist.
+/// Decides which topic owns a partition directory on a case-insensitive file system, where topic names that
+/// differ only in case collide. The controller rejects such names once a broker reports that file system, but
+/// older topics may exist.
 /// </summary>
 internal sealed class NameTwins(NodeContext node)
 {
-    private readonly SortedDictionary<(Uuid Place, string Name), Uuid> _first = [];    // may have left since
+    // The topic id that first claimed each directory. Its replica may have been removed since.
+    private readonly SortedDictionary<(Uuid Place, string Name), Uuid> _first = [];
 
     /// <summary>
-    /// Null when the partition may use the directory of its name; otherwise whose it is, for people.
+    /// Returns null if the partition may use its directory; otherwise a description of the owner for an error
+    /// message.
     /// </summary>
     public async EngineTask<string?> FindOwner(LogDirectory place, TopicPartition name, Uuid topicId)
     {
@@ -29,7 +31,7 @@ internal sealed class NameTwins(NodeContext node)
             return "the metadata log";
         }
         var stored = await PartitionDirectory.TopicOf(place.Disk, directory);
-        // Two that are opened at the same time may both find nothing: the first one here has it.
+        // Two colliding partitions opened concurrently may both find no directory. The first claim wins.
         var key = (place.Id, directory.ToLowerInvariant());
         if ((TwinOf(name, stored, place) ?? TwinOf(name, _first.GetValueOrDefault(key), place)) is { } twin)
         {
@@ -40,7 +42,7 @@ internal sealed class NameTwins(NodeContext node)
     }
 
     /// <summary>
-    /// Whether a directory that is called like no partition here is in use, with other letters in upper case.
+    /// Whether an apparently stray directory belongs to a partition whose name differs in case.
     /// </summary>
     public async EngineTask<bool> IsUsed(LogDirectory place, string directory) =>
         DirectoryNames.TryParse(directory, out var name)
@@ -49,7 +51,10 @@ internal sealed class NameTwins(NodeContext node)
         && partition.Name.ToString().Equals(directory, StringComparison.OrdinalIgnoreCase)
         && (partition.Log.IsOffline || partition.Log.Place == place);
 
-    /// <summary>The name of that topic, if it differs only in case and its replica lives here.</summary>
+    /// <summary>
+    /// Returns the name of the topic with this id, if the name differs only in case and the topic's replica
+    /// may be in this log directory.
+    /// </summary>
     private string? TwinOf(TopicPartition name, Uuid? topicId, LogDirectory place) =>
         topicId is { } id
         && node.Image.Topic(id) is { } topic

@@ -7,8 +7,8 @@ using Testbed.Node.Quorum;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A partition's directory and its partition.metadata, which names the topic's id: a directory of an older
-/// topic of the same name must never be taken for this one's.
+/// Manages a partition's directory and its partition.metadata file. The topic id in that file keeps the
+/// directory of an older topic with the same name from being reused.
 /// </summary>
 internal static class PartitionDirectory
 {
@@ -16,12 +16,12 @@ internal static class PartitionDirectory
     private const string IdKey = "topic_id: ";
 
     /// <summary>
-    /// Makes the directory when it is not there. One that belongs to another topic id is renamed aside, kept
-    /// for people to look at. A new one has none of the offsets that were kept under its name: its topic may
-    /// have been made anew while this node was away. When none can be made, the log directory fails; one that
-    /// is there and cannot be used harms no other.
+    /// Creates the directory if it is missing. A directory with another topic id is first renamed to
+    /// "-stray". Checkpoint entries for a new directory's name are removed, because the topic may have been
+    /// recreated while this node was down. A failed creation takes the log directory offline; an existing but
+    /// unusable directory affects only its partition.
     /// </summary>
-    /// <returns>Why the directory must not be used, for people; null when it may.</returns>
+    /// <returns>An error message if the directory must not be used; otherwise null.</returns>
     public static async EngineTask<string?> Ensure(
         IShard shard, LogDirectory place, TopicPartition partition, Uuid topicId)
     {
@@ -41,7 +41,8 @@ internal static class PartitionDirectory
         {
             isThere = await SetAside(shard, disk, directory) == IoStatus.Ok ? false : null;
         }
-        // A directory without the file is what a crash has left of its making, or of an older program.
+        // An existing directory without partition.metadata is adopted. It was left by a crash during its
+        // creation or by an older release.
         if (isThere == false)
         {
             await place.Forget(partition);
@@ -58,16 +59,15 @@ internal static class PartitionDirectory
         return problem;
     }
 
-    /// <summary>
-    /// Whether there is a directory of that name that is the topic's, or does not say whose it is.
-    /// </summary>
+    /// <summary>Whether the directory has this topic id, or may exist without a readable topic id.</summary>
     public static async EngineTask<bool> MayBeOf(IDisk disk, string directory, Uuid topicId) =>
         await TopicOf(disk, directory) is { } found
             ? found == topicId
             : await IsThere(disk, directory) != false;
 
     /// <summary>
-    /// Whether it is called like a partition and has its file: not the metadata log's, nor just anybody's.
+    /// Whether the directory has a partition's name and a partition.metadata file. The metadata log does not
+    /// count.
     /// </summary>
     public static async EngineTask<bool> IsOne(IDisk disk, string directory)
     {
@@ -79,7 +79,7 @@ internal static class PartitionDirectory
         return status == IoStatus.Ok;
     }
 
-    /// <summary>Renames a directory that belongs to no partition that is known.</summary>
+    /// <summary>Renames a directory that belongs to no known partition to "-stray".</summary>
     public static async EngineTask<IoStatus> SetAside(IShard shard, IDisk disk, string directory)
     {
         shard.Trace.Mark("node.stray-partition-directory");
@@ -92,11 +92,11 @@ internal static class PartitionDirectory
         return renamed.Status;
     }
 
-    /// <summary>The topic whose partition this is; null when that is not to be found out.</summary>
+    /// <summary>Returns the topic id in partition.metadata; null if it is missing or unreadable.</summary>
     public static async EngineTask<Uuid?> TopicOf(IDisk disk, string directory) =>
         TryParse((await AtomicText.Read(disk, PathIn(directory))).Text ?? "");
 
-    /// <summary>Makes the directory, if it is not there, durably.</summary>
+    /// <summary>Durably creates the directory, if missing, and its partition.metadata.</summary>
     public static async EngineTask<IoStatus> Make(IDisk disk, string directory, Uuid topicId)
     {
         var made = await disk.CreateDirectory(directory);
@@ -109,7 +109,9 @@ internal static class PartitionDirectory
             : made.Status;
     }
 
-    /// <summary>Null when the disk does not say. A directory may be there and not be readable.</summary>
+    /// <summary>
+    /// Whether the directory exists, even if it is unreadable; null if a disk error hides that.
+    /// </summary>
     private static async EngineTask<bool?> IsThere(IDisk disk, string directory)
     {
         var status = (await disk.List(directory)).Status;

@@ -12,9 +12,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Has this node's partitions follow the metadata: opens the logs of those that are assigned to it, leads
-/// those that it is elected for, and takes away what is deleted or assigned to others. Topics are seen to one
-/// after another.
+/// Applies metadata changes to this node's replicas. It opens the logs of assigned partitions, makes them
+/// leaders or followers, and removes deleted or reassigned replicas. Changed topics are processed in order.
 /// </summary>
 public sealed class PartitionLifecycle : IMetadataWatcher
 {
@@ -27,7 +26,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     private readonly DirectorySweep _sweep;
     private readonly ReplicaFetchers _fetchers;
     private readonly Queue<Uuid> _changed = new();
-    private readonly SortedDictionary<Uuid, IReadOnlyList<Partition>> _deleted = [];    // by topic
+    private readonly SortedDictionary<Uuid, IReadOnlyList<Partition>> _deleted = [];    // by topic id
     private readonly WaitList _settled;
     private bool _isFollowing;
     private bool _isBusy;
@@ -46,15 +45,13 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         node.Metadata.Watch(this);
     }
 
-    /// <summary>Replicas on their way to other log directories.</summary>
+    /// <summary>The replica moves between this node's log directories.</summary>
     public ReplicaMoves Moves { get; }
 
-    /// <summary>Partitions opened since the start.</summary>
+    /// <summary>The number of partitions opened since startup.</summary>
     public int Count => _opener.Count;
 
-    /// <summary>
-    /// Opens every partition of the image that has a replica here, and clears away what belongs to none.
-    /// </summary>
+    /// <summary>Opens all replicas assigned to this node, then cleans up leftover directories.</summary>
     public async EngineTask OpenAll()
     {
         foreach (var topic in _node.Image.Topics)
@@ -67,8 +64,8 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     }
 
     /// <summary>
-    /// The controllers know of all losses. From now on the partitions here follow the metadata; completes
-    /// when they are as it says.
+    /// Starts applying metadata changes, and completes when the replicas match the metadata. Any loss of
+    /// records must have been reported to the controller before.
     /// </summary>
     public async EngineTask Begin()
     {
@@ -81,7 +78,9 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         await Settle(Instant.Never);
     }
 
-    /// <summary>Whether a partition lacks records that the controllers take this node to have.</summary>
+    /// <summary>
+    /// Whether a local replica has lost records but is still in the ISR or an eligible leader.
+    /// </summary>
     public bool HasLoss() => _node.Partitions.All
         .Where(static partition => partition.LacksRecords)
         .Any(IsCounted);
@@ -92,18 +91,18 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         {
             return;
         }
-        // What is deleted goes first: another topic may have its name already.
+        // Remove deleted topics first, because a new topic may reuse the name.
         foreach (var id in topics.OrderBy(id => _node.Image.Topic(id) is not null))
         {
             if (_node.Image.Topic(id) is { } topic)
             {
-                // First of all: whoever leads must go by the settings that the controllers go by.
+                // Apply configs immediately, because a leader must use the same values as the controller.
                 Configure(topic);
                 Elect(topic);
             }
             else
             {
-                // Nor may a record be acknowledged that goes with the topic.
+                // Stop serving immediately, so that no record is acknowledged for a deleted topic.
                 _deleted[id] = TakeDeleted(id);
             }
             _changed.Enqueue(id);
@@ -115,9 +114,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         }
     }
 
-    /// <summary>
-    /// Completes when the partitions here are as the metadata says now, or at the deadline.
-    /// </summary>
+    /// <summary>Completes when all queued metadata changes are applied, or at the deadline.</summary>
     public async EngineTask Settle(Instant deadline)
     {
         if (_isBusy)
@@ -126,14 +123,14 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         }
     }
 
-    /// <summary>Nothing is copied any more, from other brokers or to other log directories.</summary>
+    /// <summary>Stops the moves between log directories and the replica fetchers.</summary>
     public async EngineTask StopCopying()
     {
         await Moves.Stop();
         await _fetchers.Stop();
     }
 
-    /// <summary>Keeps a partition's new log start. False when the disk failed.</summary>
+    /// <summary>Checkpoints a partition's log start offset. Returns false on a disk error.</summary>
     public EngineTask<bool> KeepLogStart(Partition partition) =>
         partition.Log.Place.LogStarts.Keep(partition.Name, partition.Log.StartOffset);
 
@@ -154,7 +151,9 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         _settled.WakeAll();
     }
 
-    /// <summary>Takes the partitions of a deleted topic, so that no request finds them any more.</summary>
+    /// <summary>
+    /// Removes a deleted topic's partitions from the table that requests use, and returns them.
+    /// </summary>
     private IReadOnlyList<Partition> TakeDeleted(Uuid topic)
     {
         _deleted.Remove(topic, out var taken);
@@ -188,7 +187,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         await _opener.Run();
         if (_node.Image.Topic(topic.Id) is not { } now)
         {
-            return;    // deleted meanwhile, and seen to in its turn
+            return;    // deleted meanwhile; a later queue entry handles that
         }
         Configure(now);
         Elect(now);
@@ -201,8 +200,8 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     }
 
     /// <summary>
-    /// New topics that come next are opened along with this one, for the disk syncs several files in the time
-    /// of one. A deleted topic ends them: one behind it may have its name.
+    /// Opens the next queued topics together with this one, because concurrent syncs take little more time
+    /// than one. Stops at a deleted topic, because a later topic may reuse its name.
     /// </summary>
     private void AddNext(Uuid first)
     {
@@ -221,8 +220,8 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     }
 
     /// <summary>
-    /// Partitions that were reassigned, or whose reassignment to this node was cancelled. Should they come
-    /// back, they begin anew: what is here grows old.
+    /// Removes the replicas that are no longer assigned to this node, including those of cancelled
+    /// reassignments. If assigned again, they start empty, because the local copy would be stale.
     /// </summary>
     private async EngineTask LeaveToOthers(TopicImage topic)
     {
@@ -243,14 +242,15 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         }
     }
 
-    /// <summary>As of now: while one partition is taken away, the next may be wanted here again.</summary>
+    /// <summary>
+    /// Whether the partition is assigned only to other brokers. Uses the latest metadata, because a partition
+    /// may be assigned back while another is being removed.
+    /// </summary>
     private bool IsOthers(Uuid topic, int partition) =>
         _node.Image.Topic(topic) is { } now
         && !now.Partitions[partition].Replicas.Contains(_node.Settings.NodeId.Value);
 
-    /// <summary>
-    /// Leads what the metadata says that this node leads, and copies the rest from its leaders.
-    /// </summary>
+    /// <summary>Makes each local replica of the topic a leader or a follower, as the metadata says.</summary>
     private void Elect(TopicImage topic)
     {
         foreach (var image in topic.Partitions)
@@ -267,7 +267,8 @@ public sealed class PartitionLifecycle : IMetadataWatcher
                 continue;
             }
             partition.Follow(image.LeaderEpoch);
-            // One that is to be taken away must not be counted: its leader may know that it is wanted again.
+            // Do not fetch for a replica that is about to be removed. If the partition was reassigned back to
+            // this broker, the leader would count the old copy as in sync just before it is deleted.
             var isOurs = image.Replicas.Contains(_node.Settings.NodeId.Value);
             if (image.Leader == NodeId.None || partition.Log.IsOffline || !isOurs)
             {
@@ -287,7 +288,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         await _removal.Remove(partition, reason);
     }
 
-    /// <summary>It is copied from its leader into its new log.</summary>
+    /// <summary>Restarts fetching after a replica has moved, so that records go to its new log.</summary>
     private void OnMoved(Partition partition)
     {
         _fetchers.LeaveAlone(partition);

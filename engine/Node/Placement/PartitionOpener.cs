@@ -12,8 +12,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Opens the logs of partitions that the metadata assigns to this node, several at a time. A partition whose
-/// directory cannot be trusted is there too, offline. Tells how far it is, while that takes long.
+/// Opens the logs of the replicas assigned to this node, several at a time, and reports progress every
+/// second. A replica whose directory is unusable is still added to the node, with an offline log.
 /// </summary>
 internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirectory> directories) : IWork
 {
@@ -23,19 +23,19 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
     private readonly ReplicaPlaces _places = new(node, directories);
     private readonly NameTwins _twins = new(node);
     private readonly Queue<(TopicImage Topic, PartitionImage Partition)> _waiting = new();
-    private int _added;      // partitions since the start
+    private int _added;      // partitions queued since startup
     private int _running;    // calls of Run that have not completed
     private TimerId? _progress;
 
-    /// <summary>Partitions opened since the start.</summary>
+    /// <summary>The number of partitions opened since startup.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Whether anything was added that nobody opens yet.</summary>
+    /// <summary>Whether partitions are queued for opening.</summary>
     public bool HasWork => _waiting.Count > 0;
 
     /// <summary>
-    /// Partitions of a topic that have a replica here and are not open, or can begin anew. One without a log
-    /// directory waits for the controllers to give it one.
+    /// Queues the topic's local replicas that are not open, or that are offline and may be recreated empty. A
+    /// replica is skipped until the controller has assigned it a log directory.
     /// </summary>
     public void Add(TopicImage topic)
     {
@@ -59,7 +59,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         }
     }
 
-    /// <summary>Completes when all that was added is open.</summary>
+    /// <summary>Opens all queued partitions.</summary>
     public async EngineTask Run()
     {
         _running++;
@@ -147,7 +147,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         if (place.Disk.IgnoresCase && await _twins.FindOwner(place, name, topicId) is { } owner)
         {
             node.Shard.Trace.Mark("node.partition-name-taken");
-            // The directory of that name is another's, and stays when this partition goes.
+            // Use a placeholder name, so that deleting this partition spares the other topic's directory.
             directory = DirectoryNames.OfNone(directory, topicId);
             return Offline(place, $"{place.Disk.Name}/{name} belongs to {owner}, because the file system "
                 + $"ignores case; delete topic {name.Topic} and create it with another name");
@@ -158,7 +158,8 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         }
         var opening = Opening(place, name, image);
         var log = await LogOpener.Open(node.Shard, place, directory, name, settings, opening);
-        // What the log has lost below the old start is given again, and must stay.
+        // If the log now starts below its saved start offset, new records will reuse those offsets. Save the
+        // lower value; otherwise the next startup would treat these records as deleted.
         if (log.IsOffline
             || log.StartOffset >= opening.StartOffset
             || await place.LogStarts.Keep(name, log.StartOffset))
@@ -177,7 +178,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         StartOffset = place.LogStarts.Of(name),
         RecoveryPoint = place.RecoveryPoints.Of(name),
         GapsEnd = place.GapsEnd(name),
-        // A clean stop says nothing of a log that was not open.
+        // A clean shutdown does not cover a log that was offline at the time.
         IsClean = node.CleanDirectories.Contains(place.Id) && !image.IsLost(node.Settings.NodeId.Value),
         NewestEpoch = image.LeaderEpoch,
         MayLackRecords = image.Replicas.Count > 1,

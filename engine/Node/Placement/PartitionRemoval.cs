@@ -7,8 +7,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Takes partitions away that this node has no part in any more: their directories are renamed at once, and
-/// the files go after file.delete.delay.ms, when nobody reads them any more.
+/// Deletes replicas that this node no longer hosts. A directory is renamed at once, and its files are deleted
+/// after file.delete.delay.ms, when reads have finished.
 /// </summary>
 internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
 {
@@ -22,7 +22,8 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
     }
 
     /// <summary>
-    /// The partition is out of the table already; whoever waits for it is told <paramref name="reason"/>.
+    /// Removes a partition that is already out of the node's partition table. Waiting requests fail with
+    /// <paramref name="reason"/>.
     /// </summary>
     public async EngineTask Remove(Partition partition, ErrorCode reason)
     {
@@ -31,8 +32,8 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
     }
 
     /// <summary>
-    /// Nobody begins to read the log any more. False when its directory cannot be renamed, which takes the
-    /// whole log directory offline.
+    /// Stops new reads, renames the directory and schedules its deletion. If the rename fails, takes the log
+    /// directory offline and returns false.
     /// </summary>
     public async EngineTask<bool> PutAway(PartitionLog log)
     {
@@ -41,10 +42,12 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
         var unique = _node.Shard.Random("ids").NextUuid();
         var away = DirectoryNames.OfDeleted(log.Directory, unique);
         var renamed = await disk.Rename(log.Directory, away);
-        var isAway = renamed.Status is IoStatus.Ok or IoStatus.NotFound;    // the disk may be another by now
+
+        // NotFound is no error, because the disk may have been replaced.
+        var isAway = renamed.Status is IoStatus.Ok or IoStatus.NotFound;
         if (!isAway)
         {
-            // It has its topic's id inside, and is set aside at the next start.
+            // The next startup recognizes the leftover by its topic id and renames it to "-stray".
             log.Place.Fail($"{disk.Name}/{log.Directory} cannot be renamed");
         }
         _doomed.Add(
@@ -55,7 +58,7 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
 
     public void OnDeadline(DoomedPartition row) => _ = CloseAndDelete(row);
 
-    /// <summary>The files of a directory, and then the directory.</summary>
+    /// <summary>Deletes a directory's files and then the directory.</summary>
     public static async EngineTask Delete(IDisk disk, string directory)
     {
         var listing = await disk.List(directory);

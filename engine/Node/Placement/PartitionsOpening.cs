@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A node that starts is still opening its partitions: so many of so many are open, and so many bytes of logs
-/// have been examined.
+/// Reports progress while a node opens its partitions: how many are open, their total, and the log bytes that
+/// recovery has scanned.
 /// </summary>
 public readonly record struct PartitionsOpening(int OpenCount, int PartitionCount, long ExaminedBytes)
     : ITraceEvent

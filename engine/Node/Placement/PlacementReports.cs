@@ -11,9 +11,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Tells the controllers in which log directory replicas are, where the metadata say otherwise
-/// (AssignReplicasToDirs, KIP-858): until they know, for all at once, one request after another. A log that
-/// cannot be used is in none, so that another replica leads.
+/// Sends AssignReplicasToDirs (KIP-858) for replicas whose log directory differs from the metadata. All
+/// pending replicas share one request, which is repeated until the metadata matches. An unusable log is
+/// reported as <see cref="DirectoryIds.Lost"/>, so that another replica becomes leader.
 /// </summary>
 internal sealed class PlacementReports(NodeContext node, ControllerLink controller)
 {
@@ -24,7 +24,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
     private readonly WaitList _settled = new(node.Shard);
     private bool _isAsking;
 
-    /// <summary>Does nothing for a replica that is where the metadata say, or that is not here.</summary>
+    /// <summary>Queues a report, unless the partition is null or the metadata is already correct.</summary>
     public void Tell(Partition? partition)
     {
         if (partition is not null && IsMisplaced(partition) && !_due.Contains(partition))
@@ -38,7 +38,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         }
     }
 
-    /// <summary>Completes when the controllers know where the replica is.</summary>
+    /// <summary>Completes when the metadata shows the replica's actual directory.</summary>
     public async EngineTask Settle(Partition partition)
     {
         while (IsMisplaced(partition))
@@ -55,8 +55,8 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         && (partition.Log.IsOffline ? IsTrusted(partition.Log, known) : known != partition.Log.Place.Id);
 
     /// <summary>
-    /// Whether the controllers take a log for one that works. When a whole log directory has failed, they
-    /// hear of that with a heartbeat.
+    /// Whether the controller still considers this offline log online. The failure of a whole log directory
+    /// is excluded, because the heartbeat reports it.
     /// </summary>
     private bool IsTrusted(PartitionLog log, Uuid known) =>
         node.Image.Broker(node.Settings.NodeId) is { } self
@@ -71,7 +71,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         while (_due.Count > 0)
         {
             await controller.Ask<AssignReplicasToDirsResponse>(Write(), TimeoutMs);
-            // What was decided is soon in the metadata, which is what counts.
+            // Ignore the response and wait for the change to appear in the committed metadata.
             await node.Shard.Delay(RetryMs);
             _due.RemoveAll(partition => !IsMisplaced(partition));
             _settled.WakeAll();

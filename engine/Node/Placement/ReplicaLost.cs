@@ -3,12 +3,12 @@ using Testbed.Foundation;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A replica's log is there and cannot be used, and the controllers know it: nobody relies on it any more, so
-/// that its directory may be taken away.
+/// A replica's log exists but is unusable, and the controller has recorded that. The cluster no longer relies
+/// on the replica, so the operator may remove its directory.
 /// </summary>
-/// <param name="Partition">Whose replica it is.</param>
-/// <param name="LogDirectory">Where it is.</param>
-/// <param name="Directory">The partition's directory in there.</param>
+/// <param name="Partition">The replica's partition.</param>
+/// <param name="LogDirectory">The log directory that contains the replica.</param>
+/// <param name="Directory">The name of the partition directory.</param>
 public readonly record struct ReplicaLost(TopicPartition Partition, string LogDirectory, string Directory)
     : ITraceEvent
 {

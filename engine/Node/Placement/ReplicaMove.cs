@@ -6,20 +6,20 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// One replica on its way to another log directory of this broker. It is used as before while its log is
-/// copied; nothing is appended for the moment in which the last of it is, and the copy takes its place.
+/// Moves one replica to another log directory of this broker. The replica stays in use while its log is
+/// copied. Appends pause only while the last bytes are copied and the copy replaces the log.
 /// </summary>
-/// <param name="node">Whose replica it is.</param>
-/// <param name="partition">The replica.</param>
-/// <param name="target">Where it is to be.</param>
-/// <param name="directory">In there, for the copy, until that is the replica.</param>
+/// <param name="node">The broker that hosts the replica.</param>
+/// <param name="partition">The replica to move.</param>
+/// <param name="target">The destination log directory.</param>
+/// <param name="directory">The name of the temporary "-future" directory in the destination.</param>
 public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirectory target, string directory)
 {
     private const string RateSetting = "replica.alter.log.dirs.io.max.bytes.per.second";
-    private const long LastBytesMax = 1024 * 1024;    // copied while nothing is appended
+    private const long LastBytesMax = 1024 * 1024;    // the lag at which appends are paused
     private const long RetryMs = 1;
 
-    private LogCopy? _copy;    // while it runs
+    private LogCopy? _copy;    // null until the move starts
     private string? _problem;
 
     public Partition Partition => partition;
@@ -28,16 +28,15 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
 
     public string Directory => directory;
 
-    /// <summary>Bytes that are there already.</summary>
+    /// <summary>The number of bytes copied so far.</summary>
     public long SizeBytes => _copy?.SizeBytes ?? 0;
 
-    /// <summary>Records that are not there yet.</summary>
+    /// <summary>The number of offsets left to copy.</summary>
     public long Lag => partition.Log.EndOffset - (_copy?.EndOffset ?? partition.Log.StartOffset);
 
-    /// <summary>Nobody wants it any more.</summary>
     public bool IsCancelled { get; private set; }
 
-    /// <summary>Why it cannot be done, for people; null when it can, or nobody wants it any more.</summary>
+    /// <summary>An error message if the move failed; null if it did not, or if it was cancelled.</summary>
     public string? Problem => IsCancelled ? null : _problem ?? _copy?.Problem;
 
     public void Cancel()
@@ -47,8 +46,7 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
     }
 
     /// <summary>
-    /// Completes with the log that was left, of which the files are still there; with null when the replica
-    /// stays where it is.
+    /// Runs the move. Returns the old log, whose files still exist, or null if the replica did not move.
     /// </summary>
     public async EngineTask<PartitionLog?> Run()
     {
@@ -89,8 +87,8 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
     }
 
     /// <summary>
-    /// The copy as the replica's log; null when it cannot be that. It gets the replica's name last: what has
-    /// that name is whole.
+    /// Opens the copy as the replica's log; returns null on failure. The directory is renamed last, so that a
+    /// directory with the partition's name is always complete.
     /// </summary>
     private async EngineTask<PartitionLog?> Open()
     {

@@ -2,10 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Placement;
 
-/// <summary>A replica stays in its log directory, although somebody wanted it in another.</summary>
-/// <param name="Partition">Whose replica it is.</param>
-/// <param name="LogDirectory">Where it was to be.</param>
-/// <param name="Reason">For people.</param>
+/// <summary>A requested move to another log directory failed, so the replica stays where it is.</summary>
+/// <param name="Partition">The replica's partition.</param>
+/// <param name="LogDirectory">The destination log directory.</param>
+/// <param name="Reason">The error message.</param>
 public readonly record struct ReplicaMoveFailed(TopicPartition Partition, string LogDirectory, string Reason)
     : ITraceEvent
 {

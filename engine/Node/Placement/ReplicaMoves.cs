@@ -10,9 +10,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Moves replicas to other log directories of this broker (KIP-113), one after another. The directory for a
-/// copy is made when the move is accepted: after a restart it tells that somebody wanted this, and the
-/// copying begins anew.
+/// Moves replicas between this broker's log directories (KIP-113), one at a time. The "-future" directory is
+/// created when a move is accepted. After a restart, that directory causes the move to start again from the
+/// beginning.
 /// </summary>
 public sealed class ReplicaMoves
 {
@@ -20,16 +20,16 @@ public sealed class ReplicaMoves
     private readonly PartitionRemoval _removal;
     private readonly PlacementReports _reports;
     private readonly Action<Partition> _onMoved;
-    private readonly List<ReplicaMove> _moves = [];    // the first is under way
+    private readonly List<ReplicaMove> _moves = [];    // the first is running; the others are queued
     private readonly NameTwins _twins;
     private readonly WaitList _changed;
-    private bool _isDeciding;    // about what is moved; who comes meanwhile waits
+    private bool _isDeciding;    // a move request is being handled; other callers wait
     private bool _isStopped;
 
-    /// <param name="node">Whose replicas are moved.</param>
-    /// <param name="removal">Takes away what is left behind.</param>
-    /// <param name="reports">Tell the controllers.</param>
-    /// <param name="onMoved">Called when a replica goes on in another place.</param>
+    /// <param name="node">The broker that hosts the replicas.</param>
+    /// <param name="removal">Deletes the old log after a move.</param>
+    /// <param name="reports">Reports the new directory to the controller.</param>
+    /// <param name="onMoved">Called after a replica has switched to its new log.</param>
     internal ReplicaMoves(
         NodeContext node, PartitionRemoval removal, PlacementReports reports, Action<Partition> onMoved)
     {
@@ -38,11 +38,12 @@ public sealed class ReplicaMoves
         _twins = new NameTwins(node);
     }
 
-    /// <summary>Null for a replica that is to stay where it is.</summary>
+    /// <summary>Returns the replica's running or queued move; null if there is none.</summary>
     public ReplicaMove? Find(Partition partition) => _moves.Find(move => move.Partition == partition);
 
     /// <summary>
-    /// Accepts a move, and takes back one to another directory; one to where the replica is only does that.
+    /// Queues a move, and cancels any move of the replica to a different directory. If the target is the
+    /// current directory, it only cancels.
     /// </summary>
     public async EngineTask<ErrorCode> Request(Partition partition, LogDirectory target)
     {
@@ -54,18 +55,18 @@ public sealed class ReplicaMoves
         return outcome;
     }
 
-    /// <summary>Completes when the replica is not moved any more, or has been.</summary>
+    /// <summary>Cancels the replica's move, and waits until the move has stopped or completed.</summary>
     public async EngineTask End(Partition partition)
     {
         await WaitForDecision();
         await Cancel(partition);
     }
 
-    /// <summary>Moves nothing any more; what is not done is begun anew at the next start.</summary>
+    /// <summary>Stops all moves. Unfinished moves start again at the next startup.</summary>
     public async EngineTask Stop()
     {
         _isStopped = true;
-        await WaitForDecision();    // one that is being accepted would begin after the others have ended
+        await WaitForDecision();    // otherwise a move being accepted could start after the stop
         foreach (var move in _moves.ToList())
         {
             await End(move.Partition);
@@ -133,7 +134,7 @@ public sealed class ReplicaMoves
         }
         if ((await disk.List(name)).Status != IoStatus.NotFound)
         {
-            await PartitionDirectory.SetAside(_node.Shard, disk, name);    // an older replica's
+            await PartitionDirectory.SetAside(_node.Shard, disk, name);    // left by an older replica
         }
         await target.Forget(partition.Name);
         if (await PartitionDirectory.Make(disk, directory, partition.TopicId) != IoStatus.Ok)
@@ -180,7 +181,9 @@ public sealed class ReplicaMoves
         }
     }
 
-    /// <summary>Takes away what was copied, unless that is to begin anew at the next start.</summary>
+    /// <summary>
+    /// Deletes the partial copy, except at shutdown, when it must remain to restart the move.
+    /// </summary>
     private async EngineTask Discard(ReplicaMove move)
     {
         if (!_isStopped && !move.Target.IsOffline)
@@ -190,8 +193,8 @@ public sealed class ReplicaMoves
     }
 
     /// <summary>
-    /// What was left must not be taken for the replica at the next start, when that has more records. Either
-    /// it is renamed, or the controllers know better; nothing is appended before.
+    /// Finishes a move. Appends resume only after the old directory is renamed or the controller knows the
+    /// new directory. Otherwise the next startup could open the old log, which lacks the new records.
     /// </summary>
     private async EngineTask GoOn(ReplicaMove move, PartitionLog left)
     {

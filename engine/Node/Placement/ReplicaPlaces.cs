@@ -7,25 +7,25 @@ using Testbed.Node.Requests;
 
 namespace Testbed.Node.Placement;
 
-/// <summary>Finds out in which log directory a replica is, or may begin.</summary>
+/// <summary>Finds the log directory in which a replica exists or may be created.</summary>
 /// <remarks>
-/// Of logs that do not work:
+/// An offline log is handled as follows:
 /// <code>
-///   its log directory has failed    until the next start
-///   in none that works              begins anew when others have the records
-///   there, and cannot be used       until the next start
+///   its log directory has failed       stays offline until the next startup
+///   it is in no online log directory   is recreated empty if other replicas have the records
+///   it exists but is unusable          stays offline until the next startup
 /// </code>
-/// Any of them begins anew when somebody gives the records up.
+/// In all cases it is recreated empty if an operator accepts the loss with an unclean election.
 /// </remarks>
 internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory> directories)
 {
-    private readonly SortedSet<(Uuid Topic, int Index)> _homeless = [];    // nowhere when last looked for
-    private readonly SortedSet<(Uuid Topic, int Index)> _lost = [];        // for the controllers, so far
+    private readonly SortedSet<(Uuid Topic, int Index)> _homeless = [];    // last search found no directory
+    private readonly SortedSet<(Uuid Topic, int Index)> _lost = [];        // known to the controller as lost
 
     /// <summary>
-    /// The replica's log directory; null when it is none of those there are. One that has moved is not there
-    /// any more, and the controllers may not have heard of it. While the directory does not work, nobody
-    /// knows whether it has: what lies elsewhere may be old.
+    /// Returns the replica's log directory; null if there is none. Other directories are searched too,
+    /// because the controller may not know of a completed move. They are not searched if the assigned
+    /// directory is offline, because a copy elsewhere may be stale.
     /// </summary>
     public async EngineTask<LogDirectory?> Find(TopicPartition name, Uuid topicId, PartitionImage image)
     {
@@ -58,13 +58,13 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
         return place;
     }
 
-    /// <summary>Whether an empty log can take the place of this one, which does not work.</summary>
+    /// <summary>Whether this offline log may be replaced with an empty log.</summary>
     public bool MayBeginAnew(Uuid topicId, PartitionImage image, PartitionLog log) =>
         (IsReplaced(image) && _homeless.Contains((topicId, image.Index))) || IsGivenUp(topicId, image, log);
 
     /// <summary>
-    /// Keeps in mind whether the controllers take this log, which does not work, for lost. True when that is
-    /// news of one that is there: from now on nobody relies on it.
+    /// Tracks whether the controller considers this offline log lost. Returns true the first time that it
+    /// does, if the log exists in an online log directory.
     /// </summary>
     public bool IsNewlyLost(Uuid topicId, PartitionImage image, PartitionLog log)
     {
@@ -77,7 +77,7 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
         return _lost.Add(key) && !log.Place.IsOffline && !_homeless.Contains(key);
     }
 
-    /// <summary>Puts aside what there is of a log that begins anew, for people to look at.</summary>
+    /// <summary>Renames all remains of a replica to "-stray" before the replica is recreated.</summary>
     public async EngineTask Clear(TopicPartition name, Uuid topicId)
     {
         _lost.Remove((topicId, name.Partition));
@@ -90,7 +90,9 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
         }
     }
 
-    /// <summary>The working log directory that has something of the replica.</summary>
+    /// <summary>
+    /// Returns an online log directory that may have files of the replica; null if there is none.
+    /// </summary>
     private async EngineTask<LogDirectory?> Holder(TopicPartition name, Uuid topicId)
     {
         foreach (var place in directories)
@@ -104,8 +106,9 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
     }
 
     /// <summary>
-    /// Whether its directory is gone for good, and others have its records: it can begin anew, and copy them.
-    /// One that nobody else has is not given up: the disk may come back.
+    /// True if the assigned directory no longer exists and other replicas have all committed records, so that
+    /// this replica can be copied again. The only complete copy is never replaced, because its disk may
+    /// return.
     /// </summary>
     private bool IsReplaced(PartitionImage image)
     {
@@ -118,8 +121,8 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
     }
 
     /// <summary>
-    /// Whether somebody has given the records of this log up: the controllers had it in no directory that
-    /// works, and now have the replica lead from one.
+    /// True if an operator accepted the loss of this log. The log was in no online directory, and an unclean
+    /// election has made this replica the leader in an online directory.
     /// </summary>
     private bool IsGivenUp(Uuid topicId, PartitionImage image, PartitionLog log) =>
         image.IsRecovering

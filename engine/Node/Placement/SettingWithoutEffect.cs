@@ -6,7 +6,7 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A topic was given a setting of Kafka's that this broker keeps and describes, and does not follow yet.
+/// A topic has a Kafka config that this broker stores and describes but does not implement yet.
 /// </summary>
 public readonly record struct SettingWithoutEffect(string Topic, string Setting) : ITraceEvent
 {
@@ -18,7 +18,7 @@ public readonly record struct SettingWithoutEffect(string Topic, string Setting)
         fields.Add("setting", Setting);
     }
 
-    /// <summary>Tells them of a topic that this node has not served before.</summary>
+    /// <summary>Emits an event for each such config, if the topic is new to this node.</summary>
     internal static void TellOf(TopicImage topic, NodeContext node)
     {
         if (!node.Shard.Trace.IsListening || node.Partitions.HasTopic(topic.Id))

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// A directory that no partition of the metadata owns was renamed; somebody should look at it and remove it.
+/// A directory that belongs to no known partition was renamed. The operator should inspect and remove it.
 /// </summary>
 public readonly record struct StrayPartition(string LogDirectory, string Directory) : ITraceEvent
 {

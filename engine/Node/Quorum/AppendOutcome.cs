@@ -1,16 +1,18 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>What has come of records that were to be appended.</summary>
+/// <summary>The result of appending records to the metadata log.</summary>
 public enum AppendOutcome
 {
-    /// <summary>They are committed, and the listener has been told.</summary>
+    /// <summary>The records are committed and have been delivered to the listener.</summary>
     Committed,
 
-    /// <summary>Nothing was appended: this node does not lead, or not yet.</summary>
+    /// <summary>
+    /// Nothing was appended, because this node is not the leader or is not ready to lead yet.
+    /// </summary>
     NotLeader,
 
     /// <summary>
-    /// This node has lost its epoch meanwhile. They may still be committed, all of them or none.
+    /// This node lost leadership before the commit. The records may still be committed, all or none.
     /// </summary>
     Unknown,
 }

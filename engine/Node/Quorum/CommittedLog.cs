@@ -3,25 +3,28 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Tells the listener what is committed, and who leads: the second never before the first has come as far as
-/// the leader's own log.
+/// Delivers committed batches and leader changes to the metadata listener. This node's own leadership is
+/// reported only after the first batch of its epoch has been delivered.
 /// </summary>
 internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, PendingAppends appends)
 {
     private const int ReadBytes = 1024 * 1024;
 
-    private Offset _end;                     // everything below is committed
+    private Offset _end;                     // the high watermark
     private (LeaderEpoch Epoch, NodeId Leader) _told = (LeaderEpoch.None, NodeId.None);
-    private ChangeRole? _ownEpoch;           // this node has won it, and the listener does not know yet
+    private ChangeRole? _ownEpoch;           // an election this node won that is not reported yet
     private bool _isReading;
 
-    /// <summary>The listener knows everything below; its name would be that of a snapshot.</summary>
+    /// <summary>
+    /// The end offset and epoch of the last batch or snapshot delivered to the listener. A snapshot taken now
+    /// would have this id.
+    /// </summary>
     public SnapshotId Told { get; private set; }
 
-    /// <summary>The epoch that the listener knows this node to lead; None when it leads none.</summary>
+    /// <summary>The epoch in which this node leads, once reported to the listener; otherwise None.</summary>
     public LeaderEpoch LeadingEpoch { get; private set; } = LeaderEpoch.None;
 
-    /// <summary>Bytes of all batches that the listener was told in the life of this process.</summary>
+    /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
     public long ToldBytes { get; private set; }
 
     public void OnSnapshot(MetadataSnapshot snapshot)
@@ -59,7 +62,7 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
             var batches = await log.Read(start, _end, ReadBytes);
             if (start != Told.End)
             {
-                continue;    // a snapshot has taken the log's place meanwhile
+                continue;    // a snapshot replaced the log during the read
             }
             if (batches is not [_, ..])
             {

@@ -6,9 +6,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Carries the core's effects out, one after another: what must be on the disk is there before the next
-/// begins. Reading for an answer alone is done beside them. What the core has to hear of goes to
-/// <paramref name="input"/>.
+/// Executes the effects (I/O commands) of <see cref="RaftCore"/> in order. State writes, truncations and
+/// snapshot writes complete before the next effect starts; appends and reads for responses are not awaited.
+/// Results go back to the core through <paramref name="input"/>.
 /// </summary>
 internal sealed class EffectRunner(
     IShard shard,
@@ -29,7 +29,9 @@ internal sealed class EffectRunner(
     private bool _isRunning;
     private int _votesWithheld;
 
-    /// <summary>Keeps a caller until its answer; the token stands for it.</summary>
+    /// <summary>
+    /// Stores a caller until its response is ready, and returns the token that identifies it.
+    /// </summary>
     public long Keep(IQuorumCaller caller)
     {
         _callers.Add(_calls, caller);
@@ -49,7 +51,7 @@ internal sealed class EffectRunner(
         }
     }
 
-    /// <summary>Completes when everything that was to be done is done.</summary>
+    /// <summary>Completes when no queued effect is being executed.</summary>
     public async EngineTask WhenIdle()
     {
         while (_isRunning)
@@ -124,7 +126,10 @@ internal sealed class EffectRunner(
         }
     }
 
-    /// <summary>Told once, and not when the next attempt succeeds.</summary>
+    /// <summary>
+    /// Emits the event once, and only after several withheld votes, so that a candidate that succeeds on its
+    /// next attempt causes no warning.
+    /// </summary>
     private void OnVoteWithheld(NodeId candidate)
     {
         if (++_votesWithheld == VotesWithheldBeforeTold)
@@ -173,7 +178,7 @@ internal sealed class EffectRunner(
         var batches = answer.Start >= log.Start
             ? await log.Read(answer.Start, log.WrittenEnd, AnswerBytes)
             : null;
-        // The log may have been cut meanwhile, but not by one who still leads.
+        // The log may have been truncated during the read, unless this replica still leads the same epoch.
         var isLeading = core.Role == RaftRole.Leader && core.State.Epoch == answer.Reply.Epoch;
         var reply = (isLeading, batches) switch
         {

@@ -5,28 +5,32 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Hears what the quorum decides. Each call is part of a unit of work of its own, and may append at once.
+/// Receives committed metadata and leader changes from <see cref="MetadataQuorum"/>. Each call runs in its
+/// own unit of work on the shard, so the listener may append from inside the call.
 /// </summary>
 public interface IMetadataListener
 {
     /// <summary>
-    /// All metadata up to <paramref name="end"/>, in place of everything told before: what is not in it is
-    /// gone (KAFKA-14894).
+    /// Called with all metadata below <paramref name="end"/>. The snapshot replaces everything delivered
+    /// earlier, so anything missing from it has been deleted (KAFKA-14894).
     /// </summary>
     void OnSnapshot(Offset end, IReadOnlyList<IMetadataRecord> records);
 
     /// <summary>
-    /// A committed batch: in order, each once in the life of a process, beginning behind the snapshot, if
-    /// there was one. What the quorum writes for itself has no records.
+    /// Called for each committed batch, in order and once per process, starting after the snapshot if there
+    /// is one. For a control batch, <paramref name="records"/> is empty.
     /// </summary>
     void OnCommitted(LeaderEpoch epoch, Offset end, IReadOnlyList<IMetadataRecord> records);
 
     /// <summary>
-    /// Who leads from now on; None while nobody does. This node is named when it has been told everything
-    /// that was committed before its epoch, and not sooner (KAFKA-15345).
+    /// Called when the leader or epoch changes; the leader is None while unknown. This node is reported as
+    /// leader only after everything committed before its epoch has been delivered (KAFKA-15345).
     /// </summary>
     void OnLeader(LeaderEpoch epoch, NodeId leader);
 
-    /// <summary>The replica cannot go on, nor may the node: its metadata would grow old unnoticed.</summary>
+    /// <summary>
+    /// Called when the replica cannot continue. The node must stop too; otherwise its metadata would silently
+    /// become stale.
+    /// </summary>
     void OnFailed(string reason);
 }

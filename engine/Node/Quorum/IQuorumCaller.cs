@@ -1,6 +1,6 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Another replica that has asked something, and is owed one answer.</summary>
+/// <summary>The sender of a Raft request. The quorum gives it exactly one response.</summary>
 public interface IQuorumCaller
 {
     void Answer(QuorumAnswer answer);

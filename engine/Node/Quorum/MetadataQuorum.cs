@@ -7,16 +7,16 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// This node's replica of the metadata log, and all that the node sees of the quorum: what is appended here
-/// is committed by a majority, and everybody is told the same in the same order. The decisions are
-/// <see cref="RaftCore"/>'s; here they meet the disk, the network and the clock.
+/// This node's replica of the metadata log, and the node's only interface to the KRaft quorum. A majority
+/// commits appended records, and all nodes receive them in the same order. <see cref="RaftCore"/> makes the
+/// decisions; this class connects it to the disk, the network and the clock.
 /// </summary>
 public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
 {
-    /// <summary>Kafka's name of the metadata log.</summary>
+    /// <summary>Kafka's topic name for the metadata log.</summary>
     public const string Topic = QuorumLog.Topic;
 
-    /// <summary>The directory of its files, in a log directory.</summary>
+    /// <summary>The name of the metadata partition's directory inside a log directory.</summary>
     public const string Directory = QuorumLog.Directory;
 
     private readonly IShard _shard;
@@ -57,7 +57,9 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         log.Listen(this);
     }
 
-    /// <summary>Takes part from now on. The newest snapshot is told first.</summary>
+    /// <summary>
+    /// Delivers the latest snapshot to the listener, then starts taking part in the quorum.
+    /// </summary>
     internal void Start(MetadataSnapshot? snapshot)
     {
         if (snapshot is not null)
@@ -68,49 +70,55 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         {
             _shard.Trace.Emit(new QuorumStateRead(_core.State));
         }
-        // Who followed a leader when it ended begins with following it.
+        // Report the initial role, because a restarted follower resumes following its saved leader.
         _committed.OnRole(new ChangeRole(_core.Role, Epoch, Leader));
         Do(core => core.OnTime(_shard.Now));
     }
 
-    /// <summary>This replica.</summary>
+    /// <summary>The node id and directory id of this replica.</summary>
     public ReplicaKey Self => _core.Self;
 
     public string ClusterId => _settings.ClusterId;
 
-    /// <summary>Who leads as far as this node can tell; None while it knows of nobody.</summary>
+    /// <summary>The current leader as known to this node; None if unknown.</summary>
     public NodeId Leader => _core.Leader;
 
     public LeaderEpoch Epoch => _core.State.Epoch;
 
     public VoterSet Voters => _core.Voters;
 
-    /// <summary>kraft.version: 1 where the log names the voters, 0 where the settings do.</summary>
+    /// <summary>
+    /// kraft.version: 1 if the voters are stored in the log, 0 if they are configured statically.
+    /// </summary>
     public short KRaftVersion => Voters.IsDynamic ? (short)1 : (short)0;
 
-    /// <summary>Everything below is committed, and on the disk here.</summary>
+    /// <summary>All records below this offset are committed and flushed locally.</summary>
     public Offset HighWatermark => _core.HighWatermark;
 
     public Offset LogEnd => _core.Log.End;
 
-    /// <summary>What the listener was told of the log since this process began, in bytes.</summary>
+    /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
     public long CommittedBytes => _committed.ToldBytes;
 
-    /// <summary>What the directory was formatted with, for a new cluster to begin with.</summary>
+    /// <summary>
+    /// The records of bootstrap.checkpoint, with which a new cluster starts; empty if none.
+    /// </summary>
     public IReadOnlyList<IMetadataRecord> Founding { get; internal init; } = [];
 
-    /// <summary>What the leader knows of the other replicas; nothing anywhere else.</summary>
+    /// <summary>
+    /// The replication progress of the other replicas; empty unless this node is the leader.
+    /// </summary>
     public IReadOnlyCollection<ReplicaProgress> Progress => _core.Progress;
 
-    /// <summary>This node leads, its listener knows, and it is not stopping.</summary>
+    /// <summary>True if this node leads, has reported that to the listener, and is not stopping.</summary>
     private bool CanAppend => !_isStopped
         && _log.Problem is null
         && _core.Role == RaftRole.Leader
         && _committed.LeadingEpoch == Epoch;
 
     /// <summary>
-    /// Appends the records as one batch, all or nothing. Only after the listener was told that this node
-    /// leads.
+    /// Appends the records as one atomic batch. The result is NotLeader until the listener has been notified
+    /// that this node leads.
     /// </summary>
     public EngineOp<AppendOutcome> Append(IReadOnlyList<IMetadataRecord> records)
     {
@@ -131,8 +139,8 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     }
 
     /// <summary>
-    /// Completes when all that was appended before is committed, or with something else when it may not
-    /// be. Who leads no more, or is stopping, may have decided on what was never appended.
+    /// Completes with Committed when all earlier appends are committed. Fails if this node has lost
+    /// leadership or is stopping, because its decisions may then depend on records that were never appended.
     /// </summary>
     public EngineOp<AppendOutcome> WaitForAppended()
     {
@@ -146,8 +154,8 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     }
 
     /// <summary>
-    /// Makes a replica a voter that has caught up (KIP-853), or takes one from them, or renews what the log
-    /// says of one. None once that is committed.
+    /// Adds a caught-up replica to the voters (KIP-853). Like <see cref="RemoveVoter"/> and
+    /// <see cref="UpdateVoter"/>, returns None once the change is committed.
     /// </summary>
     public EngineTask<ErrorCode> AddVoter(Voter voter) => Change(core => core.AddVoter(_shard.Now, voter));
 
@@ -158,8 +166,8 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         Change(core => core.UpdateVoter(_shard.Now, voter));
 
     /// <summary>
-    /// Raises kraft.version from 0 to 1: the log names the voters from then on, and they can change. None
-    /// once that is committed; RequestTimedOut while a voter has not been heard of.
+    /// Upgrades kraft.version from 0 to 1, which stores the voters in the log and lets them change. Returns
+    /// None once that is committed, or RequestTimedOut if a voter has not fetched in this epoch.
     /// </summary>
     public async EngineTask<ErrorCode> NameVoters()
     {
@@ -173,9 +181,9 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     }
 
     /// <summary>
-    /// Writes a snapshot, so that the log before it may go: <paramref name="records"/> make all metadata
-    /// anew, up to the last batch that the listener was told. False when there is nothing new, or a snapshot
-    /// is under way.
+    /// Writes a snapshot, so that older log segments can be deleted. <paramref name="records"/> must rebuild
+    /// all metadata up to the last batch delivered to the listener. Returns false if there is nothing new,
+    /// another snapshot is being written, or the write fails.
     /// </summary>
     public async EngineTask<bool> TakeSnapshot(IReadOnlyList<IMetadataRecord> records)
     {
@@ -190,7 +198,7 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         var isTaken = await _snapshots.Take(snapshot, last);
         _isTakingSnapshot = false;
         _shard.Trace.Mark("quorum-snapshot-taken");
-        // Meanwhile a newer one may have been fetched, or be on its way into the log's place.
+        // During the write, a newer snapshot may have been fetched or may have begun to replace the log.
         if (isTaken && _core.Log.Snapshot == last && _log.Start <= snapshot.Id.End)
         {
             Do(core => core.OnSnapshotTaken(snapshot.Id, _log.Start));
@@ -199,8 +207,8 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     }
 
     /// <summary>
-    /// Hands leadership over, if there is anybody to have it, takes no more part, and brings the log to the
-    /// disk. False when that failed.
+    /// Resigns leadership if there are other voters, stops taking part in the quorum, and flushes the log.
+    /// Returns false if the flush fails.
     /// </summary>
     public async EngineTask<bool> Stop()
     {
@@ -213,12 +221,14 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         return await _log.Flush();
     }
 
-    /// <summary>Answers another replica, now or when there is something to tell.</summary>
+    /// <summary>
+    /// Handles a request from another replica. A fetch may wait for new data before its response.
+    /// </summary>
     public void Handle(QuorumCall call, IQuorumCaller caller)
     {
         if (_isStopped || _log.Problem is not null)
         {
-            // No epoch: the newest may not be on the disk, and is then not to be spoken of.
+            // Send no epoch, because the latest epoch may not be durable and must then not be revealed.
             caller.Answer(new QuorumAnswer(ErrorCode.KafkaStorageError, LeaderEpoch.None, NodeId.None));
             return;
         }
@@ -226,7 +236,9 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         Do(core => core.OnCall(_shard.Now, call, token));
     }
 
-    /// <summary>The deadline of the core has come, or an earlier one that no longer counts.</summary>
+    /// <summary>
+    /// Runs when the timer fires, at the core's deadline or at an earlier, obsolete deadline.
+    /// </summary>
     void IWork.Run(long token)
     {
         _armedFor = Instant.Never;
@@ -262,7 +274,7 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     {
         if (_isStopped || _log.Problem is not null)
         {
-            return;    // what was promised cannot be kept any more, so nothing more is
+            return;    // votes and records can no longer be made durable
         }
         input(_core);
         _effects.Add(_core.TakeEffects());

@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// Appends of the epoch that this node leads, until they are committed or the epoch is lost.
-/// </summary>
+/// <summary>Tracks the leader's appends until they are committed or this node loses leadership.</summary>
 internal sealed class PendingAppends(IShard shard)
 {
     private readonly Queue<(Offset End, EngineOp<AppendOutcome> Done)> _waiting = new();    // ascending
@@ -26,7 +24,8 @@ internal sealed class PendingAppends(IShard shard)
     }
 
     /// <summary>
-    /// What ends above <paramref name="committed"/> may be cut off now; the rest waits for the listener.
+    /// Completes appends that end above <paramref name="committed"/> as Unknown, because they may now be
+    /// truncated. The others complete when they have been delivered to the listener.
     /// </summary>
     public void OnEpochLost(Offset committed)
     {

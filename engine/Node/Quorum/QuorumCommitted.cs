@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A replica knows that the metadata log is committed up to <paramref name="End"/>.</summary>
+/// <summary>A replica learned that the metadata log is committed below <paramref name="End"/>.</summary>
 public readonly record struct QuorumCommitted(Offset End) : ITraceEvent
 {
     public string Name => "quorum-committed";

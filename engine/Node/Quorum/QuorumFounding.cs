@@ -3,8 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Writes down who the first voters of a quorum are that can change them (KIP-853): a snapshot before the
-/// first record, as Kafka's.
+/// Writes the initial voters of a dynamic quorum (KIP-853) as a snapshot at offset 0, as Kafka does.
 /// </summary>
 public static class QuorumFounding
 {

@@ -6,8 +6,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Finds out what a replica has and had promised, and lets it go on. A crash may have come between any two
-/// steps of what it did before; what a snapshot stands for is the log's beginning in any case.
+/// Recovers a replica's snapshot, log and election state from disk and starts the replica. The previous
+/// process may have crashed between any two steps. If the log conflicts with the latest snapshot, the
+/// snapshot wins.
 /// </summary>
 public sealed class QuorumOpening
 {
@@ -27,8 +28,8 @@ public sealed class QuorumOpening
     }
 
     /// <summary>
-    /// Opens the replica in a log directory. The quorum is null when there is a problem, for people: then the
-    /// node must not start.
+    /// Opens the replica in a log directory. On failure, returns a null quorum and a message for the
+    /// operator; the node must then not start.
     /// </summary>
     public static EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(
         IShard shard, LogDirectory place, QuorumSettings settings, IMetadataListener listener) =>
@@ -60,7 +61,7 @@ public sealed class QuorumOpening
         }
         if (log.Problem is null && !SnapshotRules.IsContinued(newest, log.Start, log.End, log.Epochs))
         {
-            await log.Empty(newest.End);    // it was being replaced by the snapshot
+            await log.Empty(newest.End);    // finish an interrupted snapshot installation
         }
         if (log.Problem is null && log.Start != oldest.End)
         {
@@ -105,7 +106,9 @@ public sealed class QuorumOpening
             _shard.Now);
     }
 
-    /// <summary>Null when it is there and means nothing.</summary>
+    /// <summary>
+    /// Reads bootstrap.checkpoint. Returns no records if it is missing, null if it is corrupt.
+    /// </summary>
     private async EngineTask<IReadOnlyList<IMetadataRecord>?> ReadFounding() =>
         await _snapshots.ReadFounding() is { } bytes ? MetadataSnapshot.TryRead(default, bytes)?.Records : [];
 
@@ -116,13 +119,16 @@ public sealed class QuorumOpening
     }
 
     /// <summary>
-    /// A log that knows a later epoch than the state was kept without it, or outlived it. Whom the replica
-    /// has voted for in that epoch is not known, so it votes for nobody else in it.
+    /// Returns the election state to start with. If the log has a higher epoch, the quorum-state file is
+    /// missing or outdated, and the vote in that epoch is unknown. Recording a vote for itself keeps the
+    /// replica from voting twice.
     /// </summary>
     private static QuorumState Promised(QuorumState saved, LeaderEpoch logEpoch, ReplicaKey self) =>
         logEpoch > saved.Epoch ? saved.InEpoch(logEpoch).VotingFor(self) : saved;
 
-    /// <summary>Null when the log cannot be read.</summary>
+    /// <summary>
+    /// Rebuilds the voter history from the snapshot and the log; null if the log cannot be read.
+    /// </summary>
     private async EngineTask<VoterHistory?> ReadVoters(QuorumLog log, MetadataSnapshot? snapshot)
     {
         var history = new VoterHistory(snapshot?.Voters ?? _settings.Voters);

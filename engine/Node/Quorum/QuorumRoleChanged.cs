@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A replica of the metadata log leads, follows somebody else, or looks for a leader.</summary>
+/// <summary>A replica of the metadata log changed its Raft role, epoch or leader.</summary>
 public readonly record struct QuorumRoleChanged(RaftRole Role, LeaderEpoch Epoch, NodeId Leader) : ITraceEvent
 {
     public string Name => "quorum-role-changed";

@@ -5,7 +5,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>What a replica of the metadata log is told when it starts.</summary>
+/// <summary>The startup settings of a replica of the metadata log.</summary>
 public sealed record QuorumSettings
 {
     public required string ClusterId { get; init; }
@@ -13,24 +13,29 @@ public sealed record QuorumSettings
     public required NodeId NodeId { get; init; }
 
     /// <summary>
-    /// The first voters: of controller.quorum.voters, with directories of zero, or those a cluster is founded
-    /// with. Once the log names voters, these mean nothing.
+    /// The initial voters: controller.quorum.voters with zero directory ids, or the voters that bootstrap a
+    /// new cluster. Ignored once the log contains a voter set.
     /// </summary>
     public required VoterSet Voters { get; init; }
 
     /// <summary>
-    /// False when the directory was empty at the first start: whatever the node had before is lost.
+    /// False if the directory was empty at its first start, so the node may have lost earlier votes and
+    /// records.
     /// </summary>
     public bool IsFormatted { get; init; } = true;
 
-    /// <summary>Where this node listens for the others; null when it does not, or on all addresses.</summary>
+    /// <summary>
+    /// This node's controller endpoint; null if it has none or listens on a wildcard address.
+    /// </summary>
     public VoterEndpoint? Endpoint { get; init; }
 
-    /// <summary>controller.quorum.bootstrap.servers: whom to ask while no voters are known.</summary>
+    /// <summary>
+    /// controller.quorum.bootstrap.servers: the addresses to contact while no voters are known.
+    /// </summary>
     public IReadOnlyList<NetworkAddress> Bootstrap { get; init; } = [];
 
     public RaftTimeouts Timeouts { get; init; } = new();
 
-    /// <summary>In which version a record is written, by metadata.version.</summary>
+    /// <summary>Returns the version in which to write a record, which depends on metadata.version.</summary>
     public required Func<IMetadataRecord, short> VersionOf { get; init; }
 }

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A replica has found its epoch and vote on the disk when it was started.</summary>
+/// <summary>A replica loaded its epoch and vote from disk at startup.</summary>
 public readonly record struct QuorumStateRead(QuorumState State) : ITraceEvent
 {
     public string Name => "quorum-state-read";

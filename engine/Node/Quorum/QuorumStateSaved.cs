@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A replica has its epoch and vote on the disk, and may speak of them.</summary>
+/// <summary>A replica made its epoch and vote durable, and may now send them to other replicas.</summary>
 public readonly record struct QuorumStateSaved(QuorumState State) : ITraceEvent
 {
     public string Name => "quorum-state-saved";

@@ -3,9 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// This controller was started on an empty disk and is asked for its vote before it has caught up.
+/// This controller refused to vote, because it started on an empty disk and has not caught up.
 /// </summary>
-/// <param name="Candidate">Who asks.</param>
+/// <param name="Candidate">The node that requested the vote.</param>
 public readonly record struct QuorumVoteWithheld(NodeId Candidate) : ITraceEvent
 {
     public string Name => "quorum-vote-withheld";

@@ -2,10 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>The leader of the quorum has appended another set of voters, which counts at once.</summary>
-/// <param name="Epoch">Of the leader.</param>
-/// <param name="At">Where the batch begins.</param>
-/// <param name="Voters">All of them.</param>
+/// <summary>The quorum leader appended a new voter set, which applies immediately.</summary>
+/// <param name="Epoch">The leader's epoch.</param>
+/// <param name="At">The base offset of the batch.</param>
+/// <param name="Voters">The complete new voter set.</param>
 public readonly record struct VotersAppended(LeaderEpoch Epoch, Offset At, VoterSet Voters) : ITraceEvent
 {
     public string Name => "voters-appended";

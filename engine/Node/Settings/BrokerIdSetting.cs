@@ -7,11 +7,13 @@ using Testbed.Foundation;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Reads broker.id, the older name of node.id. Releases that ignored broker.id started the node as node.id,
-/// or as node 1 without it. A node with directories of such a release keeps that id, because its partitions
-/// and its metadata name it.
+/// Reads broker.id, the older name of node.id. Earlier Testbed releases ignored broker.id and used node.id,
+/// or 1 if that was not set. A node with directories from such a release keeps its id, because its partitions
+/// and metadata refer to that id.
 /// </summary>
-/// <param name="given">The checked settings. Gets node.id, and loses a broker.id that is ignored.</param>
+/// <param name="given">
+/// The validated settings. This class sets node.id in them and removes an ignored broker.id.
+/// </param>
 /// <param name="ownerOf">Returns the node that a log directory belongs to; null for a new directory.</param>
 internal sealed class BrokerIdSetting(SortedDictionary<string, string> given, Func<string, NodeId?> ownerOf)
 {
@@ -41,7 +43,10 @@ internal sealed class BrokerIdSetting(SortedDictionary<string, string> given, Fu
         given["node.id"] = older.ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary>A voter named broker.id never ran as another node: its release refused to start it.</summary>
+    /// <summary>
+    /// Whether the id is in controller.quorum.voters. If broker.id is, the node never ran under another id,
+    /// because earlier releases refused to start with that configuration.
+    /// </summary>
     private bool IsVoter(int node) =>
         _values.List("controller.quorum.voters").Any(text => QuorumVoter.TryParse(text)?.Node.Value == node);
 

@@ -1,9 +1,9 @@
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Kafka's settings of a node, A to M, one a row: name, type, whether it can change while the node runs,
-/// default (~ is none, "" is empty) and rule (a range with both ends included, or the words that are
-/// allowed). Facts of Apache Kafka 4.3. Defaults that name a Java class are left out.
+/// The broker configs of Apache Kafka 4.3, A to M. The columns are name, type, static or dynamic, default (~
+/// is none, "" is empty), and an inclusive range or the allowed values. Defaults that name a Java class are
+/// omitted.
 /// </summary>
 internal static class BrokerSettingRowsAToM
 {

@@ -4,16 +4,17 @@ using System.Collections.Generic;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// The settings of a node: Kafka's, and ours, which Kafka does not know. Rows wider than a line stand here.
+/// The definitions of all node settings, both Kafka's and Testbed's own. Rows that are too wide for the
+/// alphabetical tables are defined here.
 /// </summary>
 public static class BrokerSettingTable
 {
     /// <summary>
-    /// Ours: the cluster this node belongs to; without it the log directories say, or a new id is drawn.
+    /// Testbed only: the node's cluster id. If not set, it is read from the log directories or generated.
     /// </summary>
     public const string ClusterId = "cluster.id";
 
-    /// <summary>Ours: what a topic's `durability` is when the topic does not say.</summary>
+    /// <summary>Testbed only: the default of the topic setting `durability`.</summary>
     public const string LogDurability = "log.durability";
 
     private const string ProtocolMapRow =
@@ -24,7 +25,7 @@ public static class BrokerSettingTable
         "group.coordinator.rebalance.protocols list static "
         + "classic,consumer,streams consumer|classic|share|streams";
 
-    /// <summary>Given to brokers while they run only; tools take them away when a move is over.</summary>
+    /// <summary>Throttles that are only set dynamically. Tools remove them after a reassignment.</summary>
     private const string ThrottleRows = """
         follower.replication.throttled.rate              long dynamic 9223372036854775807 0..
         leader.replication.throttled.rate                long dynamic 9223372036854775807 0..
@@ -44,7 +45,7 @@ public static class BrokerSettingTable
         ThrottleRows,
         OurRows);
 
-    /// <summary>The settings of a node that was told nothing.</summary>
+    /// <summary>An empty configuration, in which every setting has its default.</summary>
     public static SettingValues NothingGiven =>
         new(Table, new SortedDictionary<string, string>(StringComparer.Ordinal));
 }

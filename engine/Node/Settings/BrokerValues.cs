@@ -5,16 +5,16 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// A broker's settings in force and where each comes from: what it was given while it ran, then what all
-/// brokers were given, then its file, then the default (KIP-226).
+/// A broker's effective settings and their sources. The precedence is dynamic per-broker config, dynamic
+/// cluster-wide config, static config, then the default (KIP-226).
 /// </summary>
 public sealed class BrokerValues
 {
     private readonly (ConfigSource Source, IReadOnlyDictionary<string, string> Given)[] _layers;
 
-    /// <param name="file">What the node was started with.</param>
-    /// <param name="own">What this broker was given since.</param>
-    /// <param name="ofAll">What all brokers were given since.</param>
+    /// <param name="file">The static config.</param>
+    /// <param name="own">The dynamic per-broker config.</param>
+    /// <param name="ofAll">The dynamic cluster-wide config.</param>
     public BrokerValues(
         SettingValues file,
         ImmutableSortedDictionary<string, string> own,
@@ -35,11 +35,12 @@ public sealed class BrokerValues
 
     public SettingValues InForce { get; }
 
-    /// <summary>What the broker was given while it ran that is none of its settings.</summary>
+    /// <summary>The names in the dynamic configs that are not known broker settings.</summary>
     internal IReadOnlyList<string> UnknownNames { get; }
 
     /// <summary>
-    /// The values under any of the names, the one in force first, the default of the first name last.
+    /// Returns the values set under any of the names, in order of precedence, followed by the default of the
+    /// first name.
     /// </summary>
     internal List<ConfigSynonym> SynonymsOf(IReadOnlyList<SettingSynonym> names)
     {

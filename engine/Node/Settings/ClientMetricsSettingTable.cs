@@ -1,6 +1,6 @@
 namespace Testbed.Node.Settings;
 
-/// <summary>What a subscription to the metrics of clients consists of (KIP-714).</summary>
+/// <summary>The settings of a client metrics subscription (KIP-714).</summary>
 public static class ClientMetricsSettingTable
 {
     private const string Rows = """

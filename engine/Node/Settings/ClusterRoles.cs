@@ -5,13 +5,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>Which parts a node plays in its cluster, and who decides there.</summary>
+/// <summary>Reads and validates process.roles and the controller quorum settings.</summary>
 internal sealed class ClusterRoles(SettingValues values)
 {
     private readonly string[] _roles = values.List("process.roles");
     private readonly string[] _controllers = values.List("controller.listener.names");
 
-    /// <summary>A node plays both parts when nothing is said.</summary>
+    /// <summary>Without process.roles, a node is both broker and controller.</summary>
     public bool IsBroker => _roles.Length == 0 || _roles.Contains("broker");
 
     public bool IsController => _roles.Length == 0 || _roles.Contains("controller");
@@ -19,7 +19,7 @@ internal sealed class ClusterRoles(SettingValues values)
     public bool IsOfController(Listener listener) =>
         _controllers.Contains(listener.Name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Takes those out that controller.listener.names has: clients are told of the others.</summary>
+    /// <summary>Removes the listeners in controller.listener.names from the list and returns them.</summary>
     public List<Listener> TakeControllers(List<Listener> listeners)
     {
         var taken = listeners.FindAll(IsOfController);
@@ -27,7 +27,10 @@ internal sealed class ClusterRoles(SettingValues values)
         return taken;
     }
 
-    /// <summary>controller.quorum.voters, which must fit the node; empty for a cluster of one.</summary>
+    /// <summary>
+    /// Parses controller.quorum.voters and checks it against this node's id and roles. The result is empty if
+    /// the setting is absent.
+    /// </summary>
     public IReadOnlyList<QuorumVoter> ReadVoters(IReadOnlyList<Listener> controllers, List<string> errors)
     {
         var voters = new List<QuorumVoter>();
@@ -53,7 +56,7 @@ internal sealed class ClusterRoles(SettingValues values)
         return voters;
     }
 
-    /// <summary>controller.quorum.bootstrap.servers.</summary>
+    /// <summary>Parses controller.quorum.bootstrap.servers.</summary>
     public IReadOnlyList<NetworkAddress> ReadBootstrap(List<string> errors)
     {
         var servers = new List<NetworkAddress>();

@@ -6,13 +6,13 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Settings with their origins, as DescribeConfigs shows them: every one there is, in ordinal order of the
-/// names. Passwords keep their values to themselves.
+/// Builds the entries of DescribeConfigs: every setting with its source, in ordinal order of name. The values
+/// of passwords are hidden.
 /// </summary>
 public static class ConfigEntries
 {
-    /// <param name="own">What the topic was given.</param>
-    /// <param name="broker">What the rest falls back to.</param>
+    /// <param name="own">The topic's overrides.</param>
+    /// <param name="broker">The broker settings that supply the defaults.</param>
     public static IEnumerable<ConfigEntry> OfTopic(
         IReadOnlyDictionary<string, string> own, BrokerValues broker) =>
         TopicSettingTable.Table.All.Select(definition => Of(
@@ -22,8 +22,8 @@ public static class ConfigEntries
             TopicSettingTable.SynonymsOf(definition.Name),
             broker));
 
-    /// <param name="own">What the group was given.</param>
-    /// <param name="broker">What the rest falls back to.</param>
+    /// <param name="own">The group's overrides.</param>
+    /// <param name="broker">The broker settings that supply the defaults.</param>
     public static IEnumerable<ConfigEntry> OfGroup(
         IReadOnlyDictionary<string, string> own, BrokerValues broker) =>
         GroupSettingTable.Table.All.Select(definition => Of(
@@ -33,14 +33,14 @@ public static class ConfigEntries
             GroupSettingTable.SynonymsOf(definition.Name),
             broker));
 
-    /// <param name="own">What the subscription was given; nothing stands behind it.</param>
-    /// <param name="broker">The broker's that is asked.</param>
+    /// <param name="own">The subscription's settings, which inherit nothing from the broker.</param>
+    /// <param name="broker">The settings of the broker that handles the request.</param>
     public static IEnumerable<ConfigEntry> OfClientMetrics(
         IReadOnlyDictionary<string, string> own, BrokerValues broker) =>
         ClientMetricsSettingTable.Table.All.Select(definition =>
             Of(definition, own, ConfigSource.ClientMetricsConfig, [], broker));
 
-    /// <summary>Also what the broker was given and does not know; that keeps its values to itself.</summary>
+    /// <summary>Describes a broker, including unknown dynamic configs, whose values are hidden.</summary>
     public static IEnumerable<ConfigEntry> OfBroker(BrokerValues broker) =>
         BrokerSettingTable.Table.All
             .Concat(broker.UnknownNames.Select(SettingDefinition.Unknown))
@@ -50,7 +50,7 @@ public static class ConfigEntries
                 broker.SynonymsOf([new SettingSynonym(definition.Name, 1)]),
                 !definition.IsDynamic));
 
-    /// <param name="given">What was given to all brokers while they ran.</param>
+    /// <param name="given">The dynamic cluster-wide config.</param>
     public static IEnumerable<ConfigEntry> OfAllBrokers(ImmutableSortedDictionary<string, string> given) =>
         given.Select(static row =>
         {

@@ -2,9 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>
-/// A setting as DescribeConfigs shows it: the value in force, where it comes from, and what lies behind it.
-/// </summary>
+/// <summary>One entry of DescribeConfigs: a setting's effective value, its source and its synonyms.</summary>
 public sealed record ConfigEntry(
     string Name,
     string? Value,

@@ -1,6 +1,6 @@
 namespace Testbed.Node.Settings;
 
-/// <summary>Where a value comes from; the numbers are Kafka's (KIP-226).</summary>
+/// <summary>The source of a config value, with Kafka's numeric ids (KIP-226).</summary>
 public enum ConfigSource : sbyte
 {
     Unknown = 0,

@@ -1,4 +1,4 @@
 namespace Testbed.Node.Settings;
 
-/// <summary>One of the settings a value is looked for in, first match first.</summary>
+/// <summary>A setting's value at one source. Synonyms are listed in order of precedence.</summary>
 public sealed record ConfigSynonym(string Name, string? Value, ConfigSource Source);

@@ -2,9 +2,7 @@ using System;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>
-/// How many letters differ between two words (Levenshtein 1966), to guess what somebody meant.
-/// </summary>
+/// <summary>Computes the edit distance (Levenshtein 1966), to suggest a fix for a misspelled name.</summary>
 internal static class EditDistance
 {
     public static int Between(string left, string right)

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// The settings that do something in a node. The others of <see cref="BrokerSettingTable"/> are known and
-/// checked, and have no effect yet.
+/// The node settings that Testbed implements. The others in <see cref="BrokerSettingTable"/> are validated
+/// but have no effect yet.
 /// </summary>
 internal static class EffectiveSettings
 {

@@ -6,13 +6,13 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Checks each setting by itself and sorts out what a node does not use. A name that resembles a known one
-/// has a warning of its own. Other unknown names share one, and settings without an effect share one or two.
-/// What would protect something is an error.
+/// Validates each configured setting and warns about those that the node ignores. A likely misspelling gets
+/// its own warning; other unknown or unimplemented settings are grouped. An unimplemented setting that would
+/// restrict access is an error.
 /// </summary>
 internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 {
-    /// <summary>Before the name of a listener and a setting for its connections alone.</summary>
+    /// <summary>The prefix of per-listener settings, as in listener.name.NAME.SETTING.</summary>
     private const string OfListener = "listener.name.";
 
     private static ImmutableArray<string> SecurePrefixes { get; } =
@@ -20,16 +20,16 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         "ssl.", "sasl.", "delegation.token.", "connections.max.reauth.", "connection.failed.authentication.",
     ];
 
-    /// <summary>Of names that no table can list.</summary>
+    /// <summary>Prefixes of valid Kafka settings that are not in the setting table.</summary>
     private static ImmutableArray<string> KnownPrefixes { get; } =
         [OfListener, "zookeeper.", "config.providers.", "super.users", "allow.everyone.if.no.acl.found"];
 
     private readonly SortedDictionary<string, string> _kept = new(StringComparer.Ordinal);
     private readonly List<string> _unused = [];
-    private readonly List<string> _unknown = [];    // and like no known name
-    private readonly List<string> _ofSecureListeners = [];    // ssl., sasl. and the like: there are none
+    private readonly List<string> _unknown = [];    // and not similar to a known name
+    private readonly List<string> _ofSecureListeners = [];    // unimplemented SSL and SASL settings
 
-    /// <summary>The settings that the table has, each with a value that it allows.</summary>
+    /// <summary>Returns the known settings whose values are valid.</summary>
     public SortedDictionary<string, string> Check(IEnumerable<KeyValuePair<string, string>> given)
     {
         foreach (var (name, value) in given)
@@ -87,7 +87,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         var isOfListener = name.StartsWith(OfListener, StringComparison.Ordinal);
         var setting = isOfListener ? name[(name.IndexOf('.', OfListener.Length) + 1)..] : name;
         var isSecure = SecurePrefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal))
-            || setting.Contains(".sasl.", StringComparison.Ordinal);    // after a mechanism: plain.sasl.
+            || setting.Contains(".sasl.", StringComparison.Ordinal);    // as in plain.sasl.jaas.config
         (isSecure ? _ofSecureListeners : _unused).Add(name);
     }
 

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>Settings that a group may have of its own (KIP-848, KIP-932, KIP-1071).</summary>
+/// <summary>The settings that can be overridden per group (KIP-848, KIP-932, KIP-1071).</summary>
 public static class GroupSettingTable
 {
     private const string Rows = """
@@ -27,7 +27,9 @@ public static class GroupSettingTable
 
     public static SettingTable Table { get; } = new(Rows);
 
-    /// <summary>The broker's setting that a group's falls back to; none for some.</summary>
+    /// <summary>
+    /// Returns the broker setting that supplies a group setting's default; empty if there is none.
+    /// </summary>
     internal static IReadOnlyList<SettingSynonym> SynonymsOf(string groupSetting) =>
         BrokerSettingTable.Table.TryGet($"group.{groupSetting}", out var definition)
             ? [new SettingSynonym(definition.Name, 1)]

@@ -8,7 +8,9 @@ public sealed record Listener(string Name, NetworkAddress Address)
 {
     private const string AnyIPv4 = "0.0.0.0";
 
-    /// <summary>Reads one entry; null when it has another form. IPv6 addresses stand in brackets.</summary>
+    /// <summary>
+    /// Parses one entry; returns null if it is malformed. IPv6 addresses are written in brackets.
+    /// </summary>
     public static Listener? TryParse(string text)
     {
         var scheme = text.IndexOf("://", StringComparison.Ordinal);
@@ -25,10 +27,10 @@ public sealed record Listener(string Name, NetworkAddress Address)
         return new Listener(text[..scheme].ToUpperInvariant(), new NetworkAddress(host, port));
     }
 
-    /// <summary>No host, or the wildcard address of IPv4 or IPv6.</summary>
+    /// <summary>True for an empty host or the IPv4 or IPv6 wildcard address.</summary>
     public bool IsOnEveryAddress => Address.Host is "" or AnyIPv4 or "::";
 
-    /// <summary>Both cannot be bound on one machine. Any free port (0) is a port of its own.</summary>
+    /// <summary>Whether the listeners cannot both be bound on one machine. Port 0 never conflicts.</summary>
     public bool Overlaps(Listener other) =>
         Address.Port == other.Address.Port
         && Address.Port != 0
@@ -36,11 +38,13 @@ public sealed record Listener(string Name, NetworkAddress Address)
             ? !IsBesideIPv6(other) && !other.IsBesideIPv6(this)
             : Address.Host.Equals(other.Address.Host, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Two names may mean one address.</summary>
+    /// <summary>
+    /// Compares only the ports, because different host names may resolve to the same address.
+    /// </summary>
     public bool HasPortOf(Listener other) => Address.Port == other.Address.Port && Address.Port != 0;
 
     /// <summary>
-    /// This listener has all addresses of IPv4, and the other an IPv6 address on the same port.
+    /// True if this listener is 0.0.0.0 and the other is a specific IPv6 address on the same port.
     /// </summary>
     public bool IsBesideIPv6(Listener other) =>
         Address.Host == AnyIPv4

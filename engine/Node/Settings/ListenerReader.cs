@@ -5,13 +5,13 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Reads `listeners` and `advertised.listeners`, and checks that names, protocols and ports go together.
+/// Parses `listeners` and `advertised.listeners`, and validates their names, protocols and ports.
 /// </summary>
 internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, List<string> errors)
 {
     private readonly string[] _protocols = values.List("listener.security.protocol.map");
 
-    /// <summary>The listeners that a setting names, those of the controllers included.</summary>
+    /// <summary>Returns all listeners in the setting, including controller listeners.</summary>
     public List<Listener> Read(string setting)
     {
         var listeners = new List<Listener>();
@@ -37,7 +37,7 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
         return listeners;
     }
 
-    /// <summary>Two listeners that would bind the same port of the same address.</summary>
+    /// <summary>Reports listeners that would bind the same address and port.</summary>
     public void CheckPorts(List<Listener> listeners)
     {
         for (var i = 1; i < listeners.Count; i++)
@@ -50,7 +50,7 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
         }
     }
 
-    /// <summary>How a broker talks to controllers that are other nodes.</summary>
+    /// <summary>On a broker-only node, checks the security protocols of controller.listener.names.</summary>
     public void CheckControllers()
     {
         foreach (var name in roles.IsController ? [] : values.List("controller.listener.names"))
@@ -59,7 +59,10 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
         }
     }
 
-    /// <summary>The address of each listener for clients: the advertised one, or its own.</summary>
+    /// <summary>
+    /// Returns each listener's entry in advertised.listeners, or else its bind address. A wildcard host is
+    /// replaced with <paramref name="hostName"/>.
+    /// </summary>
     public List<Listener> Advertise(List<Listener> listeners, List<Listener> advertised, string hostName)
     {
         var told = new List<Listener>();
@@ -85,7 +88,7 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
             _protocols, entry => entry.StartsWith(name + ":", StringComparison.OrdinalIgnoreCase));
         if (row is null && isOfController)
         {
-            return;    // PLAINTEXT, as Kafka has it
+            return;    // controller listeners default to PLAINTEXT, as in Kafka
         }
         if (row is null)
         {

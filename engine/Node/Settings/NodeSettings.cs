@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// What a node is told before it starts, checked. Values that only some rooms need are read from
-/// <see cref="Values"/> there.
+/// A node's validated static configuration. Settings without a property here are read from
+/// <see cref="Values"/> by the components that need them.
 /// </summary>
 public sealed class NodeSettings
 {
-    /// <summary>Id of a node whose settings name none.</summary>
+    /// <summary>The node id if none is configured.</summary>
     internal const int DefaultNodeId = 1;
 
     internal NodeSettings(
@@ -44,48 +44,44 @@ public sealed class NodeSettings
 
     public SettingValues Values { get; }
 
-    /// <summary>Where clients connect, without the controllers' listeners.</summary>
+    /// <summary>The listeners for clients, which excludes the controller listeners.</summary>
     public IReadOnlyList<Listener> Listeners { get; }
 
-    /// <summary>What clients are told, in the order of <see cref="Listeners"/>.</summary>
+    /// <summary>The addresses advertised to clients, in the order of <see cref="Listeners"/>.</summary>
     public IReadOnlyList<Listener> AdvertisedListeners { get; }
 
-    /// <summary>Where the nodes of the cluster reach this one's controller.</summary>
+    /// <summary>The listeners named in controller.listener.names.</summary>
     public IReadOnlyList<Listener> ControllerListeners { get; }
 
-    /// <summary>
-    /// The addresses for other nodes of <see cref="ControllerListeners"/>, in the same order.
-    /// </summary>
+    /// <summary>The advertised addresses of <see cref="ControllerListeners"/>, in the same order.</summary>
     public IReadOnlyList<Listener> AdvertisedControllers { get; init; } = [];
 
-    /// <summary>controller.quorum.voters; none for a node that is a cluster of its own.</summary>
+    /// <summary>controller.quorum.voters; empty if not set, as on a standalone node.</summary>
     public IReadOnlyList<QuorumVoter> Voters { get; }
 
     /// <summary>
-    /// controller.quorum.bootstrap.servers: whom to ask for the voters where the metadata log names them.
-    /// With <see cref="Voters"/> beside it, those are the first voters, as in Kafka.
+    /// controller.quorum.bootstrap.servers, used to discover a dynamic quorum. If <see cref="Voters"/> is
+    /// also set, it supplies the initial voters, as in Kafka.
     /// </summary>
     public IReadOnlyList<NetworkAddress> QuorumBootstrap { get; init; } = [];
 
     /// <summary>
-    /// controller.quorum.bootstrap.servers names this node's controller and no other, and there are no
-    /// <see cref="Voters"/>: no other node can say who the voters are.
+    /// True if controller.quorum.bootstrap.servers names only this node and <see cref="Voters"/> is empty, so
+    /// that the voters cannot be learned from another node.
     /// </summary>
     public bool IsOwnBootstrap { get; init; }
 
-    /// <summary>process.roles has broker, or nothing.</summary>
+    /// <summary>True if process.roles includes broker or is not set.</summary>
     public bool IsBroker { get; }
 
-    /// <summary>process.roles has controller, or nothing.</summary>
+    /// <summary>True if process.roles includes controller or is not set.</summary>
     public bool IsController { get; }
 
     public NodeId NodeId { get; }
 
     public IReadOnlyList<string> LogDirectories { get; }
 
-    /// <summary>
-    /// The cluster the node must belong to; null when whatever its directories say is right.
-    /// </summary>
+    /// <summary>The required cluster id; null to accept the id in the log directories.</summary>
     public string? ClusterId { get; }
 
     public string? Rack { get; }
@@ -100,9 +96,7 @@ public sealed class NodeSettings
 
     public int RequestMaxBytes { get; }
 
-    /// <summary>
-    /// Milliseconds without a request after which a connection is closed; negative is never.
-    /// </summary>
+    /// <summary>connections.max.idle.ms; a negative value disables the idle timeout.</summary>
     public long IdleMaxMs { get; }
 
     public int FetchMaxBytes { get; }

@@ -6,16 +6,16 @@ using Testbed.Foundation;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Turns names and values, as Kafka's server.properties has them, into checked settings. A value that cannot
-/// be is an error; a setting that does nothing here is a warning, never silence.
+/// Turns the entries of a Kafka server.properties into validated settings. An invalid value is an error, and
+/// a setting without effect always causes a warning.
 /// </summary>
 public static class NodeSettingsReader
 {
-    /// <param name="given">Names and values as they were written.</param>
-    /// <param name="hostName">What to advertise for a listener on every interface.</param>
+    /// <param name="given">The raw names and values.</param>
+    /// <param name="hostName">The host to advertise for a listener with a wildcard address.</param>
     /// <param name="ownerOf">
-    /// Returns the node that a log directory belongs to, or null for a new one. Without it all are taken for
-    /// new, and a node whose directories are older than its broker.id is refused when it starts.
+    /// Returns the node id in a log directory, or null for a new directory. If omitted, all directories count
+    /// as new. Startup then rejects directories written by a release that ignored broker.id.
     /// </param>
     public static SettingsReading Read(
         IEnumerable<KeyValuePair<string, string>> given,

@@ -4,12 +4,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>Where other nodes reach the controller of this one.</summary>
-/// <param name="listeners">Of the controller.</param>
-/// <param name="advertised">The entries for them in advertised.listeners; not each needs one.</param>
+/// <summary>The addresses at which other nodes reach this node's controller.</summary>
+/// <param name="listeners">The controller listeners.</param>
+/// <param name="advertised">Their entries in advertised.listeners, which are optional.</param>
 internal sealed class OwnController(IReadOnlyList<Listener> listeners, IReadOnlyList<Listener> advertised)
 {
-    /// <summary>The addresses for other nodes, in the order of the listeners.</summary>
+    /// <summary>The advertised address of each listener, or its bind address if it has none.</summary>
     public IReadOnlyList<Listener> Advertised { get; } =
         [.. listeners.Select(one => advertised.FirstOrDefault(other => other.Name == one.Name) ?? one)];
 

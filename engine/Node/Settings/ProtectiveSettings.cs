@@ -4,17 +4,17 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Settings that keep clients or changes out and that a node does not have yet. A node that ignored one would
-/// serve what its operator has forbidden, so it does not start.
+/// Detects security and policy settings that Testbed does not implement yet. A node with such a setting
+/// refuses to start, because ignoring it would allow operations that the operator has forbidden.
 /// </summary>
 public static class ProtectiveSettings
 {
     private const string DefaultPrincipals =
         "org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder";
 
-    /// <summary>Null when the setting protects nothing; otherwise what the node would let through.</summary>
-    /// <param name="name">Of the setting.</param>
-    /// <param name="value">Without blanks around it.</param>
+    /// <summary>Returns an error message if the value requests such a restriction; otherwise null.</summary>
+    /// <param name="name">The setting's name.</param>
+    /// <param name="value">The trimmed value.</param>
     public static string? Problem(string name, string value) =>
         Consequence(name, value) is { } consequence
             ? $"{name}={value}: Testbed does not have this yet, so {consequence}; "
@@ -38,6 +38,6 @@ public static class ProtectiveSettings
         _ => null,
     };
 
-    /// <summary>ADDRESS:0 allows an address no connection.</summary>
+    /// <summary>Whether the entry is ADDRESS:0, which blocks all connections from the address.</summary>
     private static bool IsForbidden(string entry) => entry.Trim().EndsWith(":0", StringComparison.Ordinal);
 }

@@ -7,7 +7,7 @@ namespace Testbed.Node.Settings;
 /// <summary>One entry of controller.quorum.voters: id@host:port.</summary>
 public sealed record QuorumVoter(NodeId Node, NetworkAddress Address)
 {
-    /// <summary>Null when the entry has another form.</summary>
+    /// <summary>Parses one entry; returns null if it is malformed.</summary>
     public static QuorumVoter? TryParse(string text)
     {
         var at = text.IndexOf('@', StringComparison.Ordinal);

@@ -3,22 +3,24 @@ using System.Globalization;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>One setting Kafka knows: what values it takes and what it is when nobody sets it.</summary>
-/// <param name="Name">Kafka's name.</param>
-/// <param name="Type">Type of its value.</param>
-/// <param name="IsDynamic">True when it can change while the node runs.</param>
-/// <param name="Default">Text of its default; null when it has none.</param>
-/// <param name="Rule">What else is asked of a value.</param>
+/// <summary>The type, default and allowed values of one setting.</summary>
+/// <param name="Name">The setting's name, as in Kafka.</param>
+/// <param name="Type">The type of the value.</param>
+/// <param name="IsDynamic">Whether the setting can change while the node runs.</param>
+/// <param name="Default">The default as text; null if there is none.</param>
+/// <param name="Rule">The allowed range or values.</param>
 public sealed record SettingDefinition(
     string Name, SettingType Type, bool IsDynamic, string? Default, SettingRule Rule)
 {
-    /// <summary>One that is in no table: it may be anybody's, and a secret.</summary>
+    /// <summary>
+    /// Returns a definition for an unknown name, which may belong to a plugin and hold a secret.
+    /// </summary>
     public static SettingDefinition Unknown(string name) =>
         new(name, SettingType.Unknown, IsDynamic: false, Default: null, SettingRule.Anything);
 
     /// <summary>
-    /// Checks a value. Null when it is good; otherwise a sentence that names the setting, the value and what
-    /// is allowed.
+    /// Validates a value. Returns null, or an error message with the setting, the value and the allowed
+    /// values.
     /// </summary>
     public string? Problem(string value)
     {

@@ -20,7 +20,7 @@ public static class SettingDocumentation
     /// <summary>The names of all settings that have a text, in ordinal order.</summary>
     public static IEnumerable<string> Names => Texts.Keys;
 
-    /// <summary>The text for a setting; null for one that is in no table.</summary>
+    /// <summary>Returns a setting's documentation; null for an unknown setting.</summary>
     public static string? Of(string setting)
     {
         if (!Texts.TryGetValue(setting, out var text))

@@ -6,8 +6,8 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// What a value must be beyond its type: within a range (and perhaps one number outside it), or one of a few
-/// words; for a list, each element one of the words.
+/// A constraint on a setting's value: a numeric range with an optional extra value, or a set of allowed
+/// words. For a list, every element must be an allowed word.
 /// </summary>
 public sealed class SettingRule
 {
@@ -36,12 +36,12 @@ public sealed class SettingRule
     /// <summary>The highest number that is allowed; null when only the type sets a limit.</summary>
     public double? Most { get; }
 
-    /// <summary>The rule as people read it.</summary>
+    /// <summary>A description of the rule for error messages.</summary>
     public string Words { get; }
 
     /// <summary>
-    /// Reads `0..`, `1..9,-1`, `CreateTime|LogAppendTime`, where an empty word is nothing, and `i:on|off`,
-    /// whose words may have capitals.
+    /// Parses a rule such as `0..`, `1..9,-1` or `CreateTime|LogAppendTime`. An empty alternative allows the
+    /// empty value. The prefix in `i:on|off` makes the words case-insensitive.
     /// </summary>
     public static SettingRule Parse(string text)
     {
@@ -73,7 +73,7 @@ public sealed class SettingRule
     {
         if (_allowedWords.Count > 0)
         {
-            // An empty list can be allowed, an empty element is not: "compact," has a word too few.
+            // An empty list may be valid, but an empty element, as in "compact,", never is.
             return type == SettingType.List && text.Length > 0
                 ? text.Split(',').All(element => element.Trim() is { Length: > 0 } word && IsWord(word))
                 : IsWord(text);

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// A node's setting behind a topic's, and the factor between their units (hours to ms: 3,600,000).
+/// A broker setting that supplies a topic setting's default, and the factor that converts its unit (3,600,000
+/// for hours to milliseconds).
 /// </summary>
 public sealed record SettingSynonym(string BrokerSetting, long Factor)
 {
@@ -16,7 +17,9 @@ public sealed record SettingSynonym(string BrokerSetting, long Factor)
             : new SettingSynonym(text[..star], long.Parse(text[(star + 1)..], CultureInfo.InvariantCulture));
     }
 
-    /// <summary>The value in the topic's units. Negative values mean "no limit" in any unit.</summary>
+    /// <summary>
+    /// Converts a value to the topic setting's unit. Negative values mean "no limit" and are kept.
+    /// </summary>
     internal string Convert(string value) =>
         Factor == 1 || !long.TryParse(value, CultureInfo.InvariantCulture, out var number)
             ? value

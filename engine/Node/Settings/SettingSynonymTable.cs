@@ -5,8 +5,8 @@ using System.Collections.Immutable;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// What topic settings fall back to, read from rows of text:
-/// `topic-setting node-setting,node-setting*factor`.
+/// Maps topic settings to the broker settings that supply their defaults. Each row has the form
+/// `topic-setting broker-setting,broker-setting*factor`.
 /// </summary>
 internal sealed class SettingSynonymTable
 {
@@ -24,7 +24,7 @@ internal sealed class SettingSynonymTable
         _byTopicSetting = byTopicSetting.ToImmutable();
     }
 
-    /// <summary>Nearest first; empty for a setting that falls back to nothing.</summary>
+    /// <summary>Returns the broker settings in order of precedence; empty if there are none.</summary>
     public IReadOnlyList<SettingSynonym> Of(string topicSetting) =>
         _byTopicSetting.TryGetValue(topicSetting, out var synonyms) ? synonyms : [];
 }

@@ -6,7 +6,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
 
-/// <summary>Settings by name, read from rows of text: `name type static|dynamic default rule`.</summary>
+/// <summary>
+/// Setting definitions by name, parsed from rows of `name type static|dynamic default rule`.
+/// </summary>
 public sealed class SettingTable
 {
     private readonly ImmutableSortedDictionary<string, SettingDefinition> _byName;
@@ -33,7 +35,7 @@ public sealed class SettingTable
         _byName.TryGetValue(name, out definition!);
 
     /// <summary>
-    /// The known name nearest to a misspelt one; null when none is near (more than a third differs).
+    /// Returns the known name closest to a misspelled name; null if more than a third differs.
     /// </summary>
     public string? Nearest(string name)
     {

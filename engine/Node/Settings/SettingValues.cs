@@ -7,8 +7,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Values by name over a table of definitions: what was given, and the defaults for the rest. Every value in
-/// here has passed its definition's check.
+/// Typed access to configured values, with the defaults of a setting table. All values have already been
+/// validated.
 /// </summary>
 public sealed class SettingValues
 {
@@ -23,13 +23,13 @@ public sealed class SettingValues
         _given = given;
     }
 
-    /// <summary>What was given, by name in ordinal order.</summary>
+    /// <summary>The explicitly configured values, in ordinal order of name.</summary>
     public IReadOnlyDictionary<string, string> Given => _given;
 
     public bool IsGiven(string name) => _given.ContainsKey(name);
 
     /// <summary>
-    /// These values, with others before them. Names that the table does not have are left out.
+    /// Returns these values overridden by <paramref name="before"/>. Unknown names are skipped.
     /// </summary>
     public SettingValues With(ImmutableSortedDictionary<string, string> before)
     {
@@ -60,11 +60,11 @@ public sealed class SettingValues
 
     public long Long(string name) => long.Parse(Required(name), CultureInfo.InvariantCulture);
 
-    /// <summary>A time, in the unit of the setting; see <see cref="DurationOf"/>.</summary>
+    /// <summary>Returns a duration in the setting's unit, clamped by <see cref="DurationOf"/>.</summary>
     public long Duration(string name) => DurationOf(Required(name));
 
     /// <summary>
-    /// A time between two turns of the same work. At least 1, because the node would do nothing else at 0.
+    /// Returns the interval of a periodic task. It is at least 1, because 0 would be a busy loop.
     /// </summary>
     public long Period(string name) => Math.Max(1, Duration(name));
 
@@ -76,12 +76,13 @@ public sealed class SettingValues
     public string[] List(string name) =>
         (Text(name) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    /// <summary>log.dirs of a broker, or the older log.dir.</summary>
+    /// <summary>log.dirs if it is set; otherwise log.dir.</summary>
     public string[] LogDirectories => List(IsGiven("log.dirs") ? "log.dirs" : "log.dir");
 
     /// <summary>
-    /// Reads a time. Kafka allows 300 million years. Longer times than 140,000 years count as that, so that
-    /// neither the sum of a time and the date can overflow, nor seconds that are turned into milliseconds.
+    /// Parses a duration and clamps it to 2^52, about 140,000 years in milliseconds; Kafka allows 300 million
+    /// years. This prevents overflow when the value is added to a timestamp or converted from seconds to
+    /// milliseconds.
     /// </summary>
     internal static long DurationOf(string text) =>
         Math.Clamp(long.Parse(text, CultureInfo.InvariantCulture), -DurationMax, DurationMax);

@@ -3,7 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Outcome of reading a node's settings: the settings, or at least one error. Sentences for people.
+/// The result of reading a node's settings, with messages for the operator. <paramref name="Settings"/> is
+/// null if there is an error.
 /// </summary>
 public sealed record SettingsReading(
     NodeSettings? Settings, IReadOnlyList<string> Warnings, IReadOnlyList<string> Errors);

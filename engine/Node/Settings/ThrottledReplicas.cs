@@ -5,8 +5,7 @@ using Testbed.Foundation;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// Replicas of one topic whose copying is bounded (KIP-73): `*` for all, or pairs of partition and broker as
-/// in `0:1,0:2`.
+/// A topic's throttled replicas (KIP-73): `*` for all, or partition:broker pairs as in `0:1,0:2`.
 /// </summary>
 public sealed class ThrottledReplicas(string setting)
 {

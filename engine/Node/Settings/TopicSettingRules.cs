@@ -6,15 +6,15 @@ using System.Linq;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// What is asked of a topic's settings beyond the type and range of each. Kafka's brokers do not start on
-/// metadata that breaks it.
+/// Validates topic settings beyond type and range. Kafka brokers would refuse to start with metadata that
+/// violates these rules.
 /// </summary>
 public static class TopicSettingRules
 {
     private const string MinLag = "min.compaction.lag.ms";
     private const string MaxLag = "max.compaction.lag.ms";
 
-    /// <summary>Null when the value is good; otherwise why not.</summary>
+    /// <summary>Returns an error message for an invalid value; otherwise null.</summary>
     public static string? Problem(string name, string value) => name switch
     {
         TopicSettingTable.ThrottledLeaders or TopicSettingTable.ThrottledFollowers
@@ -25,7 +25,9 @@ public static class TopicSettingRules
         _ => null,
     };
 
-    /// <summary>The same of what a topic would have of its own altogether.</summary>
+    /// <summary>
+    /// Returns an error message if a topic's overrides contradict each other; otherwise null.
+    /// </summary>
     public static string? Conflict(IReadOnlyDictionary<string, string> own) =>
         own.TryGetValue(MinLag, out var min)
         && own.TryGetValue(MaxLag, out var max)

@@ -4,15 +4,15 @@ using System.Collections.Immutable;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// The settings of a topic: Kafka's, and `durability`, which is ours. Each falls back to a setting of the
-/// node (Kafka's ServerTopicConfigSynonyms); those with several fall back in the order given, in their own
-/// units.
+/// The definitions of Kafka's topic settings and Testbed's own `durability`. Defaults come from broker
+/// settings, as in Kafka's ServerTopicConfigSynonyms. Several synonyms are tried in the listed order and may
+/// have different units.
 /// </summary>
 public static class TopicSettingTable
 {
     /// <summary>
-    /// `replicated`: an offset counts once it is in the page cache of the in-sync replicas, as in Kafka.
-    /// `fsync`: only once it would survive a power cut of its replica.
+    /// With `replicated`, a record is committed once it is in the page cache of the in-sync replicas, as in
+    /// Kafka. With `fsync`, a replica acknowledges it only after syncing it to disk.
     /// </summary>
     public const string Durability = "durability";
     public const string ThrottledLeaders = "leader.replication.throttled.replicas";
@@ -103,9 +103,11 @@ public static class TopicSettingTable
 
     private static SettingSynonymTable Synonyms { get; } = new(SynonymRows);
 
-    /// <summary>Whether the setting changes what this broker does. The rest are kept and described.</summary>
+    /// <summary>Whether the setting is implemented. The others are only stored and described.</summary>
     public static bool HasEffect(string topicSetting) => Effective.Contains(topicSetting);
 
-    /// <summary>Settings of the node that a topic's setting falls back to, nearest first.</summary>
+    /// <summary>
+    /// Returns the broker settings that supply a topic setting's default, in order of precedence.
+    /// </summary>
     public static IReadOnlyList<SettingSynonym> SynonymsOf(string topicSetting) => Synonyms.Of(topicSetting);
 }

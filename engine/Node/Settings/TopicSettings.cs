@@ -10,8 +10,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Node.Settings;
 
 /// <summary>
-/// One topic's settings in force: its own, else the node's, else Kafka's defaults. Those that the data path
-/// asks for at every request are read once.
+/// A topic's effective settings: its overrides, else the broker's values, else Kafka's defaults. Settings
+/// needed for every request are parsed once, in the constructor.
 /// </summary>
 public sealed class TopicSettings
 {
@@ -33,26 +33,24 @@ public sealed class TopicSettings
 
     public LogSettings Log { get; }
 
-    /// <summary>What producers may append.</summary>
+    /// <summary>The rules for validating and compressing produced batches.</summary>
     public ProduceRules Produce { get; }
 
     public int MinInSyncReplicas { get; }
 
-    /// <summary>cleanup.policy contains compact: every record needs a key.</summary>
+    /// <summary>True if cleanup.policy includes compact, so every record needs a key.</summary>
     public bool IsCompacted { get; }
 
-    /// <summary>cleanup.policy contains delete: records may be deleted by request.</summary>
+    /// <summary>True if cleanup.policy includes delete, so DeleteRecords is allowed.</summary>
     public bool IsDeleted { get; }
 
-    /// <summary>Which leaders give replicas that are not in sync a bounded rate.</summary>
+    /// <summary>The replicas that, as leaders, throttle the fetches of out-of-sync followers.</summary>
     public ThrottledReplicas ThrottledLeaders { get; }
 
-    /// <summary>Which followers, not in sync, copy at a bounded rate.</summary>
+    /// <summary>The replicas that throttle their own fetches while they are out of sync.</summary>
     public ThrottledReplicas ThrottledFollowers { get; }
 
-    /// <summary>
-    /// Checks a setting that somebody wants to give a topic. Null when it is good; otherwise why not.
-    /// </summary>
+    /// <summary>Validates a topic override. Returns an error message, or null if it is valid.</summary>
     public static string? Problem(string name, string? value)
     {
         if (!TopicSettingTable.Table.TryGet(name, out var definition))
@@ -65,7 +63,7 @@ public sealed class TopicSettings
             : definition.Problem(value) ?? TopicSettingRules.Problem(name, value);
     }
 
-    /// <summary>The value in force. Every topic setting has one.</summary>
+    /// <summary>Returns the effective value, which exists for every topic setting.</summary>
     public string Value(string name)
     {
         if (_own.TryGetValue(name, out var own))
@@ -110,8 +108,8 @@ public sealed class TopicSettings
     };
 
     /// <summary>
-    /// Kafka looks for logs to sync only every log.flush.scheduler.interval.ms. Here each log has a timer,
-    /// and that setting, where it is given, bounds how often a log is synced.
+    /// Kafka checks for logs to flush only every log.flush.scheduler.interval.ms. Here each log has its own
+    /// timer, so that setting, if configured, is a lower bound for flush.ms.
     /// </summary>
     private long FlushMs()
     {
@@ -121,7 +119,8 @@ public sealed class TopicSettings
     }
 
     /// <summary>
-    /// The active segment is not compacted: it ends early enough for max.compaction.lag.ms (KIP-354).
+    /// Caps segment.ms at max.compaction.lag.ms for compacted topics, because the active segment is never
+    /// compacted (KIP-354).
     /// </summary>
     private long SegmentMs()
     {

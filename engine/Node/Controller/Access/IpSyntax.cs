@@ -4,10 +4,10 @@ using System.Linq;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Whether a text is an IP address, in any way of writing that Java takes.</summary>
+/// <summary>Checks whether a string is an IP address, in any notation that Java accepts.</summary>
 internal static class IpSyntax
 {
-    private const int GroupCount = 8;    // of 16 bits, in IPv6
+    private const int GroupCount = 8;    // 16-bit groups in an IPv6 address
 
     public static bool IsAddress(string text)
     {
@@ -15,7 +15,9 @@ internal static class IpSyntax
         return IsVersion6(isInBrackets ? text[1..^1] : text) || (!isInBrackets && IsVersion4(text, 1));
     }
 
-    /// <summary>Of fewer than four numbers, the last one fills what is left: 10.1 is 10.0.0.1.</summary>
+    /// <summary>
+    /// With fewer than four numbers, the last fills the remaining bytes, so 10.1 is 10.0.0.1.
+    /// </summary>
     private static bool IsVersion4(string text, int partsMin)
     {
         var parts = text.Split('.');
@@ -27,7 +29,7 @@ internal static class IpSyntax
         return parts[..^1].All(static part => IsNumber(part, byte.MaxValue)) && IsNumber(parts[^1], lastMax);
     }
 
-    /// <summary>Groups of hexadecimal digits; :: stands for groups that are zero, %zone for a link.</summary>
+    /// <summary>Accepts hexadecimal groups, one "::" for omitted zero groups, and a "%zone" suffix.</summary>
     private static bool IsVersion6(string text)
     {
         var zone = text.IndexOf('%', StringComparison.Ordinal);
@@ -45,7 +47,9 @@ internal static class IpSyntax
         };
     }
 
-    /// <summary>How many there are; null when one is none. An IPv4 address may end them, as two.</summary>
+    /// <summary>
+    /// Counts the groups; returns null if one is invalid. A trailing IPv4 address counts as two.
+    /// </summary>
     private static int? Groups(string text, bool isEnd)
     {
         if (text.Length == 0)

@@ -6,16 +6,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AlterClientQuotas (KIP-546): sets and takes away quotas, for each entity all that is asked or nothing.
+/// Handles AlterClientQuotas (KIP-546). The changes to each entity are applied all or none.
 /// </summary>
 public static class QuotaAlteration
 {
     private const string RequestPercentage = "request_percentage";
     private const string MutationRate = "controller_mutation_rate";
     private const string ConnectionRate = "connection_creation_rate";
-    private const double FractionMax = 1e-6;    // Kafka takes less for whole, and so do we
+    private const double FractionMax = 1e-6;    // as in Kafka, smaller fractions count as whole numbers
 
-    /// <summary>With ValidateOnly, take it as a preview.</summary>
+    /// <summary>For ValidateOnly, run this through <see cref="ControllerCore.Preview{T}"/>.</summary>
     public static AlterClientQuotasResponse Answer(MetadataDraft draft, AlterClientQuotasRequest request)
     {
         var response = new AlterClientQuotasResponse();

@@ -6,12 +6,12 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// DescribeClientQuotas (KIP-546): the quotas of all entities that every part of the filter matches; a strict
-/// filter matches no entity with further parts.
+/// Handles DescribeClientQuotas (KIP-546). Returns the quotas of the entities that match every filter
+/// component. A strict filter excludes entities with additional components.
 /// </summary>
 public static class QuotaDescription
 {
-    // How a name is matched: 0 exactly, 1 the default (no name), 2 any name.
+    // MatchType values: 0 is an exact name, 1 the default entity, 2 any name.
     private const sbyte Exactly = 0;
     private const sbyte Any = 2;
 

@@ -5,8 +5,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AlterUserScramCredentials (KIP-554): each user's credentials are changed by themselves, and by one change
-/// a request. What is kept proves a password and does not contain it.
+/// Handles AlterUserScramCredentials (KIP-554). Users succeed or fail independently, and a request may change
+/// each user once. The stored keys verify a password without containing it.
 /// </summary>
 public static class ScramAlteration
 {

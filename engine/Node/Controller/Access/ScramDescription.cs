@@ -8,8 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// DescribeUserScramCredentials (KIP-554): which mechanisms users have, of those named or of all; never a
-/// key.
+/// Handles DescribeUserScramCredentials (KIP-554). Returns the mechanisms and iteration counts of the named
+/// users or of all users, but never their keys.
 /// </summary>
 public static class ScramDescription
 {

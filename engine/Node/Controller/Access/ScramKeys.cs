@@ -3,7 +3,9 @@ using System.Security.Cryptography;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>The keys that a server keeps of a salted password (RFC 5802, section 3).</summary>
+/// <summary>
+/// Derives the keys that a SCRAM server stores from a salted password (RFC 5802, section 3).
+/// </summary>
 public static class ScramKeys
 {
     private const sbyte Sha256 = 1;
@@ -12,7 +14,7 @@ public static class ScramKeys
     public static bool IsKnown(sbyte mechanism) => mechanism is Sha256 or Sha512;
 
     /// <summary>
-    /// H(HMAC(SaltedPassword, "Client Key")): a client proves that it knows what is hashed.
+    /// Returns StoredKey, H(HMAC(SaltedPassword, "Client Key")), which verifies the client's proof.
     /// </summary>
     public static byte[] Stored(sbyte mechanism, ReadOnlySpan<byte> saltedPassword) =>
         mechanism == Sha256
@@ -20,7 +22,7 @@ public static class ScramKeys
             : SHA512.HashData(HMACSHA512.HashData(saltedPassword, "Client Key"u8));
 
     /// <summary>
-    /// HMAC(SaltedPassword, "Server Key"): the server proves with it that it knows the user.
+    /// Returns ServerKey, HMAC(SaltedPassword, "Server Key"), which authenticates the server.
     /// </summary>
     public static byte[] Server(sbyte mechanism, ReadOnlySpan<byte> saltedPassword) =>
         mechanism == Sha256

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Every request of a broker names its epoch. One of an earlier incarnation is a message from the dead
-/// (KIP-631), and is answered with STALE_BROKER_EPOCH.
+/// Checks the broker epoch in a broker's request. A request from an earlier incarnation gets
+/// STALE_BROKER_EPOCH (KIP-631).
 /// </summary>
 public static class BrokerEpochs
 {

@@ -6,16 +6,17 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// BrokerHeartbeat (KIP-631): keeps a broker's session, lets it in when it has caught up, and lets it go when
-/// nobody needs it any more.
+/// Handles BrokerHeartbeat (KIP-631). Renews the broker's session, unfences the broker once it has caught up,
+/// and drives its controlled shutdown.
 /// </summary>
 /// <remarks>
 /// <code>
-/// fenced         wants to stop             -> stop now
-///                wants in, has caught up   -> unfenced
-/// unfenced       wants out                 -> fenced
-///                wants to stop             -> shutting down: leads nothing, is in no ISR
-/// shutting down  all others know that      -> fenced, stop now
+/// state          condition                         result
+/// fenced         WantShutDown                      ShouldShutDown
+///                caught up and not WantFence       unfenced
+/// unfenced       WantFence                         fenced
+///                WantShutDown                      shutting down; loses leaderships, leaves ISRs
+/// shutting down  active brokers know new leaders   fenced, ShouldShutDown
 /// </code>
 /// </remarks>
 public static class BrokerHeartbeat
@@ -42,11 +43,13 @@ public static class BrokerHeartbeat
             BrokerStanding.Cordon(draft, draft.Image.Broker(id)!, cordoned);
         }
         var hasDirectory = DropDirectories(draft, id, request);
-        sessions.Put(id, session);    // with its directories as they are: from here on it may lead
+
+        // Store the session only after failed directories are dropped, because it makes the broker electable.
+        sessions.Put(id, session);
         var mayStop = Move(draft, sessions, request, isCaughtUp && hasDirectory);
         if (isNews)
         {
-            PartitionChanges.Settle(draft);    // some may have waited for it
+            PartitionChanges.Settle(draft);    // elections may have waited for this first heartbeat
         }
         if (mayStop)
         {
@@ -60,7 +63,7 @@ public static class BrokerHeartbeat
         };
     }
 
-    /// <summary>Brings the broker to its next state. True when it may stop.</summary>
+    /// <summary>Moves the broker to its next state. Returns true if it may shut down.</summary>
     private static bool Move(
         MetadataDraft draft, BrokerSessions sessions, BrokerHeartbeatRequest request, bool mayTakePart)
     {
@@ -82,7 +85,9 @@ public static class BrokerHeartbeat
         return wantsToStop && ShutDown(draft, sessions, broker);
     }
 
-    /// <summary>True when all brokers that stay know who leads instead.</summary>
+    /// <summary>
+    /// Advances a controlled shutdown. Returns true once all active brokers know the new leaders.
+    /// </summary>
     private static bool ShutDown(MetadataDraft draft, BrokerSessions sessions, BrokerImage broker)
     {
         if (!broker.IsShuttingDown)
@@ -101,8 +106,8 @@ public static class BrokerHeartbeat
     }
 
     /// <summary>
-    /// Notes which log directories have failed. False when none is left: then the broker has nothing to serve
-    /// from and is fenced.
+    /// Records the broker's offline log directories. If no directory is left online, fences the broker and
+    /// returns false.
     /// </summary>
     private static bool DropDirectories(MetadataDraft draft, NodeId id, BrokerHeartbeatRequest request)
     {

@@ -6,9 +6,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// BrokerRegistration (KIP-631): a node that has started becomes a broker of the cluster, fenced until it has
-/// caught up. Each incarnation has its own epoch, the offset of its first registration, and keeps it when it
-/// registers again (KAFKA-16952).
+/// Handles BrokerRegistration (KIP-631). A newly registered broker is fenced until it has caught up. An
+/// incarnation's broker epoch is the offset of its first registration, and does not change when it registers
+/// again (KAFKA-16952).
 /// </summary>
 public static class BrokerRegistration
 {
@@ -39,7 +39,8 @@ public static class BrokerRegistration
             record.Fenced = known.IsFenced;
             record.InControlledShutdown = known.IsShuttingDown;
             draft.Add(record);
-            // Its directories may be others. Or it has found that it lacks records, before it takes part.
+            // The same incarnation registers again if its directories changed, or if it finds that it has
+            // lost records while it is still fenced.
             var hasLost = known.IsFenced && request.PreviousBrokerEpoch < 0;
             PartitionChanges.Settle(draft, hasLost ? [request.BrokerId] : []);
         }
@@ -53,9 +54,9 @@ public static class BrokerRegistration
     }
 
     /// <summary>
-    /// The incarnation before it ended cleanly, and it was the last one this cluster knows of, or the last
-    /// that came further than to register. Otherwise its logs may have lost what was not synced, and its
-    /// replicas are no longer known to be complete (KIP-966).
+    /// True if the broker reports a clean shutdown in its last registered epoch. The epoch before that also
+    /// counts if the last incarnation did nothing but register. Otherwise the broker may have lost unsynced
+    /// records, so its replicas are no longer eligible leaders (KIP-966).
     /// </summary>
     private static bool WasClean(
         BrokerImage? known, BrokerSessions sessions, BrokerRegistrationRequest request) =>
@@ -65,9 +66,9 @@ public static class BrokerRegistration
             || request.PreviousBrokerEpoch == sessions.Of(known).Follows);
 
     /// <summary>
-    /// Another node lives under that id, or the controller cannot tell yet that it does not. Whoever has the
-    /// broker's log directories is the same node after a crash, as one process at a time can claim them: it
-    /// need not wait for its own session to end, as Kafka's has to.
+    /// True if another process may still be running with this broker id. A process with the same log
+    /// directories must be a restart, because only one process can lock them. Unlike in Kafka, it need not
+    /// wait for the old session to expire.
     /// </summary>
     private static bool IsTaken(
         BrokerImage known, BrokerSessions sessions, BrokerRegistrationRequest request, Instant now) =>
@@ -102,7 +103,8 @@ public static class BrokerRegistration
     }
 
     /// <summary>
-    /// A directory belongs to one broker: two that name the same one were copied (KIP-858).
+    /// Checks that the directory ids are valid and used by no other broker. A shared id means that a
+    /// directory was copied (KIP-858).
     /// </summary>
     private static bool HasOwnDirectories(MetadataImage image, BrokerRegistrationRequest request) =>
         request.LogDirs.Count > 0

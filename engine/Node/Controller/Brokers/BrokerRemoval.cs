@@ -5,8 +5,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// UnregisterBroker: a broker that will not come back is forgotten. Its replicas stay assigned until somebody
-/// reassigns them, but count for nothing.
+/// Handles UnregisterBroker. The broker's replicas stay assigned until they are reassigned, but no longer
+/// count as in sync or as eligible leaders.
 /// </summary>
 public static class BrokerRemoval
 {

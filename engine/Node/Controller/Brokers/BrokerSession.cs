@@ -2,27 +2,29 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What a controller remembers of a broker between heartbeats.</summary>
-/// <param name="LastContact">When it was last heard of.</param>
-/// <param name="AppliedOffset">The last record of the metadata log that it has applied; None at
-/// first.</param>
-/// <param name="RegisteredAt">Its registration: until it has applied that, it does not take part.</param>
+/// <summary>The active controller's in-memory heartbeat state for one broker.</summary>
+/// <param name="LastContact">The time of the last heartbeat or registration.</param>
+/// <param name="AppliedOffset">The last metadata offset that the broker has applied; initially None.</param>
+/// <param name="RegisteredAt">
+/// The offset of the registration record. The broker stays fenced until it has applied that record.
+/// </param>
 public sealed record BrokerSession(Instant LastContact, Offset AppliedOffset, Offset RegisteredAt)
 {
     /// <summary>
-    /// The log has the broker, and this controller has not heard of it: it may be gone, with its disks.
+    /// True if the broker is registered but has not contacted this controller yet. The broker and its disks
+    /// may no longer exist.
     /// </summary>
     public bool IsUnheard { get; init; }
 
     /// <summary>
-    /// The record that took the last partition from a broker that is shutting down. Those that still take it
-    /// for a leader have not applied that.
+    /// In a controlled shutdown, the offset at which the broker lost its last leadership. Brokers that have
+    /// not applied this offset may still treat it as a leader.
     /// </summary>
     public Offset RelievedAt { get; init; } = Offset.None;
 
     /// <summary>
-    /// Epoch of the incarnation before, when that had lost nothing; -1 otherwise. Should this one die before
-    /// it has noted its own, the next will name the same.
+    /// The previous incarnation's broker epoch if it lost no records; otherwise -1. If this incarnation
+    /// crashes before saving its own epoch, the next reports the same PreviousBrokerEpoch.
     /// </summary>
     public long Follows { get; init; } = -1;
 }

@@ -5,19 +5,22 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Who is alive: a broker has a session while its heartbeats come. A new controller begins without knowing
-/// anything, so mistakes here only cost time.
+/// Tracks broker liveness from heartbeats. This state is not in the metadata log, and a new controller starts
+/// without it. Wrong entries therefore may only cause delays.
 /// </summary>
 public sealed class BrokerSessions(long timeoutMs)
 {
     private readonly SortedDictionary<int, BrokerSession> _sessions = [];
 
-    /// <summary>Gives every registered broker a session from now on.</summary>
+    /// <summary>
+    /// Starts a full session for every registered broker when this controller becomes active.
+    /// </summary>
     public void Begin(MetadataImage image, Offset logEnd, Instant now)
     {
         foreach (var broker in image.Brokers)
         {
-            // One that is shutting down waits until the others know all that this controller begins with.
+            // A new controller does not know when a stopping broker lost its last leadership. That broker may
+            // stop only after all others have applied the metadata log up to its current end.
             _sessions[broker.Id.Value] = new BrokerSession(now, Offset.None, new Offset(broker.Epoch))
             {
                 IsUnheard = true,
@@ -26,28 +29,29 @@ public sealed class BrokerSessions(long timeoutMs)
         }
     }
 
-    /// <summary>Whether the broker was heard of recently.</summary>
+    /// <summary>Whether the broker has a session that has not expired.</summary>
     public bool IsAlive(NodeId broker, Instant now) =>
         _sessions.TryGetValue(broker.Value, out var session) && now < EndOf(session);
 
-    /// <summary>
-    /// Whether the broker has said something to this controller, and not only to one before.
-    /// </summary>
+    /// <summary>Whether the broker has contacted this controller since it became active.</summary>
     public bool HasHeard(NodeId broker) =>
         _sessions.TryGetValue(broker.Value, out var session) && !session.IsUnheard;
 
-    /// <summary>One that has ended, and is asked for all the same, has heard nothing yet.</summary>
+    /// <summary>Returns the broker's session, or a blank session if it has ended.</summary>
     public BrokerSession Of(BrokerImage broker) =>
         _sessions.GetValueOrDefault(broker.Id.Value)
         ?? new BrokerSession(default, Offset.None, new Offset(broker.Epoch));
 
     public void Put(NodeId broker, BrokerSession session) => _sessions[broker.Value] = session;
 
-    /// <summary>The broker has said goodbye: its next incarnation need not wait.</summary>
+    /// <summary>
+    /// Ends the session, so that the broker's next incarnation can register without waiting.
+    /// </summary>
     public void End(NodeId broker) => _sessions.Remove(broker.Value);
 
     /// <summary>
-    /// The broker may have died: a third of a session is left to it, which is time for a heartbeat.
+    /// Shortens the session of a broker that may have died to a third of the timeout. That leaves a live
+    /// broker time for one heartbeat.
     /// </summary>
     public void Doubt(NodeId broker, Instant now)
     {
@@ -58,11 +62,11 @@ public sealed class BrokerSessions(long timeoutMs)
         }
     }
 
-    /// <summary>Brokers that count as there and have fallen silent.</summary>
+    /// <summary>Returns the unfenced brokers whose sessions have expired.</summary>
     public IReadOnlyList<NodeId> Expired(MetadataImage image, Instant now) =>
         [.. image.LiveBrokers.Select(static broker => broker.Id).Where(id => !IsAlive(id, now))];
 
-    /// <summary>When <see cref="Expired"/> should be asked next.</summary>
+    /// <summary>Returns when the next session of an unfenced broker expires.</summary>
     public Instant NextExpiry(MetadataImage image)
     {
         var next = Instant.Never;
@@ -76,7 +80,9 @@ public sealed class BrokerSessions(long timeoutMs)
         return next;
     }
 
-    /// <summary>Whether every broker that takes part has applied the record at an offset.</summary>
+    /// <summary>
+    /// Whether all brokers that are neither fenced nor shutting down have applied the offset.
+    /// </summary>
     public bool HaveApplied(MetadataImage image, Offset offset) =>
         image.Brokers.Where(static broker => broker.IsActive).All(broker =>
             _sessions.TryGetValue(broker.Id.Value, out var session) && session.AppliedOffset >= offset);

@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Whether a broker takes part, and what follows for its partitions: always both in one draft, so no image
-/// has a fenced broker that leads or is in sync (KIP-841).
+/// Changes a broker's registration state. The resulting partition changes go into the same batch, so that no
+/// metadata image has a fenced broker as leader or in-sync replica (KIP-841).
 /// </summary>
 public static class BrokerStanding
 {
@@ -18,8 +18,8 @@ public static class BrokerStanding
     public static void Fence(MetadataDraft draft, BrokerImage broker) => Fence(draft, [broker.Id]);
 
     /// <summary>
-    /// Takes brokers out together, and looks for leaders among those that stay: one after the other, a
-    /// partition could be given to one that goes next, with records lost for nothing.
+    /// Fences all the brokers first and then elects leaders. Otherwise a broker that is fenced next could be
+    /// elected, which could lose records needlessly.
     /// </summary>
     public static void Fence(MetadataDraft draft, IReadOnlyList<NodeId> brokers)
     {
@@ -39,7 +39,10 @@ public static class BrokerStanding
         PartitionChanges.Settle(draft);
     }
 
-    /// <summary>The broker gives its partitions to others, and serves until they know.</summary>
+    /// <summary>
+    /// Starts a controlled shutdown. The broker loses its leaderships but keeps serving until the other
+    /// brokers know that.
+    /// </summary>
     public static void BeginShutdown(MetadataDraft draft, BrokerImage broker)
     {
         var change = Change(broker, fenced: 0);
@@ -48,7 +51,7 @@ public static class BrokerStanding
         PartitionChanges.Settle(draft);
     }
 
-    /// <summary>Some of the broker's log directories work no more (KIP-858); at least one does.</summary>
+    /// <summary>Records the log directories that are still online after a failure (KIP-858).</summary>
     public static void KeepDirectories(MetadataDraft draft, BrokerImage broker, List<Uuid> working)
     {
         Invariant.Assert(working.Count > 0);
@@ -58,7 +61,9 @@ public static class BrokerStanding
         PartitionChanges.Settle(draft);
     }
 
-    /// <summary>Some directories take no new replicas (KIP-1066); those that are there stay.</summary>
+    /// <summary>
+    /// Records the directories that accept no new replicas (KIP-1066). Existing replicas stay.
+    /// </summary>
     public static void Cordon(MetadataDraft draft, BrokerImage broker, List<Uuid> directories)
     {
         var change = Change(broker, fenced: 0);
@@ -68,8 +73,9 @@ public static class BrokerStanding
     }
 
     /// <summary>
-    /// Whether a partition would lose its leader because others are fenced, and nobody who stays in sync has
-    /// been heard of yet.
+    /// True if fencing these brokers would leave an ISR with only brokers that have not contacted this
+    /// controller, including the leader. That partition would lose its leader, although the leader is not
+    /// fenced.
     /// </summary>
     public static bool DeposesUnheard(
         MetadataImage image, BrokerSessions sessions, IReadOnlyCollection<NodeId> fenced) =>

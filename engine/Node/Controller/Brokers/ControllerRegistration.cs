@@ -4,8 +4,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// ControllerRegistration (KIP-919): each controller says where it is and what it can, so that features are
-/// only finalized at levels that all can work at.
+/// Handles ControllerRegistration (KIP-919). Records a controller's endpoints and supported features, so that
+/// only levels that all controllers support are finalized.
 /// </summary>
 public static class ControllerRegistration
 {

@@ -4,8 +4,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AllocateProducerIds (KIP-730): brokers get ids in blocks, and no id is ever given twice. What a broker has
-/// not used when it stops is lost.
+/// Handles AllocateProducerIds (KIP-730). Brokers get ids in blocks, and no id is allocated twice. The rest
+/// of a block stays unused when its broker stops.
 /// </summary>
 public static class ProducerIdBlocks
 {

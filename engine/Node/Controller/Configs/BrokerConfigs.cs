@@ -4,7 +4,7 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What the metadata adds to a broker's file.</summary>
+/// <summary>Combines a broker's static config with its per-broker and cluster-wide dynamic configs.</summary>
 public static class BrokerConfigs
 {
     public static ConfigResource ResourceOf(NodeId broker) =>

@@ -4,10 +4,12 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Which settings brokers can be given while they run, and at which level (KIP-226).</summary>
+/// <summary>
+/// Checks whether a broker config can be updated dynamically, and at which scope (KIP-226).
+/// </summary>
 internal static class BrokerRules
 {
-    /// <summary>Null when the setting may be given to the broker, or to all of them.</summary>
+    /// <summary>Returns null if the config may be set on this broker or cluster-wide resource.</summary>
     public static AdminError? Problem(ConfigResource resource, SettingDefinition definition)
     {
         var name = definition.Name;
@@ -23,7 +25,7 @@ internal static class BrokerRules
             : PlaceProblem(resource, name);
     }
 
-    /// <summary>What has to do with listeners differs from broker to broker.</summary>
+    /// <summary>Rejects cluster-wide values for per-broker configs, such as those of listeners.</summary>
     public static AdminError? PlaceProblem(ConfigResource resource, string name) =>
         resource == ConfigResource.Cluster && IsOfOneBroker(name)
             ? new AdminError(ErrorCode.InvalidRequest, $"{name} is set for one broker at a time: name it")

@@ -7,7 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AlterConfigs and IncrementalAlterConfigs (KIP-339). Each resource is changed as a whole or not at all.
+/// Handles AlterConfigs and IncrementalAlterConfigs (KIP-339). The changes to each resource are applied all
+/// or none.
 /// </summary>
 public static class ConfigAlteration
 {
@@ -33,7 +34,9 @@ public static class ConfigAlteration
         return response;
     }
 
-    /// <summary>The old request names all settings that are to be: the others go.</summary>
+    /// <summary>
+    /// Handles the legacy AlterConfigs, which deletes every config that the request does not list.
+    /// </summary>
     public static AlterConfigsResponse Answer(MetadataDraft draft, AlterConfigsRequest request)
     {
         var response = new AlterConfigsResponse();
@@ -102,7 +105,7 @@ public static class ConfigAlteration
         return null;
     }
 
-    /// <summary>What is wrong with all that the resource would have then.</summary>
+    /// <summary>Validates the resource's complete config as it would be after the changes.</summary>
     private static AdminError? Conflict(
         MetadataDraft draft, ConfigResource resource, List<ConfigRecord> records)
     {
@@ -131,7 +134,7 @@ public static class ConfigAlteration
             return mistake;
         }
         string? after = null;
-        // Anything may be taken away, also what is not there, and what no setting is called.
+        // A deletion is allowed even if the config is not set or its name is unknown.
         if (change.Operation != ConfigOperation.Delete)
         {
             if (ConfigRules.Find(resource, change, out var error) is not { } definition)
@@ -140,7 +143,7 @@ public static class ConfigAlteration
             }
             if (change.Apply(definition, before, out after) is { } badValue)
             {
-                // Kafka's brokers check their own settings, and have another code for it.
+                // Kafka validates broker configs on the broker, which returns a different error code.
                 var isBroker = resource.Type == ConfigResourceType.Broker;
                 return new AdminError(
                     isBroker ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, badValue);

@@ -8,10 +8,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>One operation on one setting.</summary>
+/// <summary>One set, delete, append or subtract operation on a config.</summary>
 internal sealed record ConfigChange(string Name, ConfigOperation Operation, string? Value)
 {
-    /// <summary>What is wrong with it whatever the setting; null when nothing is.</summary>
+    /// <summary>The error for an unknown operation or a missing value; otherwise null.</summary>
     public AdminError? Problem => Operation switch
     {
         < ConfigOperation.Set or > ConfigOperation.Subtract => new AdminError(
@@ -21,7 +21,7 @@ internal sealed record ConfigChange(string Name, ConfigOperation Operation, stri
         _ => null,
     };
 
-    /// <summary>The setting's next value; or, in a sentence, why it cannot have that.</summary>
+    /// <summary>Computes the new value. Returns an error message if it is invalid; otherwise null.</summary>
     public string? Apply(SettingDefinition definition, string? before, out string after)
     {
         Invariant.Assert(Operation != ConfigOperation.Delete && Value is not null);

@@ -1,16 +1,16 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>What is done to a setting (KIP-339); the numbers are Kafka's.</summary>
+/// <summary>The operations of IncrementalAlterConfigs (KIP-339), with Kafka's numeric values.</summary>
 public enum ConfigOperation : sbyte
 {
     Set = 0,
 
-    /// <summary>Back to what holds without it.</summary>
+    /// <summary>Removes the override, so that the inherited value applies.</summary>
     Delete = 1,
 
-    /// <summary>Adds to a list what it does not have.</summary>
+    /// <summary>Adds elements to a list, skipping those already present.</summary>
     Append = 2,
 
-    /// <summary>Takes out of a list.</summary>
+    /// <summary>Removes elements from a list.</summary>
     Subtract = 3,
 }

@@ -8,8 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// ListConfigResources (KIP-1142): what has, or may have, settings. Topics and brokers are there whether they
-/// have any of their own or not; groups and subscriptions to metrics exist by theirs.
+/// Handles ListConfigResources (KIP-1142). All topics and unfenced brokers are listed. Groups and client
+/// metrics subscriptions are listed only if they have configs.
 /// </summary>
 public static class ConfigResourceListing
 {
@@ -22,8 +22,8 @@ public static class ConfigResourceListing
         ConfigResourceType.Group,
     ];
 
-    /// <param name="image">Where they are looked up.</param>
-    /// <param name="types">Kafka's numbers; none asks for all.</param>
+    /// <param name="image">The current metadata.</param>
+    /// <param name="types">Kafka's resource type ids; empty means all types.</param>
     public static ListConfigResourcesResponse Answer(MetadataImage image, IReadOnlyList<sbyte> types)
     {
         var wanted = types.Count == 0

@@ -6,10 +6,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What may have settings, and which.</summary>
+/// <summary>Validates the resources, names and values of config changes. A null error means valid.</summary>
 internal static class ConfigRules
 {
-    /// <summary>Null when the resource may be given settings; otherwise why not.</summary>
+    /// <summary>Checks that the resource exists and can have configs.</summary>
     public static AdminError? Problem(MetadataImage image, ConfigResource resource)
     {
         switch (resource.Type)
@@ -33,8 +33,8 @@ internal static class ConfigRules
     }
 
     /// <summary>
-    /// The setting that gets a value; null, with the reason, when the resource has none of that name or it
-    /// cannot change so. Brokers are given any name: it may be one that a plugin of theirs looks for.
+    /// Returns the config's definition, or null and an error if the name is unknown or the change is not
+    /// allowed. Unknown names may be set on brokers, because they may be meant for a plugin.
     /// </summary>
     public static SettingDefinition? Find(ConfigResource resource, ConfigChange change, out AdminError? error)
     {
@@ -62,8 +62,8 @@ internal static class ConfigRules
     }
 
     /// <summary>
-    /// Eligible leader replicas are reckoned with min.insync.replicas, which therefore is the same on all
-    /// brokers (KIP-966).
+    /// With eligible leader replicas (ELR, KIP-966), the default min.insync.replicas must be cluster-wide,
+    /// because the ELR is computed from it.
     /// </summary>
     public static AdminError? ElrProblem(
         MetadataImage image, ConfigResource resource, string name, string? value)
@@ -85,7 +85,7 @@ internal static class ConfigRules
                 ErrorCode.InvalidConfig, $"Cluster-level {name} cannot be removed while ELR is enabled.");
     }
 
-    /// <summary>What is asked of a topic's setting beyond its type and range.</summary>
+    /// <summary>Applies the checks of a topic config that go beyond type and range.</summary>
     public static AdminError? TopicProblem(ConfigResource resource, string name, string? value) =>
         resource.Type == ConfigResourceType.Topic
         && value is not null
@@ -93,7 +93,9 @@ internal static class ConfigRules
             ? new AdminError(ErrorCode.InvalidConfig, problem)
             : null;
 
-    /// <summary>Brokers would not enforce a setting that protects something.</summary>
+    /// <summary>
+    /// Rejects a security-related broker config that this implementation would not enforce.
+    /// </summary>
     public static AdminError? BrokerProblem(ConfigResource resource, string name, string? value) =>
         resource.Type == ConfigResourceType.Broker
         && value is not null
@@ -101,7 +103,7 @@ internal static class ConfigRules
             ? new AdminError(ErrorCode.InvalidConfig, problem)
             : null;
 
-    /// <summary>The value does not have the format of a broker's or group's setting.</summary>
+    /// <summary>Checks the syntax of structured broker and group config values.</summary>
     public static AdminError? FormatProblem(ConfigResource resource, string name, string? value)
     {
         if (resource.Type is not (ConfigResourceType.Broker or ConfigResourceType.Group)
@@ -110,22 +112,22 @@ internal static class ConfigRules
         {
             return null;
         }
-        // Kafka's brokers check their own settings, and have another code for it.
+        // Kafka validates broker configs on the broker, which returns a different error code.
         var error = resource.Type == ConfigResourceType.Broker
             ? ErrorCode.InvalidRequest
             : ErrorCode.InvalidConfig;
         return new AdminError(error, $"{name}={value}: {problem}");
     }
 
-    /// <summary>What is asked of a subscription's setting beyond its type.</summary>
+    /// <summary>Applies the checks of a client metrics config that go beyond its type.</summary>
     public static AdminError? MetricsProblem(ConfigResource resource, string name, string? value) =>
         resource.Type == ConfigResourceType.ClientMetrics && value is not null
             ? SubscriptionRules.Problem(name, value.Trim())
             : null;
 
     /// <summary>
-    /// What groups may have of their own lies within bounds that the nodes set: those of
-    /// consumer.session.timeout.ms are group.consumer.min.session.timeout.ms and the same with max.
+    /// Checks a group config against the node's bounds. For example, consumer.session.timeout.ms must be
+    /// between group.consumer.min.session.timeout.ms and group.consumer.max.session.timeout.ms.
     /// </summary>
     public static AdminError? GroupProblem(
         SettingValues file, ConfigResource resource, string name, string? value)
@@ -151,7 +153,7 @@ internal static class ConfigRules
 
     private static AdminError Unknown(ConfigResource resource, ConfigChange change, string? nearest)
     {
-        // Kafka's code for it, with a subscription.
+        // Kafka returns INVALID_REQUEST when an unknown client metrics config is set.
         var isOther = resource.Type == ConfigResourceType.ClientMetrics
             && change.Operation == ConfigOperation.Set;
         return new AdminError(
@@ -159,7 +161,9 @@ internal static class ConfigRules
             $"unknown setting {change.Name}" + (nearest is null ? "" : $"; did you mean {nearest}?"));
     }
 
-    /// <summary>Kafka changes the lists of subscriptions as a whole only.</summary>
+    /// <summary>
+    /// Whether append and subtract are allowed. Kafka rejects them for client metrics configs.
+    /// </summary>
     private static bool IsList(ConfigResource resource, SettingDefinition definition) =>
         definition.Type == SettingType.List && resource.Type != ConfigResourceType.ClientMetrics;
 

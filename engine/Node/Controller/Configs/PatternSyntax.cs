@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Whether a text is a regular expression to Kafka, which takes java.util.regex's. Groups, classes and
-/// repetitions are followed; names of groups and of sets of characters are taken as they are.
+/// Checks the syntax of a java.util.regex pattern, the dialect that Kafka accepts. It validates groups,
+/// character classes and quantifiers, but does not resolve names of groups or character properties.
 /// </summary>
 internal ref struct PatternSyntax
 {
@@ -12,8 +12,8 @@ internal ref struct PatternSyntax
 
     private readonly ReadOnlySpan<char> _text;
     private int _at;
-    private int _depth;         // groups that are open
-    private bool _canRepeat;    // something stands before a repetition
+    private int _depth;         // number of open groups
+    private bool _canRepeat;    // the previous token can take a quantifier
 
     private PatternSyntax(ReadOnlySpan<char> text) => _text = text;
 
@@ -57,7 +57,10 @@ internal ref struct PatternSyntax
         }
     }
 
-    /// <summary>(, (?:, (?=, (?!, (?&gt;, (?&lt;=, (?&lt;!, (?&lt;name&gt;, (?flags: and (?flags).</summary>
+    /// <summary>
+    /// Parses the start of a group: (, (?:, (?=, (?!, (?&gt;, (?&lt;=, (?&lt;!, (?&lt;name&gt;, (?flags: or
+    /// (?flags).
+    /// </summary>
     private bool OpenGroup()
     {
         _depth++;
@@ -85,7 +88,7 @@ internal ref struct PatternSyntax
         {
             _at++;
         }
-        // (?i) is no group: it holds to the end of the one it stands in, and its bracket closes it.
+        // (?i) only sets flags for the enclosing group. Leave its ')' to the next step, which closes it.
         return Next is ':' ? ++_at > 0 : Next is ')';
     }
 
@@ -98,7 +101,7 @@ internal ref struct PatternSyntax
         return Next == end && ++_at > 0;
     }
 
-    /// <summary>Classes contain classes; a bracket that closes one is a letter when it comes first.</summary>
+    /// <summary>Skips a character class. Classes can nest, and a leading ']' is a literal.</summary>
     private bool PassClass()
     {
         var open = 1;
@@ -116,7 +119,9 @@ internal ref struct PatternSyntax
         return open == 0;
     }
 
-    /// <summary>\Q quotes all up to \E, or to the end; \p{Alpha} and the like have names.</summary>
+    /// <summary>
+    /// Skips an escape, including \Q up to \E or the end, and braced forms such as \p{Alpha}.
+    /// </summary>
     private bool PassEscape()
     {
         if (_at == _text.Length)
@@ -136,7 +141,9 @@ internal ref struct PatternSyntax
         return !char.IsAsciiLetterOrDigit(letter) || Escapes.Contains(letter);
     }
 
-    /// <summary>{2}; what has a comma cannot stand in a list.</summary>
+    /// <summary>
+    /// Skips a quantifier such as {2}. {2,3} cannot occur, because the config value is split at commas.
+    /// </summary>
     private bool PassCount()
     {
         var begin = _at;
@@ -145,6 +152,6 @@ internal ref struct PatternSyntax
         return isCount;
     }
 
-    /// <summary>A repetition takes as little (?) or gives nothing back (+).</summary>
+    /// <summary>Skips the suffix of a reluctant (?) or possessive (+) quantifier.</summary>
     private void PassGreed() => _at += Next is '?' or '+' ? 1 : 0;
 }

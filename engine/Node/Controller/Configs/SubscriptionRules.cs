@@ -5,19 +5,19 @@ using Testbed.Wire;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What is asked of a subscription to the metrics of clients (KIP-714) beyond the types of its settings.
+/// Validates the config values of a client metrics subscription (KIP-714) beyond their types.
 /// </summary>
 internal static class SubscriptionRules
 {
     private const int IntervalMinMs = 100;
     private const int IntervalMaxMs = 3_600_000;
 
-    /// <summary>Null when the value is good. It has no space around it.</summary>
+    /// <summary>Returns null if the value is valid. The value must already be trimmed.</summary>
     public static AdminError? Problem(string name, string value)
     {
         if (name == "interval.ms")
         {
-            // Kafka has another code for a number out of range than for what is no number.
+            // Kafka returns INVALID_REQUEST for a number out of range, but INVALID_CONFIG for a non-number.
             return int.Parse(value, CultureInfo.InvariantCulture) is >= IntervalMinMs and <= IntervalMaxMs
                 ? null
                 : new AdminError(
@@ -42,7 +42,7 @@ internal static class SubscriptionRules
             : null;
     }
 
-    /// <summary>What is told of a client, and an expression that it has to match.</summary>
+    /// <summary>Whether the element has the form CLIENT_ATTRIBUTE=REGEX.</summary>
     private static bool IsMatch(string element) =>
         element.TrimEnd('=').Split('=') is [var label, var pattern]
         && label.Trim() is "client_instance_id" or "client_id" or "client_software_name"

@@ -7,9 +7,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Numbers of threads change in steps (KIP-226): to no more than double and no less than half of what is in
-/// force, so that a slip of the pen starves no broker. That holds however the number comes to change, by
-/// taking a setting away too.
+/// Limits a dynamic change of a thread count to between half and double the current value (KIP-226), so that
+/// a typo cannot starve a broker. The limit also applies when an override is deleted.
 /// </summary>
 internal static class ThreadCounts
 {
@@ -22,12 +21,12 @@ internal static class ThreadCounts
     public static bool Has(string setting) => Names.Contains(setting);
 
     /// <summary>
-    /// Null when every broker can take the step. The controller knows its own file only, and takes that for
-    /// the file of each broker.
+    /// Returns null if the change is allowed for every affected broker. The controller does not know the
+    /// brokers' static configs and uses its own instead.
     /// </summary>
-    /// <param name="draft">The metadata up to now.</param>
-    /// <param name="resource">A broker, or all.</param>
-    /// <param name="after">All settings that it would have then.</param>
+    /// <param name="draft">The metadata before the change.</param>
+    /// <param name="resource">One broker or the cluster-wide default.</param>
+    /// <param name="after">All dynamic configs of the resource after the change.</param>
     public static AdminError? Problem(
         MetadataDraft draft, ConfigResource resource, ImmutableSortedDictionary<string, string> after)
     {

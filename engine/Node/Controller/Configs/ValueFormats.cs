@@ -5,14 +5,16 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>The format of values that are neither a number nor one of a few words.</summary>
+/// <summary>Checks the syntax of structured config values, such as listeners and durations.</summary>
 internal static class ValueFormats
 {
     private const string ByDuration = "by_duration:";
 
-    /// <summary>Null when the value has the format of the setting. Otherwise the format, in words.</summary>
-    /// <param name="name">The setting.</param>
-    /// <param name="value">Its new value, without blanks at the ends.</param>
+    /// <summary>
+    /// Returns null if the value is well formed; otherwise a description of the expected format.
+    /// </summary>
+    /// <param name="name">The config name.</param>
+    /// <param name="value">The new value, trimmed.</param>
     public static string? Problem(string name, string value)
     {
         var elements = value.Length == 0 ? [] : value.Split(',').Select(static one => one.Trim()).ToList();
@@ -37,7 +39,9 @@ internal static class ValueFormats
         value is "earliest" or "latest"
         || (value.StartsWith(ByDuration, StringComparison.Ordinal) && IsDuration(value[ByDuration.Length..]));
 
-    /// <summary>An IPv6 address has colons of its own.</summary>
+    /// <summary>
+    /// Checks HOST:NUMBER. Splits at the last colon, because an IPv6 address contains colons.
+    /// </summary>
     private static bool IsHostWithNumber(string text)
     {
         var colon = text.LastIndexOf(':');
@@ -46,8 +50,8 @@ internal static class ValueFormats
     }
 
     /// <summary>
-    /// ISO 8601 as Java reads it: P, days, T, then hours, minutes and seconds, of which each may be absent
-    /// but not all. A record has no negative age.
+    /// Checks an ISO 8601 duration as Java parses it: PnDTnHnMnS with at least one component. Negative
+    /// durations are rejected, because the value is the age of a record.
     /// </summary>
     private static bool IsDuration(string text)
     {
@@ -62,7 +66,10 @@ internal static class ValueFormats
             : HasUnits(days, "D") && time + 1 < rest.Length && HasUnits(rest[(time + 1)..], "HMS");
     }
 
-    /// <summary>Numbers, each with one of the units, in this order. Only seconds have a fraction.</summary>
+    /// <summary>
+    /// Checks a sequence of numbers with units, in the order of <paramref name="units"/>. Only seconds may
+    /// have a fraction.
+    /// </summary>
     private static bool HasUnits(string text, string units)
     {
         var next = 0;

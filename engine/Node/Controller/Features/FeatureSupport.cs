@@ -3,10 +3,12 @@ using System.Linq;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Whether a node can work at the levels that the cluster has finalized (KIP-584).</summary>
+/// <summary>Checks whether a node supports the cluster's finalized feature levels (KIP-584).</summary>
 public static class FeatureSupport
 {
-    /// <summary>The first feature whose level the node cannot work at; null when there is none.</summary>
+    /// <summary>
+    /// Returns the first feature whose finalized level is unsupported; null if there is none.
+    /// </summary>
     public static string? Missing(MetadataImage image, IReadOnlyList<FeatureRange> supported)
     {
         foreach (var (name, level) in image.Features)
@@ -19,7 +21,9 @@ public static class FeatureSupport
         return null;
     }
 
-    /// <summary>A node that does not name a feature can only do without it, at level 0.</summary>
+    /// <summary>
+    /// Whether the node supports the level. Level 0 (disabled) is supported even if not listed.
+    /// </summary>
     public static bool CanWorkAt(IReadOnlyList<FeatureRange> supported, string name, short level) =>
         level == 0 || supported.Any(range =>
             range.Name == name && range.Lowest <= level && level <= range.Highest);

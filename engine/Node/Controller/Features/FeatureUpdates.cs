@@ -5,16 +5,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// UpdateFeatures (KIP-584, KIP-1022): changes finalized levels, all that are named or none. Every broker and
-/// controller must be able to work at the new ones. kraft.version has no record among the metadata: it is the
-/// quorum's, which raises it when all else has been decided.
+/// Handles UpdateFeatures (KIP-584, KIP-1022). The updates are applied all or none, and every broker and
+/// controller must support the new levels. kraft.version is only validated here, because it has no metadata
+/// record; the Raft layer upgrades it afterwards.
 /// </summary>
 public static class FeatureUpdates
 {
     private const sbyte Upgrade = 1;
     private const sbyte UnsafeDowngrade = 3;
 
-    /// <summary>With ValidateOnly, take it as a preview.</summary>
+    /// <summary>For ValidateOnly, run this through <see cref="ControllerCore.Preview{T}"/>.</summary>
     public static UpdateFeaturesResponse Answer(
         MetadataDraft draft, UpdateFeaturesRequest request, QuorumLevel quorum)
     {
@@ -41,7 +41,7 @@ public static class FeatureUpdates
         return response;
     }
 
-    /// <summary>Finalizes a level, and what it needs to be true.</summary>
+    /// <summary>Finalizes a feature level, with the config and partition changes that it requires.</summary>
     public static void Apply(MetadataDraft draft, string feature, short level)
     {
         if (draft.Image.FeatureLevel(feature) == level)

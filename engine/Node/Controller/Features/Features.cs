@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// The features of a cluster: the levels this node can work at, and those a new cluster begins with. Levels
-/// of features that are not built yet are 0, so that clients do not count on them (KIP-584).
+/// The feature levels that this node supports and that a new cluster starts with (KIP-584). Unimplemented
+/// features start at level 0, so that clients do not rely on them.
 /// </summary>
 public static class Features
 {
@@ -12,16 +12,16 @@ public static class Features
     public const string KraftVersion = "kraft.version";
     public const string EligibleLeaderReplicas = "eligible.leader.replicas.version";
 
-    /// <summary>Consumer groups that brokers assign in (KIP-848), from level 1 on.</summary>
+    /// <summary>Level 1 enables the consumer group protocol with server-side assignment (KIP-848).</summary>
     public const string GroupVersion = "group.version";
 
     /// <summary>
-    /// Not a feature of the cluster: a broker that names it in its registration has a log directory whose
-    /// file system ignores case.
+    /// A pseudo-feature. A broker lists it in its registration if it has a log directory on a
+    /// case-insensitive file system.
     /// </summary>
     public const string IgnoresCase = "testbed.names.ignore.case";
 
-    /// <summary>In ordinal order of their names.</summary>
+    /// <summary>The supported ranges, in ordinal order of feature name.</summary>
     public static ImmutableArray<FeatureRange> Supported { get; } =
     [
         new(EligibleLeaderReplicas, 0, 1),
@@ -33,7 +33,7 @@ public static class Features
         new("transaction.version", 0, 2),
     ];
 
-    /// <summary>What a new cluster finalizes, in this order.</summary>
+    /// <summary>The levels that a new cluster finalizes, in this order.</summary>
     public static ImmutableArray<(string Name, short Level)> OfNewCluster { get; } =
     [
         (MetadataVersion, MetadataVersions.MetadataVersion),

@@ -1,6 +1,6 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>kraft.version, which the quorum of controllers keeps itself (KIP-853).</summary>
-/// <param name="Level">0 where the settings name the voters, 1 where the log does.</param>
-/// <param name="Obstacle">Why it cannot be raised now, as a sentence; null when it can.</param>
+/// <summary>The state of kraft.version, which the Raft layer manages (KIP-853).</summary>
+/// <param name="Level">0 for a static quorum, 1 for a dynamic quorum.</param>
+/// <param name="Obstacle">An error message if the level cannot be raised now; otherwise null.</param>
 public readonly record struct QuorumLevel(short Level, string? Obstacle);

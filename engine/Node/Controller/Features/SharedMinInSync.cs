@@ -4,8 +4,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Writes down min.insync.replicas for the whole cluster before eligible leaders are reckoned with it
-/// (KIP-966): controllers and brokers must not each go by a file of their own.
+/// Sets a cluster-wide min.insync.replicas and removes per-broker values before eligible leader replicas are
+/// enabled (KIP-966). Otherwise controllers and brokers could use different values from their static configs.
 /// </summary>
 internal static class SharedMinInSync
 {

@@ -4,14 +4,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>A registered broker: one incarnation of a node, told apart by its epoch.</summary>
-/// <param name="Id">Its node id.</param>
-/// <param name="Epoch">Offset of its registration in the metadata log.</param>
-/// <param name="IncarnationId">Drawn anew at each start of the node.</param>
-/// <param name="Endpoints">Where clients reach it, by listener name.</param>
+/// <summary>The registration of one broker incarnation in the metadata image.</summary>
+/// <param name="Id">The node id.</param>
+/// <param name="Epoch">The broker epoch, which is the offset of the registration in the metadata log.</param>
+/// <param name="IncarnationId">A random id generated at each start of the node.</param>
+/// <param name="Endpoints">The advertised listeners.</param>
 /// <param name="Rack">broker.rack; null when not set.</param>
-/// <param name="IsFenced">A fenced broker leads nothing and is told to nobody.</param>
-/// <param name="Directories">Ids of its log directories that work.</param>
+/// <param name="IsFenced">A fenced broker leads no partitions and is not advertised to clients.</param>
+/// <param name="Directories">The ids of the online log directories.</param>
 public sealed record BrokerImage(
     NodeId Id,
     long Epoch,
@@ -21,40 +21,43 @@ public sealed record BrokerImage(
     bool IsFenced,
     IReadOnlyList<Uuid> Directories)
 {
-    /// <summary>It asked to stop: it gives its partitions away and gets no new ones (KIP-841).</summary>
+    /// <summary>
+    /// True in controlled shutdown, when the broker loses its leaderships and gets none (KIP-841).
+    /// </summary>
     public bool IsShuttingDown { get; init; }
 
-    /// <summary>Levels of features that it can work at.</summary>
+    /// <summary>The feature levels that the broker supports.</summary>
     public IReadOnlyList<FeatureRange> SupportedFeatures { get; init; } = [];
 
-    /// <summary>Directories that take no new replicas (KIP-1066).</summary>
+    /// <summary>The log directories that accept no new replicas (KIP-1066).</summary>
     public IReadOnlyList<Uuid> CordonedDirectories { get; init; } = [];
 
     /// <summary>
-    /// It has a log directory in which topics whose names differ only in case would share their files.
+    /// True if a log directory is case-insensitive, so that topics whose names differ only in case would
+    /// share files.
     /// </summary>
     public bool IgnoresCase =>
         SupportedFeatures.Any(static feature => feature.Name == Features.IgnoresCase);
 
-    /// <summary>It may lead and be in sync.</summary>
+    /// <summary>True if the broker may be a leader or an ISR member.</summary>
     public bool IsActive => !IsFenced && !IsShuttingDown;
 
     /// <summary>
-    /// New replicas may be placed on it: it stays, or has stopped and comes back, and has a directory for
-    /// them.
+    /// Whether new replicas may be placed on the broker. It needs an uncordoned directory and must not be in
+    /// the middle of a shutdown. A fenced broker qualifies, because it is expected to return.
     /// </summary>
     public bool TakesReplicas =>
         (IsFenced || !IsShuttingDown) && Directories.Except(CordonedDirectories).Any();
 
     /// <summary>
-    /// Where other nodes reach it: the listener of that name (inter.broker.listener.name), or at its first.
-    /// Null when it has none.
+    /// Returns the address of the named listener (inter.broker.listener.name), or else of the first listener;
+    /// null if there are no listeners.
     /// </summary>
     public NetworkAddress? AddressAt(string? listenerName) =>
         Endpoints.FirstOrDefault(endpoint => endpoint.ListenerName == listenerName)?.Address
         ?? (Endpoints is [var first, ..] ? first.Address : null);
 
-    /// <summary>Whether a replica in that directory is served.</summary>
+    /// <summary>Whether a replica assigned to this directory id counts as online.</summary>
     public bool HasOnline(Uuid directory) =>
         directory == DirectoryIds.Migrating
         || directory == DirectoryIds.Unassigned

@@ -5,10 +5,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Brokers as records of the metadata log, and back.</summary>
+/// <summary>Converts between broker registrations and metadata records.</summary>
 internal static class BrokerRecords
 {
-    /// <summary>False when the record speaks of something else.</summary>
+    /// <summary>Applies a broker record to the image. Returns false for other record types.</summary>
     public static bool TryApply(MetadataImage image, IMetadataRecord record)
     {
         switch (record)

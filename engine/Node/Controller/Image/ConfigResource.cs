@@ -2,13 +2,11 @@ using System;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>
-/// Something that has settings: a topic or a broker, by name. An empty broker name means every broker.
-/// </summary>
+/// <summary>Identifies an owner of configs, such as a topic or a broker, by type and name.</summary>
 public readonly record struct ConfigResource(ConfigResourceType Type, string Name)
     : IComparable<ConfigResource>
 {
-    /// <summary>What holds for every broker that has no value of its own.</summary>
+    /// <summary>The cluster-wide broker defaults, which Kafka addresses with an empty broker name.</summary>
     public static ConfigResource Cluster => new(ConfigResourceType.Broker, "");
 
     public int CompareTo(ConfigResource other) =>

@@ -1,6 +1,6 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>Kinds of things with settings; the numbers are Kafka's (ConfigResource.Type).</summary>
+/// <summary>The types of config resources, with the ids of Kafka's ConfigResource.Type.</summary>
 public enum ConfigResourceType : sbyte
 {
     Unknown = 0,

@@ -3,21 +3,21 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Ids of log directories that stand for no directory (KIP-858); the first hundred are kept free.
+/// Special directory ids (KIP-858). The first 100 ids are reserved and name no real directory.
 /// </summary>
 public static class DirectoryIds
 {
     private const ulong ReservedCount = 100;
 
-    /// <summary>The replica is somewhere; metadata of old versions do not say where.</summary>
+    /// <summary>The directory is unknown, because an older metadata version did not record it.</summary>
     public static Uuid Migrating => new(0, 0);
 
-    /// <summary>The broker has not said yet where it put the replica.</summary>
+    /// <summary>The broker has not reported the replica's directory yet.</summary>
     public static Uuid Unassigned => new(0, 1);
 
     /// <summary>
-    /// The replica's log cannot be used, although log directories work; or its directory has failed, and
-    /// which one that is is not known.
+    /// The replica's log is unusable although the log directories are online, or the replica was in a failed
+    /// directory whose id is unknown.
     /// </summary>
     public static Uuid Lost => new(0, 2);
 

@@ -1,4 +1,4 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>Levels of a feature that a node can work at, both included.</summary>
+/// <summary>The inclusive range of levels that a node supports for a feature.</summary>
 public sealed record FeatureRange(string Name, short Lowest, short Highest);

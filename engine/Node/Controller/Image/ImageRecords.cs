@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// An image as the fewest records that make it from nothing: what a snapshot holds. The metadata version
-/// comes first, because readers judge by it what follows.
+/// Converts a metadata image into the minimal records that rebuild it, for a snapshot. metadata.version comes
+/// first, because readers need it to interpret the rest.
 /// </summary>
 public static class ImageRecords
 {
@@ -41,7 +41,9 @@ public static class ImageRecords
         .. topic.Partitions.Select(partition => PartitionRecords.Write(topic.Id, partition)),
     ];
 
-    /// <summary>Which broker had the last block is history.</summary>
+    /// <summary>
+    /// Writes only the next producer id, because the owner of the last block no longer matters.
+    /// </summary>
     private static IEnumerable<IMetadataRecord> ProducerIds(MetadataImage image) =>
         image.NextProducerId == 0
             ? []

@@ -8,9 +8,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What the metadata log says when it is replayed to some offset, and nothing else. Changed only by
-/// <see cref="MetadataReplay"/>; everybody reads it. Whatever a field refers to never changes, so a copy is
-/// a copy of a dozen references and neither notices what becomes of the other.
+/// The cluster metadata that results from replaying the metadata log up to an offset. Only
+/// <see cref="MetadataReplay"/> modifies it. All fields refer to immutable objects, so a shallow copy is
+/// cheap and independent of the original.
 /// </summary>
 public sealed class MetadataImage
 {
@@ -35,40 +35,42 @@ public sealed class MetadataImage
     /// <summary>Topics in ordinal order of their names.</summary>
     public IEnumerable<TopicImage> Topics => _topicsByName.Values;
 
-    /// <summary>Brokers by ascending id, fenced ones too.</summary>
+    /// <summary>All registered brokers, including fenced ones, by ascending id.</summary>
     public IEnumerable<BrokerImage> Brokers => _brokers.Values;
 
-    /// <summary>Brokers that take part, by ascending id.</summary>
+    /// <summary>The unfenced brokers, by ascending id.</summary>
     public IEnumerable<BrokerImage> LiveBrokers => Brokers.Where(static broker => !broker.IsFenced);
 
     /// <summary>The registration of each controller, by ascending id.</summary>
     public IEnumerable<RegisterControllerRecord> Controllers => _controllers.Values;
 
-    /// <summary>Everything that has settings of its own, with them.</summary>
+    /// <summary>The dynamic configs of every resource that has any.</summary>
     public IEnumerable<KeyValuePair<ConfigResource, ImmutableSortedDictionary<string, string>>> AllConfigs =>
         _configs;
 
-    /// <summary>Finalized feature levels, in ordinal order of their names; none is 0.</summary>
+    /// <summary>
+    /// The finalized feature levels, in ordinal order of name. Features at level 0 are omitted.
+    /// </summary>
     public ImmutableSortedDictionary<string, short> Features { get; private set; } =
         ImmutableSortedDictionary.Create<string, short>(StringComparer.Ordinal);
 
-    /// <summary>Quotas by whom they hold for; of each its keys and values.</summary>
+    /// <summary>The client quotas, by entity and then by quota key.</summary>
     public ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>> Quotas
     {
         get;
         internal set;
     } = ImmutableSortedDictionary<QuotaEntity, ImmutableSortedDictionary<string, double>>.Empty;
 
-    /// <summary>Who may do what, and how people prove who they are.</summary>
+    /// <summary>The ACLs, SCRAM credentials and delegation tokens.</summary>
     public SecurityImage Security { get; internal set; } = new();
 
-    /// <summary>The next producer id that no block has given away.</summary>
+    /// <summary>The first producer id that has not been allocated to a broker.</summary>
     public long NextProducerId { get; internal set; }
 
-    /// <summary>Offset behind the last record applied.</summary>
+    /// <summary>The offset of the last applied record plus one.</summary>
     public Offset AppliedEnd { get; internal set; }
 
-    /// <summary>The image as it is now, for somebody who may change it and throw it away.</summary>
+    /// <summary>Returns a copy that can be modified without affecting this image.</summary>
     public MetadataImage Copy() => (MetadataImage)MemberwiseClone();
 
     public TopicImage? Topic(string name) => _topicsByName.Find(name);
@@ -77,14 +79,14 @@ public sealed class MetadataImage
 
     public BrokerImage? Broker(NodeId id) => _brokers.Find(id.Value);
 
-    /// <summary>Settings given to a resource, by name; empty when none are.</summary>
+    /// <summary>Returns a resource's dynamic configs by name; empty if it has none.</summary>
     public ImmutableSortedDictionary<string, string> Configs(ConfigResource resource) =>
         _configs.Find(resource) ?? NoConfigs;
 
     /// <summary>The finalized level of a feature; 0 when it is off.</summary>
     public short FeatureLevel(string name) => Features.Find(name);
 
-    /// <summary>A topic that is new, or that has changed since.</summary>
+    /// <summary>Adds or replaces a topic.</summary>
     internal void Put(TopicImage topic)
     {
         Invariant.Assert((_topicsByName.Find(topic.Name) ?? topic).Id == topic.Id);
@@ -110,7 +112,7 @@ public sealed class MetadataImage
     internal void PutFeature(string name, short level) =>
         Features = level == 0 ? Features.Remove(name) : Features.SetItem(name, level);
 
-    /// <summary>A null value takes the setting away.</summary>
+    /// <summary>Sets a config, or deletes it if the value is null.</summary>
     internal void PutConfig(ConfigResource resource, string name, string? value)
     {
         var before = _configs.Find(resource) ?? NoConfigs;

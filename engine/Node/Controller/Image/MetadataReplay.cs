@@ -5,9 +5,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Applies records of the metadata log to an image: every kind that metadata.version 4.3 writes. Kept in the
-/// log and without effect here, on purpose, are ZkMigrationState (there is no ZooKeeper), NoOp, and the marks
-/// of metadata transactions, which whoever reads the log resolves.
+/// Applies every record type of metadata.version 4.3 to a metadata image. It deliberately ignores
+/// ZkMigrationState (there is no ZooKeeper) and NoOp. Metadata transaction markers are ignored too, so the
+/// records of an aborted transaction are not rolled back.
 /// </summary>
 public static class MetadataReplay
 {
@@ -65,7 +65,8 @@ public static class MetadataReplay
     }
 
     /// <summary>
-    /// Of one topic, or of all when none is named. Partitions that have nothing to clear stay.
+    /// Clears the eligible leader replicas of one topic, or of all topics if the name is empty. Partitions
+    /// with nothing to clear keep their partition epoch.
     /// </summary>
     private static void ClearElr(MetadataImage image, ClearElrRecord record)
     {

@@ -3,14 +3,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What the metadata says of one partition.</summary>
+/// <summary>The state of one partition in the metadata image.</summary>
 /// <param name="Index">Partition number, from 0.</param>
-/// <param name="Leader">Broker that leads; None when nobody can.</param>
-/// <param name="LeaderEpoch">Counts elections.</param>
-/// <param name="PartitionEpoch">Counts changes of this record.</param>
+/// <param name="Leader">The leader; None if the partition is offline.</param>
+/// <param name="LeaderEpoch">Incremented by each leader election.</param>
+/// <param name="PartitionEpoch">Incremented by each change to this state.</param>
 /// <param name="Replicas">Assigned brokers, preferred leader first.</param>
 /// <param name="Isr">In-sync replicas.</param>
-/// <param name="Directories">Log directory of each replica, by its id.</param>
+/// <param name="Directories">The log directory id of each replica, in the order of the replicas.</param>
 public sealed record PartitionImage(
     int Index,
     NodeId Leader,
@@ -21,30 +21,36 @@ public sealed record PartitionImage(
     IReadOnlyList<Uuid> Directories)
 {
     /// <summary>
-    /// Replicas that a reassignment has brought and that count when all of its targets are in sync.
+    /// The replicas that an ongoing reassignment adds. They become permanent when all target replicas are in
+    /// sync.
     /// </summary>
     public IReadOnlyList<int> AddingReplicas { get; init; } = [];
 
-    /// <summary>Replicas that go when the reassignment is complete.</summary>
+    /// <summary>The replicas that are removed when the reassignment completes.</summary>
     public IReadOnlyList<int> RemovingReplicas { get; init; } = [];
 
     /// <summary>
-    /// Eligible leader replicas (KIP-966): out of sync, yet with every committed record. Empty while the ISR
-    /// has min.insync.replicas.
+    /// The eligible leader replicas (KIP-966), which are outside the ISR but have every committed record.
+    /// Empty while the ISR has at least min.insync.replicas members.
     /// </summary>
     public IReadOnlyList<int> Elr { get; init; } = [];
 
-    /// <summary>The last leader, while there is none; it may lead again when ISR and ELR are empty.</summary>
+    /// <summary>
+    /// Holds the last leader while the partition has no leader. That replica may be elected when both ISR and
+    /// ELR are empty.
+    /// </summary>
     public IReadOnlyList<int> LastKnownElr { get; init; } = [];
 
     /// <summary>
-    /// The leader was elected uncleanly and has not yet said that it is done with it (KIP-704).
+    /// True after an unclean election, until the leader reports that it has recovered (KIP-704).
     /// </summary>
     public bool IsRecovering { get; init; }
 
     public bool IsReassigned => AddingReplicas.Count + RemovingReplicas.Count > 0;
 
-    /// <summary>The directory of a replica.</summary>
+    /// <summary>
+    /// Returns the directory id of a broker's replica; Unassigned if the broker has no replica.
+    /// </summary>
     public Uuid DirectoryOf(int replica)
     {
         for (var i = 0; i < Replicas.Count; i++)
@@ -58,8 +64,8 @@ public sealed record PartitionImage(
     }
 
     /// <summary>
-    /// Its broker cannot use the replica's log. Should that change, or the replica begin anew, the broker
-    /// says in which directory it is.
+    /// True if the broker reported that the replica's log is unusable. The broker reports a directory again
+    /// once the log is repaired or recreated.
     /// </summary>
     public bool IsLost(int replica) => DirectoryOf(replica) == DirectoryIds.Lost;
 }

@@ -6,15 +6,15 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// A partition as records of the metadata log, and back. A change names only what is new; a leader in it,
-/// even the same one, begins a new leader epoch.
+/// Converts between partition states and metadata records. A change record sets only the changed fields.
+/// Setting the leader field, even to the same broker, increments the leader epoch.
 /// </summary>
 public static class PartitionRecords
 {
     private const int NoLeaderChange = -2;
     private const sbyte NoRecoveryChange = -1;
 
-    /// <summary>The whole partition.</summary>
+    /// <summary>Returns a record with the partition's full state.</summary>
     public static PartitionRecord Write(Uuid topic, PartitionImage partition) => new()
     {
         PartitionId = partition.Index,
@@ -50,7 +50,7 @@ public static class PartitionRecords
         IsRecovering = record.LeaderRecoveryState > 0,
     };
 
-    /// <summary>What makes one state of a partition into another; null when they are the same.</summary>
+    /// <summary>Returns the change record between two states; null if they are equal.</summary>
     public static PartitionChangeRecord? Difference(Uuid topic, PartitionImage before, PartitionImage after)
     {
         Invariant.Assert(before.Leader == after.Leader || before.LeaderEpoch < after.LeaderEpoch);
@@ -77,7 +77,7 @@ public static class PartitionRecords
         return isChange ? record : null;
     }
 
-    /// <summary>Changes nothing but the partition epoch.</summary>
+    /// <summary>Returns a record that only increments the partition epoch.</summary>
     public static PartitionChangeRecord Renewal(Uuid topic, PartitionImage partition) =>
         new() { PartitionId = partition.Index, TopicId = topic, Isr = [.. partition.Isr] };
 

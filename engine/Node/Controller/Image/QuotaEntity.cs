@@ -3,13 +3,15 @@ using System;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Whom quotas hold for (KIP-546): a user, a client id, both, or an address. Null is "not asked for"; the
-/// empty name is the default, for everybody without quotas of their own.
+/// A client quota entity (KIP-546): a user, a client id, both, or an IP address. A null component is not part
+/// of the entity, and an empty name means the default entity.
 /// </summary>
 public readonly record struct QuotaEntity(string? User, string? ClientId, string? Ip)
     : IComparable<QuotaEntity>
 {
-    /// <summary>The name that stands for everybody else.</summary>
+    /// <summary>
+    /// The name of the default entity, which applies to clients without a more specific quota.
+    /// </summary>
     public const string Default = "";
 
     public int CompareTo(QuotaEntity other)

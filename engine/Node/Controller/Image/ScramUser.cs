@@ -2,7 +2,7 @@ using System;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>A user's name and the SCRAM mechanism, by Kafka's number, that a credential is for.</summary>
+/// <summary>The key of a SCRAM credential: the user name and Kafka's mechanism id.</summary>
 public readonly record struct ScramUser(string Name, sbyte Mechanism) : IComparable<ScramUser>
 {
     public int CompareTo(ScramUser other) =>

@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What the metadata log says of access and credentials, as its records have it: the controller keeps them,
-/// others enforce them. The records are never changed once they are here.
+/// The ACL and credential records in the metadata image. The controller only stores them and does not enforce
+/// them. The record objects must not be modified.
 /// </summary>
 public sealed record SecurityImage
 {
@@ -15,7 +15,7 @@ public sealed record SecurityImage
     public ImmutableSortedDictionary<Uuid, AccessControlEntryRecord> AccessControlEntries { get; init; } =
         ImmutableSortedDictionary<Uuid, AccessControlEntryRecord>.Empty;
 
-    /// <summary>SCRAM credentials (RFC 5802): keys, never passwords.</summary>
+    /// <summary>SCRAM credentials (RFC 5802), which contain derived keys but no passwords.</summary>
     public ImmutableSortedDictionary<ScramUser, UserScramCredentialRecord> ScramCredentials { get; init; } =
         ImmutableSortedDictionary<ScramUser, UserScramCredentialRecord>.Empty;
 

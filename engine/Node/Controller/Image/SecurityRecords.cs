@@ -6,7 +6,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Applies the records that speak of access, credentials and quotas.</summary>
+/// <summary>
+/// Applies ACL, credential and quota records to a metadata image, and builds quota records.
+/// </summary>
 internal static class SecurityRecords
 {
     public const string UserType = "user";

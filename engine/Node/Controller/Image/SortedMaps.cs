@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Reads that may miss, of the maps that an image is made of.</summary>
+/// <summary>
+/// A lookup for immutable sorted dictionaries that returns the default value for a missing key.
+/// </summary>
 internal static class SortedMaps
 {
     public static TValue? Find<TKey, TValue>(this ImmutableSortedDictionary<TKey, TValue> map, TKey key)

@@ -4,15 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// A topic at one moment: its id, which is never used again, and its partitions by index. Ask the image again
-/// for what has become of it since.
+/// The immutable state of a topic. Look the topic up in the metadata image again to see later changes. A
+/// topic id is never reused.
 /// </summary>
 public sealed record TopicImage(string Name, Uuid Id)
 {
-    /// <summary>Partition i stands at index i.</summary>
+    /// <summary>The partitions, indexed by partition number.</summary>
     public ImmutableList<PartitionImage> Partitions { get; private init; } = [];
 
-    /// <summary>For numbers that clients send: there is such a partition.</summary>
+    /// <summary>Whether the partition exists. Use this to validate partition numbers from clients.</summary>
     public bool Has(int index) => index >= 0 && index < Partitions.Count;
 
     internal TopicImage With(PartitionImage partition)

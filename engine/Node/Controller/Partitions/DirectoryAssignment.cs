@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AssignReplicasToDirs (KIP-858): a broker says in which log directory it has put its replicas. One in a
-/// directory that has failed meanwhile takes no part, nor does one that is lost (<see cref="DirectoryIds"/>).
+/// Handles AssignReplicasToDirs (KIP-858), with which a broker reports its replicas' log directories. A
+/// replica assigned to a failed directory or to <see cref="DirectoryIds.Lost"/> goes offline.
 /// </summary>
 public static class DirectoryAssignment
 {

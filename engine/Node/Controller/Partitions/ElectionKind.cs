@@ -1,14 +1,16 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>How far an election goes to find a leader.</summary>
+/// <summary>The policy of a partition leader election.</summary>
 public enum ElectionKind
 {
-    /// <summary>A leader that can go on does; otherwise one with all committed records.</summary>
+    /// <summary>
+    /// Keeps the leader if possible; otherwise elects a replica with all committed records.
+    /// </summary>
     Clean,
 
-    /// <summary>As Clean, but the first replica takes over when it can.</summary>
+    /// <summary>Like Clean, but elects the first assigned replica if it qualifies.</summary>
     Preferred,
 
-    /// <summary>As Clean; when there is none, any replica that works: records may be lost.</summary>
+    /// <summary>Like Clean, but falls back to any online replica, which may lose records.</summary>
     Unclean,
 }

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// ElectLeaders (KIP-183, KIP-460): people ask for the preferred leaders, or for any leader where there is
-/// none and records may be lost; even one that has lost them all, if they name the partition.
+/// Handles ElectLeaders (KIP-183, KIP-460) for preferred and unclean elections. If an unclean election names
+/// the partition explicitly, it may even elect a replica that has lost its whole log.
 /// </summary>
 public static class ElectionRequest
 {
@@ -29,7 +29,7 @@ public static class ElectionRequest
             {
                 var all = topic.Partitions.Select(static partition => partition.Index);
                 var elected = Elect(draft, topic.Name, all, isUnclean, isNamed: false);
-                // Asked about everything, Kafka tells only of what there was to do.
+                // For a request about all partitions, Kafka omits those that needed no election.
                 elected.PartitionResult.RemoveAll(static row => row.ErrorCode == ErrorCode.ElectionNotNeeded);
                 response.ReplicaElectionResults.Add(elected);
             }
@@ -43,7 +43,10 @@ public static class ElectionRequest
         return response;
     }
 
-    /// <summary>Kafka says so of each partition, and only then of the whole.</summary>
+    /// <summary>
+    /// Rejects an unknown election type. As in Kafka, each partition gets the error, and an empty topic list
+    /// gets no top-level error.
+    /// </summary>
     private static ElectLeadersResponse Refused(ElectLeadersRequest request) => new()
     {
         ErrorCode = request.TopicPartitions is [] ? ErrorCode.None : ErrorCode.InvalidRequest,

@@ -5,14 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Keeps the eligible leader replicas (KIP-966). The high watermark stands still while the ISR is smaller
-/// than min.insync.replicas, so whoever leaves it then has every committed record for as long as it lasts.
+/// Maintains the eligible leader replicas (ELR, KIP-966). The high watermark does not advance while the ISR
+/// is smaller than min.insync.replicas. A replica that leaves the ISR during that time therefore still has
+/// every committed record.
 /// </summary>
 public static class EligibleLeaders
 {
-    /// <summary>
-    /// The ELR of a partition whose ISR has just become another, in the order of its replicas.
-    /// </summary>
+    /// <summary>Returns the ELR after an ISR change, in assignment order.</summary>
     public static IReadOnlyList<int> After(PartitionImage before, PartitionImage after, PartitionRules rules)
     {
         if (!rules.HasElr || after.Isr.Count >= MinInSync(after, rules))
@@ -30,15 +29,15 @@ public static class EligibleLeaders
     }
 
     /// <summary>
-    /// A replica whose log is lost is copied anew once another leads. While nobody does, it is waited for: it
-    /// may be mended.
+    /// True if the replica's log is unusable and another broker leads, so that the replica may be recreated
+    /// empty and must leave the ELR. Without a leader it stays eligible, because its log may be repaired.
     /// </summary>
     public static bool MayBeginAnew(PartitionImage partition, int replica) =>
         partition.IsLost(replica)
         && partition.Leader != NodeId.None
         && partition.Leader.Value != replica;
 
-    /// <summary>More than there are replicas cannot be asked for.</summary>
+    /// <summary>Returns min.insync.replicas, capped at the number of replicas.</summary>
     private static int MinInSync(PartitionImage partition, PartitionRules rules) =>
         int.Min(rules.MinInSyncReplicas, partition.Replicas.Count);
 }

@@ -4,12 +4,14 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Gives partitions back to their preferred leaders once these can lead again
-/// (auto.leader.rebalance.enable).
+/// Moves leadership back to preferred replicas that are in sync (auto.leader.rebalance.enable).
 /// </summary>
 public static class LeaderBalancing
 {
-    /// <summary>True when more could be moved than one step may: the next should follow soon.</summary>
+    /// <summary>
+    /// Runs a limited number of elections. Returns true if more remain, so that the caller should call again
+    /// soon.
+    /// </summary>
     public static bool Step(MetadataDraft draft)
     {
         var count = 0;

@@ -2,5 +2,8 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What an election came to: None when nobody may lead. Unclean: records may be missing.</summary>
+/// <summary>
+/// The result of a leader election. The leader is None if no replica qualifies. A leader that is not clean
+/// may lack committed records.
+/// </summary>
 public readonly record struct LeaderChoice(NodeId Leader, bool IsClean);

@@ -4,9 +4,10 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Chooses a partition's leader (KIP-966). In this order: a member of the ISR; with an empty ISR, a member of
-/// the ELR; with both empty, the last leader; whoever works, where unclean elections are allowed. The last
-/// two are unclean: records may be missing.
+/// Chooses a partition's leader (KIP-966). The first choice is an ISR member, or an eligible leader replica
+/// (ELR) if the ISR is empty. If both sets are empty, the last known leader is next. Finally any online
+/// replica qualifies, if unclean elections are allowed. The last two choices are unclean and may lose
+/// records.
 /// </summary>
 public static class LeaderElection
 {

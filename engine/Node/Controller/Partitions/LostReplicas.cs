@@ -4,14 +4,15 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// A partition whose replicas were in log directories that are no more has no leader: the disks may come
-/// back. When somebody gives its records up, it begins anew, empty.
+/// Recreates a partition whose replicas were all in failed log directories. Such a partition stays
+/// leaderless, because the disks may return. It restarts empty only when an operator requests an unclean
+/// election for it by name.
 /// </summary>
 internal static class LostReplicas
 {
     /// <summary>
-    /// Has the first replica whose broker takes part lead from another log directory. The partition as it is
-    /// when there is none.
+    /// Assigns an online directory to the first replica on an active broker and elects that replica. Returns
+    /// the partition unchanged if there is no such replica.
     /// </summary>
     public static PartitionImage BeginAnew(
         MetadataDraft draft, TopicImage topic, PartitionImage partition, PartitionRules rules)

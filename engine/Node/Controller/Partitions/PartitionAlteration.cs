@@ -7,9 +7,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AlterPartition (KIP-497): a leader sets the ISR of its partitions. It is a compare-and-set on the leader's
-/// broker epoch, the leader epoch and the partition epoch, and only brokers that take part may enter, each in
-/// the incarnation that the leader saw catch up (KIP-841, KIP-903).
+/// Handles AlterPartition (KIP-497), with which a leader changes the ISR. The change is a compare-and-set on
+/// the leader's broker epoch, the leader epoch and the partition epoch. ISR members must not be fenced or
+/// shutting down, and must still have the broker epoch that the leader saw (KIP-841, KIP-903).
 /// </summary>
 public static class PartitionAlteration
 {
@@ -36,11 +36,11 @@ public static class PartitionAlteration
         return response;
     }
 
-    /// <summary>None when the leader may have what it asks for. The order of the checks is Kafka's.</summary>
+    /// <summary>Validates an ISR change in the same order as Kafka. Returns None if it is allowed.</summary>
     public static ErrorCode Refusal(
         MetadataImage image, PartitionImage partition, int sender, AlterPartitionRequestPartitionData wish)
     {
-        // The sender knows more than this controller, which has probably been replaced.
+        // The sender has newer metadata, so this node is probably no longer the active controller.
         if (wish.LeaderEpoch > partition.LeaderEpoch.Value || wish.PartitionEpoch > partition.PartitionEpoch)
         {
             return ErrorCode.NotController;
@@ -81,8 +81,8 @@ public static class PartitionAlteration
         var refusal = Refusal(draft.Image, partition, sender, wish);
         if (refusal == ErrorCode.IneligibleReplica)
         {
-            // The leader waits for that replica no more. The same request may still be on its way, and must
-            // not be granted when the replica is back.
+            // After this error the leader commits without waiting for that replica. Bump the partition epoch,
+            // so that a delayed duplicate of the request fails even if the replica becomes eligible.
             draft.Add(PartitionRecords.Renewal(topic.Id, partition));
         }
         if (refusal != ErrorCode.None)
@@ -95,17 +95,19 @@ public static class PartitionAlteration
             IsRecovering = wish.LeaderRecoveryState > 0,
         };
         var rules = PartitionChanges.Rules(draft, topic, partition);
-        rules = rules with { Unheard = [.. rules.Unheard.Where(id => id != sender)] };    // it has just asked
+
+        // This request proves that the sender is alive.
+        rules = rules with { Unheard = [.. rules.Unheard.Where(id => id != sender)] };
         var after = PartitionChanges.Make(draft, topic, wanted, rules);
-        // It may have ended a reassignment that takes the partition away from its leader.
+        // The ISR change may have completed a reassignment that removes the leader.
         return after.Leader.Value == sender
             ? Altered(after)
             : Refused(wish, ErrorCode.NewLeaderElected);
     }
 
     /// <summary>
-    /// The ISR is a set of replicas with the leader in it, who is alone until it has recovered; recovery is
-    /// begun by elections only (KIP-704).
+    /// Checks that the ISR consists of distinct assigned replicas and includes the leader. A recovering
+    /// leader must be the only member, and only an election can start a recovery (KIP-704).
     /// </summary>
     private static bool IsMeaningful(PartitionImage partition, AlterPartitionRequestPartitionData wish)
     {
@@ -124,7 +126,7 @@ public static class PartitionAlteration
         && broker.HasOnline(partition.DirectoryOf(member.BrokerId))
         && (member.BrokerEpoch == AnyEpoch || member.BrokerEpoch == broker.Epoch);
 
-    /// <summary>Version 2 names brokers without their epochs.</summary>
+    /// <summary>Returns the proposed ISR. Request version 2 has no broker epochs.</summary>
     private static IEnumerable<AlterPartitionRequestBrokerState> Members(
         AlterPartitionRequestPartitionData wish) =>
         wish.NewIsrWithEpochs.Count > 0

@@ -5,12 +5,13 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Changes partitions in a draft: gathers the rules that hold for them and writes what the transition says.
+/// Runs <see cref="PartitionTransition"/> with the current broker states and topic configs, and adds the
+/// resulting change records to the draft.
 /// </summary>
 internal static class PartitionChanges
 {
     /// <summary>
-    /// Takes a partition as far towards what is wanted as the rules let it, and returns what it has become.
+    /// Applies as much of the wanted state as the rules allow, and returns the resulting state.
     /// </summary>
     public static PartitionImage Make(
         MetadataDraft draft, TopicImage topic, PartitionImage wanted, PartitionRules rules)
@@ -25,12 +26,12 @@ internal static class PartitionChanges
     }
 
     /// <summary>
-    /// After something has become of brokers or settings, makes it good for all partitions: who does not take
-    /// part leaves the ISR, whoever can lead a partition without a leader does (KIP-841), the ELR is what
-    /// min.insync.replicas says, and replicas have a directory where there is one for them.
+    /// Updates all partitions after a broker or config change. Removes offline replicas from the ISR and
+    /// elects missing leaders (KIP-841). Also adjusts the eligible leader replicas to min.insync.replicas and
+    /// assigns missing log directories.
     /// </summary>
-    /// <param name="draft">Has the brokers as they are now.</param>
-    /// <param name="unreliable">Brokers whose replicas may lack records, or are gone.</param>
+    /// <param name="draft">The draft, which already contains the broker or config change.</param>
+    /// <param name="unreliable">Brokers that may have lost records or were unregistered.</param>
     public static void Settle(MetadataDraft draft, params IReadOnlyCollection<int> unreliable)
     {
         foreach (var topic in draft.Image.Topics)
@@ -50,12 +51,12 @@ internal static class PartitionChanges
     }
 
     /// <summary>
-    /// Leaders must know that more replicas are needed than before when they next take one out of their ISR:
-    /// until then they may commit without it, while it counts as eligible. A new partition epoch sees to
-    /// that, for what a leader asks of an earlier one is refused.
+    /// Bumps partition epochs after min.insync.replicas was raised or ELR (KIP-966) was enabled. A leader
+    /// must then apply this metadata before the controller accepts its next ISR shrink. Otherwise the leader
+    /// could commit records without a replica that the controller considers an eligible leader.
     /// </summary>
-    /// <param name="draft">Has the settings as they are now.</param>
-    /// <param name="before">The metadata as leaders may still know it.</param>
+    /// <param name="draft">The draft, which already contains the change.</param>
+    /// <param name="before">The metadata before the change, which leaders may still be using.</param>
     public static void TellLeaders(MetadataDraft draft, MetadataImage before)
     {
         foreach (var topic in HasElr(draft.Image) ? draft.Image.Topics : [])
@@ -73,7 +74,9 @@ internal static class PartitionChanges
         }
     }
 
-    /// <summary>Unclean elections are for topics that allow them.</summary>
+    /// <summary>
+    /// Returns a partition's election inputs. Unclean elections depend on the topic's config.
+    /// </summary>
     public static PartitionRules Rules(MetadataDraft draft, TopicImage topic, PartitionImage partition)
     {
         var settings = TopicRules.Of(draft.Image, draft.Settings, topic.Name);

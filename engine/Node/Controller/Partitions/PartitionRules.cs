@@ -2,22 +2,22 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What decides about a partition beside its own state.</summary>
+/// <summary>The broker states and configs on which a partition's leader election and ISR depend.</summary>
 /// <param name="Able">
-/// Brokers that could lead it now: registered, neither fenced nor shutting down, the directory online.
+/// The replicas whose broker is registered, unfenced and not shutting down, and whose directory is online.
 /// </param>
-/// <param name="MinInSyncReplicas">min.insync.replicas of its topic.</param>
-/// <param name="HasElr">eligible.leader.replicas.version is on (KIP-966).</param>
-/// <param name="Election">How far an election goes.</param>
+/// <param name="MinInSyncReplicas">The topic's min.insync.replicas.</param>
+/// <param name="HasElr">Whether eligible.leader.replicas.version is enabled (KIP-966).</param>
+/// <param name="Election">The election policy.</param>
 public sealed record PartitionRules(
     IReadOnlyCollection<int> Able, int MinInSyncReplicas, bool HasElr, ElectionKind Election)
 {
-    /// <summary>Replicas that may have lost records, or are gone for good.</summary>
+    /// <summary>The replicas that may have lost records or whose broker was unregistered.</summary>
     public IReadOnlyCollection<int> Unreliable { get; init; } = [];
 
     /// <summary>
-    /// Replicas on brokers that this controller has not heard of. The log has them as able, and they may be
-    /// gone: nobody becomes a leader by that, nor the last one in sync.
+    /// The replicas whose broker has not contacted this controller yet. Such a broker may be dead although it
+    /// is unfenced, so it is not elected or left as the only ISR member.
     /// </summary>
     public IReadOnlyCollection<int> Unheard { get; init; } = [];
 }

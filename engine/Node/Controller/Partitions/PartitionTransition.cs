@@ -4,16 +4,17 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// The next state of a partition when somebody wants it changed: finishes a reassignment, keeps the ELR,
-/// elects a leader. Every change of a partition goes through here, whatever its cause.
+/// Computes a partition's next state. It completes a reassignment, updates the eligible leader replicas (ELR)
+/// and elects a leader. Every leader or ISR change goes through this class.
 /// </summary>
 public static class PartitionTransition
 {
-    /// <param name="before">The partition as it is.</param>
+    /// <param name="before">The current state.</param>
     /// <param name="wanted">
-    /// The same with what is asked for: another ISR, other replicas. Never another leader: that is elected.
+    /// The state with the requested ISR or replicas. Its leader must be unchanged, because this method elects
+    /// the leader.
     /// </param>
-    /// <param name="rules">What else counts.</param>
+    /// <param name="rules">The broker states and configs that apply.</param>
     public static PartitionImage Next(PartitionImage before, PartitionImage wanted, PartitionRules rules)
     {
         Invariant.Assert(wanted.Leader == before.Leader);
@@ -27,15 +28,15 @@ public static class PartitionTransition
             ? WithoutLeader(before, next, rules)
             : LedBy(choice, next);
         next = next with { Elr = choice.IsClean ? EligibleLeaders.After(before, next, rules) : [] };
-        // Replicas that are no longer assigned must not be taken for followers: a new epoch shuts them out.
+        // Also bump the leader epoch when replicas are removed, so that their fetches are fenced.
         var isBegun = next.Leader != before.Leader || before.Replicas.Except(next.Replicas).Any();
         return isBegun ? next with { LeaderEpoch = new LeaderEpoch(before.LeaderEpoch.Value + 1) } : next;
     }
 
     /// <summary>
-    /// What is wanted, as far as somebody stays in sync whom this controller has heard of. A reassignment
-    /// that would leave nobody else does not end yet. When others leave the ISR and only unheard ones stay,
-    /// these leave too: all of them are eligible then, and the first one that reports leads.
+    /// Keeps the ISR from shrinking to only brokers that have not contacted this controller and may be dead.
+    /// A reassignment that would cause this is not completed yet. Any other such shrink empties the ISR, so
+    /// that all former members are eligible and the first to send a heartbeat is elected.
     /// </summary>
     private static PartitionImage Certain(
         PartitionImage before, PartitionImage wanted, PartitionRules rules)
@@ -50,12 +51,15 @@ public static class PartitionTransition
             : wanted with { Isr = [] };
     }
 
-    /// <summary>A leader that stays in sync need not be heard of to go on.</summary>
+    /// <summary>
+    /// A leader that stays in the ISR keeps leading even before it contacts this controller.
+    /// </summary>
     private static bool IsKept(PartitionImage before, PartitionImage next, int id) =>
         id == before.Leader.Value && next.Isr.Contains(id);
 
     /// <summary>
-    /// With an ELR the last leader is remembered; without one the ISR keeps whoever may lead again.
+    /// Makes the partition leaderless. With ELR enabled, records the last leader. Otherwise the ISR keeps its
+    /// last members, so that they can be elected later.
     /// </summary>
     private static PartitionImage WithoutLeader(
         PartitionImage before, PartitionImage next, PartitionRules rules)
@@ -71,7 +75,7 @@ public static class PartitionTransition
         };
     }
 
-    /// <summary>Who was not in sync begins an ISR of its own.</summary>
+    /// <summary>Sets the leader. A leader from outside the ISR becomes the only ISR member.</summary>
     private static PartitionImage LedBy(LeaderChoice choice, PartitionImage next) => next with
     {
         Leader = choice.Leader,

@@ -5,19 +5,19 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Moves a partition to other brokers (KIP-455). While it lasts, the partition has its old replicas and the
-/// new ones; when all targets are in sync, the old ones go (KAFKA-15665). A reassignment that replaces
-/// another begins from where that one began, so cancelling is a reassignment back to there.
+/// Computes the states of a partition reassignment (KIP-455). The partition has both the old and the new
+/// replicas until all targets are in sync (KAFKA-15665). A reassignment that replaces another starts from the
+/// original replicas, so a cancellation is a reassignment to those.
 /// </summary>
 public static class Reassignment
 {
-    /// <summary>The replicas before the reassignment that is under way.</summary>
+    /// <summary>Returns the replicas that the partition had before the ongoing reassignment.</summary>
     public static IReadOnlyList<int> Original(PartitionImage partition) =>
         [.. partition.Replicas.Except(partition.AddingReplicas)];
 
     /// <summary>
-    /// The partition on its way to other replicas. Nobody enters the ISR by this; those that an earlier
-    /// reassignment brought and that this one does not want leave it.
+    /// Starts a reassignment, without adding to the ISR. Replicas that a replaced reassignment had added are
+    /// removed unless they are targets again.
     /// </summary>
     public static PartitionImage Begin(PartitionImage partition, IReadOnlyList<int> targets)
     {
@@ -33,9 +33,7 @@ public static class Reassignment
         };
     }
 
-    /// <summary>
-    /// The partition without the reassignment, when that has reached its end; else as it is.
-    /// </summary>
+    /// <summary>Completes the reassignment if all targets are in sync; otherwise changes nothing.</summary>
     public static PartitionImage Complete(PartitionImage partition)
     {
         List<int> targets = [.. partition.Replicas.Except(partition.RemovingReplicas)];
@@ -53,7 +51,7 @@ public static class Reassignment
         };
     }
 
-    /// <summary>Replicas that stay keep their directory; the others have none yet.</summary>
+    /// <summary>Existing replicas keep their directory, and new replicas get Unassigned.</summary>
     private static IReadOnlyList<Uuid> Directories(PartitionImage partition, IReadOnlyList<int> replicas) =>
         [.. replicas.Select(partition.DirectoryOf)];
 }

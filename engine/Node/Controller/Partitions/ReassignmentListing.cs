@@ -3,9 +3,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>
-/// ListPartitionReassignments (KIP-455): what is under way, of all topics or of those named.
-/// </summary>
+/// <summary>Handles ListPartitionReassignments (KIP-455) for the named topics or for all topics.</summary>
 public static class ReassignmentListing
 {
     public static ListPartitionReassignmentsResponse Answer(

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// AlterPartitionReassignments (KIP-455): begins, replaces and cancels reassignments, each partition for
-/// itself. They end when the leaders report the new replicas in sync.
+/// Handles AlterPartitionReassignments (KIP-455). Starts, replaces or cancels each partition's reassignment
+/// independently. A reassignment completes when the leader has added the new replicas to the ISR.
 /// </summary>
 public static class ReassignmentRequests
 {
@@ -91,8 +91,9 @@ public static class ReassignmentRequests
     }
 
     /// <summary>
-    /// Whether brokers with all committed records were there and are no more, and nobody has allowed that.
-    /// Where none is known to have them, the last leader is the one that may.
+    /// True if the change removes every replica known to have all committed records, unless a permitted
+    /// unclean election finds a leader. If ISR and ELR are empty, the last known leader counts as such a
+    /// replica.
     /// </summary>
     private static bool LosesRecords(PartitionImage before, PartitionImage after, ElectionKind election)
     {

@@ -2,17 +2,19 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>How many partitions one request may still make, over all the topics that it names.</summary>
+/// <summary>Limits the number of partitions that one request creates across all its topics.</summary>
 public sealed class PartitionAllowance
 {
     private int _left = Limits.PartitionsPerRequest;
 
-    /// <summary>For who asks for more.</summary>
+    /// <summary>The error message for a request that exceeds the limit.</summary>
     public static string Excess =>
         $"one request makes at most {Limits.PartitionsPerRequest} partitions; ask for fewer at a time";
 
-    /// <summary>False, and nothing counted, when that is too much.</summary>
-    /// <param name="count">0 or more.</param>
+    /// <summary>
+    /// Deducts partitions from the limit. Returns false and deducts nothing if too few are left.
+    /// </summary>
+    /// <param name="count">The number of partitions to create; not negative.</param>
     public bool TryTake(int count)
     {
         Invariant.Assert(count >= 0);

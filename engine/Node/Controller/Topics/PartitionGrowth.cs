@@ -5,12 +5,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>
-/// Decides on one topic of a CreatePartitions request (KIP-195): partitions are added, never taken away.
-/// </summary>
+/// <summary>Handles one topic of a CreatePartitions request (KIP-195). The count can only increase.</summary>
 public static class PartitionGrowth
 {
-    /// <summary>Adds the partitions, or says why not.</summary>
+    /// <summary>
+    /// Adds the new partitions to the draft and returns their assignment, or returns an error.
+    /// </summary>
     public static TopicPlan Make(
         MetadataDraft draft, PartitionAllowance allowance, CreatePartitionsRequestTopic wish)
     {

@@ -6,20 +6,18 @@ using Testbed.Foundation;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// Which brokers get the replicas of a topic's partitions: one list a partition, preferred leader first. What
-/// counts, in this order: the replicas of a partition are on as many racks as can be (KIP-36), on brokers
-/// that are there, and all brokers lead and follow equally often.
+/// Assigns replicas to brokers, as one list per partition with the preferred leader first. In order of
+/// priority, it spreads a partition over racks (KIP-36), prefers active brokers, and balances leaders and
+/// followers. A broker is active if it is neither fenced nor shutting down.
 /// </summary>
 public static class Placement
 {
-    /// <summary>
-    /// Spreads new partitions. There are enough brokers, and one of them at least is there.
-    /// </summary>
-    /// <param name="brokers">Those that may have replicas, fenced ones too.</param>
-    /// <param name="topic">Topics begin at different brokers, by their names.</param>
-    /// <param name="firstPartition">How many partitions the topic has.</param>
-    /// <param name="partitionCount">How many are added.</param>
-    /// <param name="replicationFactor">How many replicas each gets.</param>
+    /// <summary>Assigns new partitions. Requires enough brokers, of which at least one is active.</summary>
+    /// <param name="brokers">The brokers that may get replicas, including fenced ones.</param>
+    /// <param name="topic">The topic name, whose hash selects the first leader.</param>
+    /// <param name="firstPartition">The topic's current partition count.</param>
+    /// <param name="partitionCount">The number of partitions to add.</param>
+    /// <param name="replicationFactor">The number of replicas per partition.</param>
     public static IReadOnlyList<IReadOnlyList<int>> Spread(
         IReadOnlyList<BrokerImage> brokers,
         string topic,
@@ -35,7 +33,7 @@ public static class Placement
         var placed = new List<IReadOnlyList<int>>();
         for (var i = start + firstPartition; i < start + firstPartition + partitionCount; i++)
         {
-            // Each time round, the followers are others, so the load of a broker that fails is shared by all.
+            // Shift the followers in each round of leaders, so that all brokers share a failed broker's load.
             var leader = leaders[i % leaders.Count];
             var distance = 1 + i / leaders.Count % int.Max(1, ring.Count - 1);
             placed.Add(Place(ring, leader, distance, replicationFactor));
@@ -43,7 +41,7 @@ public static class Placement
         return placed;
     }
 
-    /// <summary>Null when an assignment given by hand can be made; otherwise why not.</summary>
+    /// <summary>Validates a manual assignment. Returns an error message, or null if it is valid.</summary>
     public static string? Problem(IReadOnlyList<IReadOnlyList<int>> assignment, IReadOnlyList<int> brokers)
     {
         foreach (var replicas in assignment)
@@ -69,7 +67,9 @@ public static class Placement
         return null;
     }
 
-    /// <summary>The first broker of each rack, the second of each, and so on.</summary>
+    /// <summary>
+    /// Orders the brokers as the first of each rack, then the second of each rack, and so on.
+    /// </summary>
     private static List<BrokerImage> AlternateRacks(IReadOnlyList<BrokerImage> brokers) =>
     [
         .. brokers.GroupBy(static broker => broker.Rack)

@@ -4,11 +4,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Which brokers may get new replicas now, and in which of their log directories.</summary>
+/// <summary>Selects the brokers and log directories that can host new replicas.</summary>
 internal static class ReplicaHosts
 {
     /// <summary>
-    /// Brokers that new partitions may be placed on, fenced ones too; none when nobody is there to lead.
+    /// Returns the brokers that may get replicas, including fenced ones; empty if none can lead.
     /// </summary>
     public static IReadOnlyList<BrokerImage> Usable(MetadataImage image)
     {
@@ -16,7 +16,7 @@ internal static class ReplicaHosts
         return usable.Exists(static broker => broker.IsActive) ? usable : [];
     }
 
-    /// <summary>Why new partitions cannot be placed as somebody says; null when they can.</summary>
+    /// <summary>Validates a manual assignment. Returns an error message, or null if it is valid.</summary>
     public static string? Problem(
         MetadataImage image, IReadOnlyList<IReadOnlyList<int>> assignment, int firstPartition)
     {
@@ -34,8 +34,8 @@ internal static class ReplicaHosts
     }
 
     /// <summary>
-    /// Partitions spread over the log directories of their broker. Where it has none for them now, they get
-    /// one when it comes back: see <see cref="WithDirectories"/>.
+    /// Picks a new replica's log directory. Returns Unassigned if the broker accepts no replicas now;
+    /// <see cref="WithDirectories"/> then picks one later.
     /// </summary>
     public static Uuid Directory(MetadataImage image, int broker, Uuid topicId, int index)
     {
@@ -44,15 +44,16 @@ internal static class ReplicaHosts
             return DirectoryIds.Unassigned;
         }
         var directories = host.Directories.Except(host.CordonedDirectories).ToList();
-        // One after another, and one farther after each round: a broker may have every second partition only.
+        // Assign directories round robin and shift by one after each round. Otherwise a broker that hosts
+        // every second partition would use only half of its directories.
         var first = StableHash.Finish(StableHash.Add(StableHash.Seed, unchecked((long)topicId.Low)));
         var step = (ulong)(index + index / directories.Count);
         return directories[(int)((first % (ulong)directories.Count + step) % (ulong)directories.Count)];
     }
 
     /// <summary>
-    /// Replicas without a directory get one as those of new partitions do, but not before their broker takes
-    /// part: what it may still have of an earlier replica is set aside at its start.
+    /// Assigns directories to replicas that have none, but only on active brokers. A stopped broker may still
+    /// have an old copy of the partition, which it must first set aside as stray during startup.
     /// </summary>
     public static PartitionImage WithDirectories(
         MetadataImage image, Uuid topicId, PartitionImage partition) => partition with

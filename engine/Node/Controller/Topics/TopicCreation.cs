@@ -8,15 +8,13 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>
-/// Decides on one topic of a CreateTopics request (KIP-4): an error, or the records that make the topic.
-/// </summary>
+/// <summary>Handles one topic of a CreateTopics request (KIP-4).</summary>
 public static class TopicCreation
 {
-    /// <summary>Makes the topic, or says why not.</summary>
-    /// <param name="draft">Gets the topic.</param>
-    /// <param name="wish">What is asked for.</param>
-    /// <param name="topicId">A new one.</param>
+    /// <summary>Creates the topic and returns its assignment, or returns an error.</summary>
+    /// <param name="draft">Receives the topic's records.</param>
+    /// <param name="wish">The topic's entry in the request.</param>
+    /// <param name="topicId">A newly generated topic id.</param>
     public static TopicPlan Make(
         MetadataDraft draft, CreateTopicsRequestCreatableTopic wish, Uuid topicId)
     {
@@ -29,7 +27,7 @@ public static class TopicCreation
     }
 
     /// <summary>
-    /// Checks the wish against the image. An error, or how many partitions with how many replicas where.
+    /// Validates the request against the metadata, and returns the replica assignment or an error.
     /// </summary>
     public static TopicPlan Plan(
         MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic wish)
@@ -65,7 +63,7 @@ public static class TopicCreation
         return wish.Assignments.Count > 0 ? PlanByHand(image, wish) : PlanBySpreading(image, defaults, wish);
     }
 
-    /// <summary>The records that make a planned topic, in the order Kafka writes them.</summary>
+    /// <summary>Returns the records that create the topic, in the order in which Kafka writes them.</summary>
     public static IReadOnlyList<IMetadataRecord> Records(
         MetadataImage image, TopicPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic wish)
     {
@@ -88,8 +86,8 @@ public static class TopicCreation
     }
 
     /// <summary>
-    /// A partition nobody has led yet: all replicas that are there are in sync, having nothing, and the first
-    /// of them leads in epoch 0.
+    /// Builds the record of a new partition. All replicas on active brokers start in the ISR, because the log
+    /// is empty. The first of them leads in epoch 0.
     /// </summary>
     internal static PartitionRecord NewPartition(
         MetadataImage image, Uuid topicId, int index, IReadOnlyList<int> replicas)
@@ -106,7 +104,8 @@ public static class TopicCreation
     }
 
     /// <summary>
-    /// One broker whose file system ignores case is enough, because any replica may be moved to it.
+    /// Rejects a name that differs from another only in case. One broker with a case-insensitive file system
+    /// is enough for that, because any replica may be moved to it.
     /// </summary>
     private static string? CaseProblem(MetadataImage image, string name)
     {

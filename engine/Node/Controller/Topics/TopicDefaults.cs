@@ -1,4 +1,4 @@
 namespace Testbed.Node.Controller;
 
-/// <summary>What -1 stands for when a topic is made: num.partitions and default.replication.factor.</summary>
+/// <summary>num.partitions and default.replication.factor, used where CreateTopics specifies -1.</summary>
 public sealed record TopicDefaults(int PartitionCount, int ReplicationFactor);

@@ -4,15 +4,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>Kafka's rules for names of topics.</summary>
+/// <summary>Kafka's rules for topic names.</summary>
 public static class TopicNames
 {
     /// <summary>
-    /// The name of the metadata log, which is no topic: its directory lies among those of the partitions.
+    /// The name of the metadata log. No topic may use it, because their partition directories would collide.
     /// </summary>
     public const string Metadata = "__cluster_metadata";
 
-    /// <summary>Null when the name may be used; otherwise why not, as a sentence.</summary>
+    /// <summary>Returns an error message for an illegal name; otherwise null.</summary>
     public static string? Problem(string name)
     {
         if (name.Length == 0)
@@ -39,8 +39,8 @@ public static class TopicNames
     }
 
     /// <summary>
-    /// The topic whose name becomes the same when '.' and '_' are one, as metrics have it; null when there is
-    /// none.
+    /// Returns a topic whose name differs only in '.' versus '_', which metric names do not distinguish; null
+    /// if there is none.
     /// </summary>
     public static string? Collision(string name, IEnumerable<TopicImage> topics)
     {
@@ -59,8 +59,8 @@ public static class TopicNames
     }
 
     /// <summary>
-    /// The topic whose name differs only in case, also one that the cluster may still make for itself; null
-    /// when there is none.
+    /// Returns a topic whose name differs only in case, including internal topics that do not exist yet; null
+    /// if there is none.
     /// </summary>
     public static string? SameButForCase(string name, IEnumerable<TopicImage> topics)
     {
@@ -75,11 +75,11 @@ public static class TopicNames
         return lower != name && (lower == Metadata || IsInternal(lower)) ? lower : null;
     }
 
-    /// <summary>Whether the names are two, but one for a file system that ignores case.</summary>
+    /// <summary>Whether the names differ, but only in case.</summary>
     public static bool IsSameButForCase(string name, string other) =>
         name != other && name.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Topics that Kafka keeps for itself.</summary>
+    /// <summary>Whether this is one of Kafka's internal topics.</summary>
     public static bool IsInternal(string name) =>
         name is "__consumer_offsets" or "__transaction_state" or "__share_group_state";
 }

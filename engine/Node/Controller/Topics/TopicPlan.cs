@@ -3,7 +3,9 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
-/// <summary>What will become of a topic: an error, or the brokers of each of its partitions.</summary>
+/// <summary>
+/// The outcome of creating a topic or partitions: an error, or each new partition's replicas.
+/// </summary>
 public sealed record TopicPlan(AdminError? Error, IReadOnlyList<IReadOnlyList<int>> Assignment)
 {
     public int PartitionCount => Assignment.Count;

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// What a topic's settings say to the controller: its own, else the cluster's, else the controller's.
+/// The topic configs that the controller uses. Each comes from the topic, else from the cluster-wide default,
+/// else from the controller's static config.
 /// </summary>
 public sealed record TopicRules(int MinInSyncReplicas, bool IsUncleanElectionEnabled)
 {
@@ -18,10 +19,14 @@ public sealed record TopicRules(int MinInSyncReplicas, bool IsUncleanElectionEna
             ? isEnabled
             : settings.IsUncleanElectionEnabled);
 
-    /// <summary>Whether partitions have to be looked at again when that setting changes.</summary>
+    /// <summary>
+    /// Whether a change of this config requires re-evaluating leaders and eligible replicas.
+    /// </summary>
     public static bool IsNamedBy(string setting) => setting is MinInSyncReplicasName or UncleanElectionName;
 
-    /// <summary>Both settings have the same name for a topic and for the cluster.</summary>
+    /// <summary>
+    /// Returns the topic's value or the cluster-wide default, which has the same config name.
+    /// </summary>
     private static string? Value(MetadataImage image, string topic, string name) =>
         image.Configs(new ConfigResource(ConfigResourceType.Topic, topic)).Find(name)
         ?? image.Configs(ConfigResource.Cluster).Find(name);

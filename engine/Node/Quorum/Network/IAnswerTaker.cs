@@ -1,8 +1,11 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Hears what has come of questions to other replicas, each in a unit of work of its own.</summary>
+/// <summary>Receives the responses to Raft requests, each in its own unit of work on the shard.</summary>
 internal interface IAnswerTaker
 {
-    /// <summary>An answer of null: the question, or its answer, is lost.</summary>
+    /// <summary>
+    /// Called by the connection when a request completes. <paramref name="answer"/> is null if the request or
+    /// its response was lost.
+    /// </summary>
     void OnAnswer(QuorumCall call, QuorumAnswer? answer);
 }

@@ -7,9 +7,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// One connection to another replica, from the attempt to its end: questions leave in order, and are answered
-/// in order. When it ends, or the oldest answer is overdue, all that is open is lost; whoever asks next takes
-/// another connection.
+/// One outgoing connection to another replica. Requests are sent and answered in order. When the connection
+/// closes or the oldest request times out, all pending requests fail, and the next request needs a new
+/// instance.
 /// </summary>
 internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerQuestion>
 {
@@ -21,7 +21,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private readonly FrameAssembler _frames;
     private readonly WireWriter _writer;
     private readonly DeadlineQueue<PeerQuestion> _deadlines;
-    private readonly Queue<PeerQuestion> _open = new();    // oldest first; sent once there is a connection
+    private readonly Queue<PeerQuestion> _open = new();    // oldest first; sent once connected
     private IConnection? _connection;
     private int _asked;
 
@@ -101,7 +101,10 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 
     void IDeadlineSink<PeerQuestion>.OnDeadline(PeerQuestion row) => Close(CloseReason.Timeout);
 
-    /// <summary>The time for an answer begins here: on a slow link a connection takes long, too.</summary>
+    /// <summary>
+    /// Sends a request and starts its timeout. The timeout excludes connecting, because that also takes long
+    /// on a slow link.
+    /// </summary>
     private void Send(PeerQuestion question)
     {
         question.Deadline = _deadlines.Add(_shard.Now.PlusMs(_timeoutMs), question);

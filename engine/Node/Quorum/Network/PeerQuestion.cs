@@ -3,14 +3,17 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A question on its way to another replica.</summary>
+/// <summary>A request to another replica that has no response yet.</summary>
 internal sealed class PeerQuestion(QuorumCall call, IRequest request)
 {
     public QuorumCall Call => call;
 
     public IRequest Request => request;
 
-    /// <summary>The newest version: all replicas of a quorum are of one kind.</summary>
+    /// <summary>
+    /// The highest stable API version. It is not negotiated, because all replicas of a quorum run the same
+    /// implementation.
+    /// </summary>
     public short Version { get; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
 
     public int CorrelationId { get; set; }

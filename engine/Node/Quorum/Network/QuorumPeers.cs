@@ -5,24 +5,24 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// The ways to the other replicas. Each has two connections: a fetch may wait for half a second, and nothing
-/// else waits behind it.
+/// Manages the addresses of and connections to the other replicas. Fetches use a separate connection, because
+/// a fetch may wait for half a second and must not delay other requests.
 /// </summary>
 internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswerTaker taker) : IAnswerTaker
 {
     private readonly Dictionary<(NetworkAddress To, bool IsFetch), PeerConnection> _connections = [];
 
-    // By node id. Also of those who are voters no more: one may still lead, until that is committed.
+    // Addresses by node id. Removed voters are kept, because a leader leads until its removal is committed.
     private readonly SortedDictionary<int, NetworkAddress> _addresses = [];
 
-    // By node id: where leaders have said they listen now, and where they listened as voters then.
+    // By node id: the address that a leader announced, and its address in the voter set at that time.
     private readonly SortedDictionary<int, (NetworkAddress Now, NetworkAddress? Before)> _moved = [];
     private int _bootstrapIndex;
-    private bool _isStrange;    // others belong to another cluster
+    private bool _isStrange;    // a cluster id mismatch has been reported
 
     /// <summary>
-    /// Sends a question, to where <paramref name="voters"/> say its target listens. One whose target nobody
-    /// knows is lost without a word.
+    /// Sends a request to its target, whose address is looked up in <paramref name="voters"/>. If the address
+    /// is unknown, the request is dropped without a callback.
     /// </summary>
     public void Ask(QuorumCall call, VoterSet voters)
     {
@@ -43,7 +43,8 @@ internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswer
     }
 
     /// <summary>
-    /// A leader says where it listens: that may differ from what its voters know until it can change that.
+    /// Stores the address that a leader announced. It may differ from the voter set until the leader has
+    /// updated its entry there.
     /// </summary>
     public void OnLeader(NodeId leader, NetworkAddress address, VoterSet voters) =>
         _moved[leader.Value] = (address, AddressIn(voters, leader));
@@ -86,7 +87,7 @@ internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswer
     private static NetworkAddress? AddressIn(VoterSet voters, NodeId node) =>
         voters.Find(node) is { Endpoints: [var endpoint, ..] } ? endpoint.Address : null;
 
-    /// <summary>One after another.</summary>
+    /// <summary>Returns the bootstrap servers round robin; null if there are none.</summary>
     private NetworkAddress? NextBootstrap()
     {
         if (settings.Bootstrap.Count == 0)

@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Answers what other replicas ask.</summary>
+/// <summary>Handles the Raft requests of other replicas.</summary>
 internal sealed class CallHandler(Replica replica, Roles roles)
 {
     public void Answer(QuorumCall call, long token)
@@ -32,7 +32,10 @@ internal sealed class CallHandler(Replica replica, Roles roles)
         }
     }
 
-    /// <summary>An epoch has one leader: whoever else speaks for it is wrong.</summary>
+    /// <summary>
+    /// True if the request's epoch has a known leader other than the sender. Such a request is invalid,
+    /// because an epoch has only one leader.
+    /// </summary>
     private bool IsLedByAnother(QuorumCall call) =>
         call.Epoch == replica.State.Epoch
         && replica.State.Leader != NodeId.None
@@ -65,7 +68,10 @@ internal sealed class CallHandler(Replica replica, Roles roles)
         }
     }
 
-    /// <summary>A newcomer finds out at once who of the others knows most.</summary>
+    /// <summary>
+    /// Reports a vote that was withheld because this replica started on an empty disk. If unattached, the
+    /// replica starts a pre-vote at once, to find the voter with the most up-to-date log.
+    /// </summary>
     private void Withhold(VoteCall call)
     {
         if (call.LogEnd.Start > Offset.Zero)
@@ -80,7 +86,7 @@ internal sealed class CallHandler(Replica replica, Roles roles)
 
     private void OnBeginQuorumEpoch(BeginQuorumEpochCall call, long token)
     {
-        // Where the voters are those of the settings, so are their addresses.
+        // A static quorum takes addresses only from the configuration.
         if (call.LeaderEndpoint is { } endpoint && replica.Voters.Latest.IsDynamic)
         {
             replica.Do(new RememberLeader(call.From.Node, endpoint));

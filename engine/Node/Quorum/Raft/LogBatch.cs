@@ -4,11 +4,10 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// A batch of the metadata log as the quorum sees it: its place, its epoch, and bytes that the quorum does
-/// not look into.
+/// A batch of the metadata log: its epoch, its offset range, and bytes that are opaque to Raft.
 /// </summary>
 public sealed record LogBatch(LeaderEpoch Epoch, Offset Start, Offset End, Memory<byte> Bytes)
 {
-    /// <summary>The voters from here on, if the batch says so (VotersRecord).</summary>
+    /// <summary>The new voter set if the batch contains a VotersRecord; otherwise null.</summary>
     public VoterSet? Voters { get; init; }
 }

@@ -5,17 +5,15 @@ using Testbed.Log;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What the core knows of the metadata log: where it begins and ends, its epochs, how much is on the disk for
-/// good. Start &lt;= FlushedEnd &lt;= End. Every epoch in it has a record, for each leader begins with one.
+/// The Raft core's view of the metadata log: its offsets and epochs, without the records. Start &lt;=
+/// FlushedEnd &lt;= End. Every listed epoch has a record, because each leader starts by writing one.
 /// </summary>
 public sealed class LogOutline
 {
-    /// <param name="epochs">The log's epochs, copied.</param>
-    /// <param name="start">
-    /// Where the log begins, by the name of the snapshot that stands in for what came before.
-    /// </param>
-    /// <param name="end">All below is on the disk for good.</param>
-    /// <param name="snapshot">The newest snapshot; default when there is none.</param>
+    /// <param name="epochs">The start offsets of the log's epochs; the list is copied.</param>
+    /// <param name="start">The log start offset and the epoch of the record before it.</param>
+    /// <param name="end">The log end offset. All records below it must be durable.</param>
+    /// <param name="snapshot">The latest snapshot; default if there is none.</param>
     public LogOutline(IReadOnlyList<EpochStart> epochs, SnapshotId start, Offset end, SnapshotId snapshot)
     {
         Invariant.Assert(start.End <= end);
@@ -29,7 +27,7 @@ public sealed class LogOutline
 
     public static LogOutline Empty => new([], default, Offset.Zero, default);
 
-    /// <summary>The log's first offset, as the name of a snapshot that would end there.</summary>
+    /// <summary>The log start offset and the epoch of the record before it.</summary>
     public SnapshotId Beginning { get; private set; }
 
     public Offset Start => Beginning.End;
@@ -39,27 +37,27 @@ public sealed class LogOutline
 
     public Offset FlushedEnd { get; private set; }
 
-    /// <summary>
-    /// A snapshot is about to take the log's place: until then it is neither read nor changed.
-    /// </summary>
+    /// <summary>True while a snapshot is being installed; the log must then not be read or changed.</summary>
     public bool IsReplaced { get; private set; }
 
-    /// <summary>Nothing is on its way to the disk.</summary>
+    /// <summary>True if no flush or snapshot installation is pending.</summary>
     public bool IsSettled => FlushedEnd == End && !IsReplaced;
 
-    /// <summary>The newest snapshot. While the log begins at 0 there may be none (default).</summary>
+    /// <summary>The latest snapshot. May be default (no snapshot) while the log starts at 0.</summary>
     public SnapshotId Snapshot { get; private set; }
 
     public LeaderEpochs Epochs { get; private set; }
 
-    /// <summary>The log's end with the epoch of its last record, 0 for none: what votes compare.</summary>
+    /// <summary>
+    /// The log end offset and the last record's epoch (0 if none), which elections compare.
+    /// </summary>
     public EpochStart Last => new(End > Start ? Epochs.Latest : Beginning.Epoch, End);
 
-    /// <summary>The epoch of the last record below an offset of the log, 0 for none.</summary>
+    /// <summary>Returns the epoch of the last record below an offset; 0 if there is none.</summary>
     public LeaderEpoch EpochBefore(Offset end) =>
         end > Start ? Epochs.EpochAt(end - 1) : Beginning.Epoch;
 
-    /// <summary>Adds records at the end; they are not on the disk yet.</summary>
+    /// <summary>Extends the log by records that are not flushed yet.</summary>
     public void Append(LeaderEpoch epoch, Offset end)
     {
         Invariant.Assert(!IsReplaced);
@@ -77,8 +75,8 @@ public sealed class LogOutline
     }
 
     /// <summary>
-    /// Cuts the end off. Nothing may be on its way to the disk: a report of it would be taken for one of what
-    /// comes next.
+    /// Truncates the log. No flush may be pending, because its completion would be mistaken for that of new
+    /// records at the same offsets.
     /// </summary>
     public void Truncate(Offset end)
     {
@@ -96,14 +94,16 @@ public sealed class LogOutline
         IsReplaced = true;
     }
 
-    /// <summary>The snapshot was of no use: the log stays as it is.</summary>
+    /// <summary>Keeps the log unchanged after a snapshot could not be installed.</summary>
     public void CancelReplacement()
     {
         Invariant.Assert(IsReplaced);
         IsReplaced = false;
     }
 
-    /// <summary>A snapshot now stands in for the whole log, which goes on from its end.</summary>
+    /// <summary>
+    /// Replaces the whole log with a snapshot. The log continues at the snapshot's end offset.
+    /// </summary>
     public void Replace(SnapshotId snapshot)
     {
         Invariant.Assert(IsReplaced);
@@ -116,7 +116,7 @@ public sealed class LogOutline
         FlushedEnd = snapshot.End;
     }
 
-    /// <summary>There is a newer snapshot of what is committed.</summary>
+    /// <summary>Records a newer local snapshot of committed records.</summary>
     public void OnSnapshot(SnapshotId snapshot)
     {
         Invariant.Assert(snapshot.End > Snapshot.End);
@@ -125,7 +125,8 @@ public sealed class LogOutline
     }
 
     /// <summary>
-    /// Forgets the records below <paramref name="start"/>, for which a snapshot stands (KAFKA-14238).
+    /// Advances the log start to <paramref name="start"/>. A snapshot must cover the removed records
+    /// (KAFKA-14238).
     /// </summary>
     public void TrimTo(Offset start)
     {

@@ -3,20 +3,20 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What a replica may never forget: the newest epoch it knows, whom it has voted for in it, who leads it. It
-/// is on the disk before anything leaves the node that was said on the strength of it. The only ways to
-/// change it are below: epochs rise, and within one the vote and the leader are given once (Raft 5.2).
+/// A replica's persistent election state. It must be durable before any message that depends on it is sent.
+/// Change it only through the methods below, which assert that epochs increase and that the vote and the
+/// leader are set once per epoch (Raft 5.2).
 /// </summary>
-/// <param name="Epoch">The epoch; 0 before the first election.</param>
-/// <param name="Leader">Who has won the epoch, whether or not it still leads; None while unknown.</param>
-/// <param name="VotedFor">Whom the replica has given its one vote; itself when it was a candidate.</param>
+/// <param name="Epoch">The highest known epoch; 0 before the first election.</param>
+/// <param name="Leader">The node elected in this epoch, even if it has resigned; None if unknown.</param>
+/// <param name="VotedFor">The replica voted for in this epoch. A candidate votes for itself.</param>
 public sealed record QuorumState(LeaderEpoch Epoch, NodeId Leader, ReplicaKey VotedFor)
 {
     public static QuorumState Initial { get; } = new(new LeaderEpoch(0), NodeId.None, ReplicaKey.None);
 
     /// <summary>
-    /// The replica was started on an empty disk that nobody had formatted, and has not caught up since. It
-    /// may be new, or have lost what it had acknowledged and whom it had voted for.
+    /// True if the replica started on an empty, unformatted disk and has not caught up since. It may be new,
+    /// or it may have lost acknowledged records and its vote.
     /// </summary>
     public bool IsNewcomer { get; init; }
 
@@ -33,7 +33,7 @@ public sealed record QuorumState(LeaderEpoch Epoch, NodeId Leader, ReplicaKey Vo
         return this with { VotedFor = candidate };
     }
 
-    /// <summary>The replica has all that was committed.</summary>
+    /// <summary>Clears <see cref="IsNewcomer"/> once the replica has all committed records.</summary>
     public QuorumState WithNothingLost() => this with { IsNewcomer = false };
 
     public QuorumState LedBy(NodeId leader)

@@ -6,38 +6,40 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// One replica of the metadata log: KRaft's Raft, in which followers pull (KIP-595), ask before they stand
-/// for election (KIP-996), and the log says who votes (KIP-853). Pure and synchronous: what has happened goes
-/// in, with the time; what is to be done comes out of <see cref="TakeEffects"/>.
+/// The KRaft state machine of one replica, with pull-based replication (KIP-595), pre-vote (KIP-996) and
+/// dynamic voters (KIP-853). It is synchronous and does no I/O. The host passes in events with the current
+/// time and executes the commands returned by <see cref="TakeEffects"/>.
 /// <code>
-///              no leader for a while      a majority would vote        a majority has voted
+///              election timeout           pre-vote won           election won
 ///  Unattached ----------------------> Prospective -----------> Candidate -----------> Leader
 ///    ^  ^  |                           ^       |                   |                    |
-///    |  |  | hears of a leader         |       | refused, and      | refused            |
-///    |  |  v                           |       | the old leader    |                    |
-///    |  | Follower --------------------+       | may be there      |                    |
-///    |  |    ^    leader silent                |                   |                    |
+///    |  |  | learns of a leader        |       | pre-vote lost,    | election lost      |
+///    |  |  v                           |       | previous leader   |                    |
+///    |  | Follower --------------------+       | is known          |                    |
+///    |  |    ^    fetch timeout                |                   |                    |
 ///    |  |    +---------------------------------+                   |                    |
 ///    |  +----------------------------------------------------------+                    |
 ///    +----------------------------------------------------------------------------------+
-///                                                 a majority is silent, asked to, removed
+///                         no fetches from a majority, Resign called, or removed as voter
 /// </code>
-/// From everywhere a newer epoch leads to Unattached, or to Follower where its leader is known.
+/// In any role, a higher epoch leads to Unattached, or to Follower if that epoch's leader is known.
 /// </summary>
 public sealed class RaftCore
 {
-    private const int RoleChangesMax = 8;    // alone in its quorum, a replica passes through four at once
+    private const int RoleChangesMax = 8;    // a sole voter passes through four roles in one step
 
     private readonly Replica _replica;
     private readonly Roles _roles;
     private readonly CallHandler _calls;
 
-    /// <param name="settings">Who this is.</param>
-    /// <param name="state">What was saved last.</param>
-    /// <param name="log">The log as it was found on the disk; the core's from now on.</param>
-    /// <param name="voters">The voters by the log and its newest snapshot, or by the settings.</param>
-    /// <param name="random">For timeouts.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="settings">The replica's identity and timeouts.</param>
+    /// <param name="state">The last saved election state.</param>
+    /// <param name="log">The log as recovered from disk. The core takes ownership of this object.</param>
+    /// <param name="voters">
+    /// The voters from the log and its latest snapshot, or from the configuration.
+    /// </param>
+    /// <param name="random">The source of timeout jitter and other random choices.</param>
+    /// <param name="now">The current time.</param>
     public RaftCore(
         ReplicaSettings settings,
         QuorumState state,
@@ -56,7 +58,7 @@ public sealed class RaftCore
 
     public RaftRole Role => _roles.Current.Kind;
 
-    /// <summary>Who leads as far as this replica can tell; None while it knows of nobody.</summary>
+    /// <summary>The current leader as known to this replica; None if unknown.</summary>
     public NodeId Leader => _roles.Leader;
 
     public QuorumState State => _replica.State;
@@ -65,19 +67,19 @@ public sealed class RaftCore
 
     public VoterSet Voters => _replica.Voters.Latest;
 
-    /// <summary>The voters at a committed end of the log, for a snapshot.</summary>
+    /// <summary>Returns the voters for a snapshot that ends at the given committed offset.</summary>
     public VoterSet VotersAt(Offset end) => _replica.Voters.At(end);
 
-    /// <summary>Everything below is committed, and flushed here.</summary>
+    /// <summary>All records below this offset are committed and flushed locally.</summary>
     public Offset HighWatermark => _replica.HighWatermark;
 
-    /// <summary>What is known of the others; nothing unless this replica leads.</summary>
+    /// <summary>The replication progress of the other replicas; empty unless this replica leads.</summary>
     public IReadOnlyCollection<ReplicaProgress> Progress => (_roles.Current as Leader)?.Progress ?? [];
 
-    /// <summary>When <see cref="OnTime"/> is due, if nothing comes before.</summary>
+    /// <summary>When the host must call <see cref="OnTime"/>, unless another event arrives first.</summary>
     public Instant Deadline => _roles.Current.Deadline;
 
-    /// <summary>What is to be done since the last call; see <see cref="RaftEffect"/>.</summary>
+    /// <summary>Returns the effects produced since the last call, for the host to execute in order.</summary>
     public IReadOnlyList<RaftEffect> TakeEffects() => _replica.TakeEffects();
 
     public void OnTime(Instant now)
@@ -86,7 +88,7 @@ public sealed class RaftCore
         Settle();
     }
 
-    /// <summary>All of the log below <paramref name="end"/> is on the disk for good.</summary>
+    /// <summary>Reports that all records below <paramref name="end"/> are durable.</summary>
     public void OnFlushed(Instant now, Offset end)
     {
         _replica.Now = now;
@@ -95,8 +97,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Another replica asks. The answer is an effect with this token; it may take until the call's time is
-    /// up.
+    /// Handles a request from another replica. The response is an effect with the same token. For a fetch,
+    /// that effect may be delayed up to the maximum wait time.
     /// </summary>
     public void OnCall(Instant now, QuorumCall call, long token)
     {
@@ -106,8 +108,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// What another replica has answered; null when the question or the answer is lost. Answers may come
-    /// late, more than once or never. The question is the very object that the core has asked.
+    /// Handles a response, which is null if the request or response was lost. Responses may arrive late,
+    /// repeatedly or never. <paramref name="call"/> must be the same object that the core sent.
     /// </summary>
     public void OnAnswer(Instant now, QuorumCall call, QuorumAnswer? answer)
     {
@@ -134,8 +136,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Appends a batch, if this replica leads. It counts when the high watermark has passed its end while the
-    /// replica still leads the batch's epoch; otherwise nobody knows what will become of it.
+    /// Appends a batch; returns null unless this replica leads. The batch is committed if the high watermark
+    /// reaches its end while the replica still leads the same epoch. Otherwise its outcome is unknown.
     /// </summary>
     public LogBatch? Append(Instant now, Memory<byte> bytes, int recordsCount)
     {
@@ -151,7 +153,7 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// Makes a replica that has caught up a voter. In force at once, for good once committed.
+    /// Adds a caught-up replica to the voters. The change applies at once and is permanent once committed.
     /// </summary>
     public ErrorCode AddVoter(Instant now, Voter voter) => Change(now, changes => changes.Add(voter));
 
@@ -161,11 +163,12 @@ public sealed class RaftCore
     public ErrorCode UpdateVoter(Instant now, Voter voter) => Change(now, changes => changes.Update(voter));
 
     /// <summary>
-    /// The voters of the settings become voters by the log, with the directories they have now (KIP-853).
+    /// Makes a static quorum dynamic by writing the voters and their current directory ids to the log
+    /// (KIP-853).
     /// </summary>
     public ErrorCode NameVoters(Instant now) => Change(now, static changes => changes.Name());
 
-    /// <summary>Steps down in favour of the others, before a stop. Nothing happens unless it leads.</summary>
+    /// <summary>Resigns leadership before a shutdown. Does nothing unless this replica leads.</summary>
     public void Resign(Instant now)
     {
         _replica.Now = now;
@@ -174,8 +177,7 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// There is a newer snapshot on the disk, and the log may have been shortened to begin at
-    /// <paramref name="logStart"/>.
+    /// Reports that a newer snapshot was written and that the log now starts at <paramref name="logStart"/>.
     /// </summary>
     public void OnSnapshotTaken(SnapshotId snapshot, Offset logStart)
     {
@@ -187,7 +189,9 @@ public sealed class RaftCore
         }
     }
 
-    /// <summary>A fetched snapshot is not sound: the replica asks its leader again.</summary>
+    /// <summary>
+    /// Reports that a fetched snapshot is invalid. The replica fetches from its leader again.
+    /// </summary>
     public void OnSnapshotRefused(Instant now)
     {
         _replica.Now = now;
@@ -196,7 +200,8 @@ public sealed class RaftCore
     }
 
     /// <summary>
-    /// A fetched snapshot has taken the log's place; null voters where it does not name any.
+    /// Reports that a fetched snapshot replaced the log. <paramref name="voters"/> is null if the snapshot
+    /// has no voter set.
     /// </summary>
     public void OnSnapshotInstalled(Instant now, SnapshotId snapshot, VoterSet? voters)
     {
@@ -218,7 +223,7 @@ public sealed class RaftCore
         return error;
     }
 
-    /// <summary>Does what follows from the input, until nothing does.</summary>
+    /// <summary>Lets the current role act, and repeats until the role stops changing.</summary>
     private void Settle()
     {
         Role before;

@@ -1,15 +1,15 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>What a replica is doing in its epoch; <see cref="RaftCore"/> has the transitions.</summary>
+/// <summary>The Raft state of a replica. <see cref="RaftCore"/> documents the transitions.</summary>
 public enum RaftRole
 {
-    /// <summary>Knows of no leader that works.</summary>
+    /// <summary>The replica knows no live leader.</summary>
     Unattached,
 
-    /// <summary>Asks whether it would be voted for, and changes nothing by asking (KIP-996).</summary>
+    /// <summary>The replica requests pre-votes, without raising its epoch (KIP-996).</summary>
     Prospective,
 
-    /// <summary>Has begun an epoch, voted for itself, and asks for votes.</summary>
+    /// <summary>The replica has raised its epoch, has voted for itself, and requests votes.</summary>
     Candidate,
 
     Follower,

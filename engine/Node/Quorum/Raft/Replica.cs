@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What a replica is whatever its role: its state, log and voters, how much is committed, and what it wants
-/// done. Changes of these are made here, each with the effect that brings it about outside.
+/// The state that all Raft roles share: election state, log, voters, high watermark and pending effects.
+/// Methods that change this state also queue the effect (I/O command) that the host must execute.
 /// </summary>
 internal sealed class Replica(
     ReplicaSettings settings, QuorumState state, LogOutline log, VoterHistory voters, Prng random)
@@ -19,7 +19,7 @@ internal sealed class Replica(
 
     public RaftTimeouts Timeouts => settings.Timeouts;
 
-    /// <summary>The time of the input that is being worked on.</summary>
+    /// <summary>The time of the event being processed.</summary>
     public Instant Now { get; set; }
 
     public QuorumState State { get; private set; } = state;
@@ -29,46 +29,55 @@ internal sealed class Replica(
     public VoterHistory Voters { get; private set; } = voters;
 
     /// <summary>
-    /// Everything below is committed, and flushed here. Never falls while the process lives. A log begins
-    /// only where a snapshot of committed records stands in for the rest.
+    /// All records below this offset are committed and flushed locally. It never decreases within a process.
+    /// It starts at the log start, because a snapshot of committed records covers everything below.
     /// </summary>
     public Offset HighWatermark { get; private set; } = log.Start;
 
     public bool IsVoter => Voters.Latest.Has(Key);
 
-    /// <summary>The quorum is this replica.</summary>
+    /// <summary>True if this replica is the only voter.</summary>
     public bool IsAlone => IsVoter && Voters.Latest.Count == 1;
 
     /// <summary>
-    /// Also when the replica has been removed and that is not committed: others may need its log to go on
-    /// (Raft 4.2.2). Not while the log is being replaced: it would be promised to others as it was.
+    /// Whether the replica may start an election. It may while its removal from the voters is uncommitted,
+    /// because the others may need its log (Raft 4.2.2). It may not during a snapshot installation, because
+    /// its vote requests would describe the old log.
     /// </summary>
     public bool CanCampaign => Voters.MayHave(Key) && !Log.IsReplaced;
 
     /// <summary>
-    /// See <see cref="QuorumState.IsNewcomer"/>. Means nothing once the replica has a record that names the
-    /// voters: there one is a directory.
+    /// True if the replica started on an empty disk and has not caught up. Always false in a dynamic quorum,
+    /// where the directory id already distinguishes a replaced disk.
     /// </summary>
     public bool IsNewcomer => State.IsNewcomer && !Voters.Latest.IsDynamic;
 
-    /// <summary>For whom a newcomer may vote; see <see cref="VoteRules.Trusted"/>.</summary>
+    /// <summary>
+    /// The only candidate that may get a vote while <see cref="IsNewcomer"/> is true; None if there is none.
+    /// See <see cref="VoteRules.Trusted"/>.
+    /// </summary>
     public NodeId Trusted { get; set; } = NodeId.None;
 
     public IEnumerable<ReplicaKey> OtherVoters() =>
         Voters.Latest.Voters.Select(static voter => voter.Key).Where(voter => voter.Node != Key.Node);
 
-    /// <summary>None where no other voter is known: then whoever can be reached.</summary>
+    /// <summary>
+    /// Picks another voter at random. If none is known, returns None, which addresses any reachable replica.
+    /// </summary>
     public ReplicaKey AnyOtherVoter()
     {
         var others = OtherVoters().ToList();
         return others.Count == 0 ? ReplicaKey.None : others[random.Below(others.Count)];
     }
 
-    /// <summary>The replica as the voters name it, if it is one of them.</summary>
+    /// <summary>Returns the replica's key as listed in the voter set, or unchanged for an observer.</summary>
     public ReplicaKey NameOf(ReplicaKey replica) =>
         Voters.Latest.Find(replica.Node) is { } voter && voter.Key.Matches(replica) ? voter.Key : replica;
 
-    /// <summary>In <paramref name="ms"/> milliseconds and, by lot, up to so many more.</summary>
+    /// <summary>
+    /// Returns the current time plus <paramref name="ms"/> plus a random jitter of up to
+    /// <paramref name="moreMs"/>.
+    /// </summary>
     public Instant After(long ms, long moreMs) => Now.PlusMs(ms + random.Below(moreMs + 1));
 
     public void Do(RaftEffect effect) => _effects.Add(effect);
@@ -89,7 +98,7 @@ internal sealed class Replica(
         }
     }
 
-    /// <summary>Asks for what follows the log, and thereby acknowledges all that is in it.</summary>
+    /// <summary>Builds a fetch at the log end offset, which also acknowledges the whole log.</summary>
     public FetchCall Fetch(ReplicaKey from)
     {
         Invariant.Assert(Log.IsSettled);
@@ -97,7 +106,7 @@ internal sealed class Replica(
             ClusterId, Key, from, State.Epoch, Log.Last, HighWatermark, Timeouts.FetchWaitMs);
     }
 
-    /// <summary>Appends batches of this epoch's leader, which may be this replica.</summary>
+    /// <summary>Appends batches from the current leader, which may be this replica.</summary>
     public void Append(IReadOnlyList<LogBatch> batches)
     {
         foreach (var batch in batches)
@@ -110,7 +119,7 @@ internal sealed class Replica(
         Do(new AppendBatches(batches));
     }
 
-    /// <summary>Begins the epoch that this replica leads.</summary>
+    /// <summary>Appends the first batch of the epoch that this replica has won.</summary>
     public void AppendLeaderChange(IReadOnlyList<ReplicaKey> granting)
     {
         var latest = Voters.Latest;
@@ -143,7 +152,7 @@ internal sealed class Replica(
         Commit(snapshot.End);
     }
 
-    /// <summary>Moves the high watermark up to <paramref name="end"/>, if it is not there yet.</summary>
+    /// <summary>Raises the high watermark to <paramref name="end"/> if it is lower.</summary>
     public void Commit(Offset end)
     {
         if (end > HighWatermark)

@@ -2,18 +2,19 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>What a leader knows of another replica's copy of the log (DescribeQuorum).</summary>
-/// <param name="Replica">Which one.</param>
+/// <summary>The leader's view of another replica's progress, as reported by DescribeQuorum.</summary>
+/// <param name="Replica">The voter or observer.</param>
 /// <param name="FlushedEnd">
-/// Its log agrees with the leader's below, on the disk; None while nothing is known in this epoch.
+/// Below this offset, the replica's log is flushed and matches the leader's; None if unknown in this epoch.
 /// </param>
-/// <param name="AskedAt">When it has asked last; when the epoch began if it has not.</param>
+/// <param name="AskedAt">The time of the last fetch, or the start of the epoch if there was none.</param>
 /// <param name="CaughtUpAt">
-/// When it last had all that the leader had, also if it asked a little later; null when it never had.
+/// The latest time for which the replica is known to have reached the leader's log end of that time; null if
+/// it never has.
 /// </param>
 public sealed record ReplicaProgress(
     ReplicaKey Replica, Offset FlushedEnd, Instant AskedAt, Instant? CaughtUpAt)
 {
-    /// <summary>Where the leader's log ended when the replica asked last.</summary>
+    /// <summary>The leader's log end offset at the replica's last fetch.</summary>
     internal Offset? LeaderEnd { get; init; }
 }

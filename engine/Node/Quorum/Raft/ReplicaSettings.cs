@@ -1,4 +1,4 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Who a replica is, and how patient.</summary>
+/// <summary>The identity and timeouts of a Raft replica.</summary>
 public sealed record ReplicaSettings(string ClusterId, ReplicaKey Key, RaftTimeouts Timeouts);

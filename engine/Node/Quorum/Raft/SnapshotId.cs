@@ -4,14 +4,14 @@ using Testbed.Log;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Names a snapshot by what it stands for: all records below <paramref name="End"/>, the last of them of
-/// <paramref name="Epoch"/> (KIP-630). The end is exclusive and begins a batch. Default is the empty log.
+/// Identifies a snapshot of all records below <paramref name="End"/>, which is a batch boundary (KIP-630).
+/// <paramref name="Epoch"/> is the epoch of the last included record. The default value means an empty log.
 /// </summary>
 public readonly record struct SnapshotId(Offset End, LeaderEpoch Epoch)
 {
-    /// <summary>The same as the end of a log.</summary>
+    /// <summary>The same offset and epoch, in the type used for log ends.</summary>
     public EpochStart AsEnd => new(Epoch, End);
 
-    /// <summary>The name of its file, without extension.</summary>
+    /// <summary>Returns the snapshot's file name without the extension.</summary>
     public override string ToString() => $"{End.Value:D20}-{Epoch.Value:D10}";
 }

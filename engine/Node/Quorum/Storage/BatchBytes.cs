@@ -7,12 +7,12 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>The bytes of stored batches as the quorum sees them, and back.</summary>
+/// <summary>Parses and concatenates the record batches of the metadata log.</summary>
 internal static class BatchBytes
 {
     /// <summary>
-    /// Whole batches that stand one behind the other, of which the bytes are slices. Null when they are not
-    /// sound: wrong checksums, an unreadable record of the quorum, anything behind the last batch.
+    /// Splits the bytes into batches without copying. Returns null on a wrong checksum, an unreadable control
+    /// record, or trailing bytes.
     /// </summary>
     public static IReadOnlyList<LogBatch>? TryRead(Memory<byte> bytes)
     {
@@ -38,7 +38,7 @@ internal static class BatchBytes
         return reader.Rest.IsEmpty ? batches : null;
     }
 
-    /// <summary>The batches' bytes in one piece.</summary>
+    /// <summary>Copies the batches into one array.</summary>
     public static byte[] Join(IReadOnlyList<LogBatch> batches)
     {
         var size = 0;
@@ -57,7 +57,7 @@ internal static class BatchBytes
     }
 
     /// <summary>
-    /// The metadata records of a batch; none for one of the quorum's own. Null for what is none.
+    /// Returns a batch's metadata records; empty for a control batch, null if one is malformed.
     /// </summary>
     public static IReadOnlyList<IMetadataRecord>? TryReadRecords(LogBatch stored)
     {
@@ -83,7 +83,7 @@ internal static class BatchBytes
         return reader.Fault == RecordFault.None ? records : null;
     }
 
-    /// <summary>Batches that begin with a snapshot's header and end with its footer.</summary>
+    /// <summary>True if the batches start with a snapshot header and end with a snapshot footer.</summary>
     public static bool IsSnapshot(IReadOnlyList<LogBatch> batches) =>
         FirstType(batches[0]) == ControlRecordType.SnapshotHeader
         && FirstType(batches[^1]) == ControlRecordType.SnapshotFooter;

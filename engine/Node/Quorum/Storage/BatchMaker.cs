@@ -8,8 +8,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Makes the batches of a leader. All records of a batch have one time: Kafka refuses a metadata log where
-/// they differ. The batches get their place and epoch when they are appended.
+/// Builds batches for the metadata log and its snapshots. All records of a batch share one timestamp, because
+/// Kafka rejects a metadata log in which they differ. The base offset and epoch are set on append.
 /// </summary>
 internal sealed class BatchMaker(IShard shard)
 {
@@ -63,7 +63,9 @@ internal sealed class BatchMaker(IShard shard)
         return Build();
     }
 
-    /// <summary>Voters are named where there are any that the log may change.</summary>
+    /// <summary>
+    /// Builds a snapshot's first batch. <paramref name="voters"/> is null for a static quorum.
+    /// </summary>
     public byte[] SnapshotHeader(VoterSet? voters)
     {
         var wallMs = shard.WallMs;

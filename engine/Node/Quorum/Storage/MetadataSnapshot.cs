@@ -8,12 +8,13 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What a snapshot says: the metadata up to its end, and who votes there; null where it does not say.
+/// The content of a snapshot: the metadata and the voters at its end offset. <paramref name="Voters"/> is
+/// null if the snapshot has no voter set.
 /// </summary>
 internal sealed record MetadataSnapshot(
     SnapshotId Id, IReadOnlyList<IMetadataRecord> Records, VoterSet? Voters)
 {
-    /// <summary>Null when the bytes are no whole snapshot.</summary>
+    /// <summary>Parses a snapshot; returns null if it is incomplete or corrupt.</summary>
     public static MetadataSnapshot? TryRead(SnapshotId id, byte[] bytes)
     {
         if (BatchBytes.TryRead(bytes) is not { Count: >= 2 } batches || !BatchBytes.IsSnapshot(batches))
@@ -32,7 +33,7 @@ internal sealed record MetadataSnapshot(
         return new MetadataSnapshot(id, records, batches[0].Voters);
     }
 
-    /// <summary>Header and voters, the records, a footer (KIP-630).</summary>
+    /// <summary>Serializes the header with the voters, then the records, then the footer (KIP-630).</summary>
     public byte[] Write(BatchMaker maker, Func<IMetadataRecord, short> versionOf)
     {
         const int RecordsPerBatch = 1000;

@@ -5,8 +5,8 @@ using Testbed.Log;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// The metadata log on the disk, `__cluster_metadata-0`, and what lies beside it. Every batch is synced
-/// before it counts as written.
+/// The metadata log on disk, `__cluster_metadata-0`, and its quorum-state file. Every batch is synced before
+/// it counts as written.
 /// </summary>
 internal sealed class QuorumLog
 {
@@ -16,7 +16,7 @@ internal sealed class QuorumLog
 
     private static readonly LogSettings Settings = new(1 << 30, 4096, SyncBeforeAcknowledge: true);
 
-    // There is always one more, for the next leader.
+    // The highest epoch that recovery accepts. It leaves one more epoch for the next leader.
     private static readonly LeaderEpoch NewestEpoch = new(int.MaxValue - 1);
 
     private readonly PartitionLog _log;
@@ -35,8 +35,7 @@ internal sealed class QuorumLog
     public LeaderEpochs Epochs => _log.Epochs;
 
     /// <summary>
-    /// Opens the log in its directory, which is there. Records below <paramref name="start"/> are of no use
-    /// any more.
+    /// Opens the log, whose directory must exist, with <paramref name="start"/> as log start offset.
     /// </summary>
     public static async EngineTask<QuorumLog> Open(IShard shard, LogDirectory place, Offset start)
     {
@@ -47,7 +46,7 @@ internal sealed class QuorumLog
 
     public void Listen(ILogListener listener) => _log.Listen(listener);
 
-    /// <summary>What was saved last; null, with the status NotFound, in a new directory.</summary>
+    /// <summary>Reads the saved election state. Returns NotFound and null in a new directory.</summary>
     public async EngineTask<(IoStatus Status, QuorumState? State)> ReadState()
     {
         var (status, text) = await AtomicText.Read(_log.Disk, StatePath);
@@ -55,12 +54,13 @@ internal sealed class QuorumLog
         return (status == IoStatus.Ok && state is null ? IoStatus.Failed : status, state);
     }
 
-    /// <summary>Brings the state to the disk for good. False when the disk failed.</summary>
+    /// <summary>Saves the election state durably. Returns false on a disk error.</summary>
     public async EngineTask<bool> SaveState(QuorumState state) =>
         Check(await AtomicText.Write(_log.Disk, StatePath, QuorumStateText.Format(state)));
 
     /// <summary>
-    /// A disk that fails takes the log offline: it is never tried again (see IDisk). True when it did not.
+    /// Returns whether an I/O operation succeeded. A failure takes the log directory offline and is never
+    /// retried (see IDisk).
     /// </summary>
     public bool Check(IoStatus status)
     {
@@ -80,13 +80,13 @@ internal sealed class QuorumLog
 
     public EngineTask<IoStatus> Truncate(Offset end) => _log.TruncateTo(end);
 
-    /// <summary>Empties the log, which goes on at <paramref name="start"/>.</summary>
+    /// <summary>Deletes all records. The log continues at <paramref name="start"/>.</summary>
     public EngineTask<IoStatus> Empty(Offset start) => _log.TruncateFully(start, new ProducerStates());
 
-    /// <summary>Records below <paramref name="start"/> are of no use any more.</summary>
+    /// <summary>Advances the log start offset without deleting segments.</summary>
     public void Forget(Offset start) => _log.AdvanceStart(start);
 
-    /// <summary>The same, and segments that have no others go.</summary>
+    /// <summary>Advances the log start offset and deletes the segments that are entirely below it.</summary>
     public async EngineTask Trim(Offset start, long nowMs)
     {
         Forget(start);
@@ -94,8 +94,8 @@ internal sealed class QuorumLog
     }
 
     /// <summary>
-    /// Batches from <paramref name="from"/> on that end by <paramref name="bound"/>, at least one where there
-    /// is one. Null when they cannot be read.
+    /// Reads the batches between <paramref name="from"/> and <paramref name="bound"/>. The first batch may
+    /// exceed <paramref name="maxBytes"/>. Returns null if the read fails.
     /// </summary>
     public async EngineTask<IReadOnlyList<LogBatch>?> Read(Offset from, Offset bound, int maxBytes)
     {
@@ -111,6 +111,6 @@ internal sealed class QuorumLog
         return isRead ? BatchBytes.TryRead(bytes) : null;
     }
 
-    /// <summary>Brings the log to the disk with its indexes, before a stop.</summary>
+    /// <summary>Flushes the log and its indexes before a shutdown.</summary>
     public EngineTask<bool> Flush() => _log.Flush();
 }

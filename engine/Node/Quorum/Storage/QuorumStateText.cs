@@ -6,12 +6,13 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// The content of Kafka's `quorum-state`: one JSON object.
+/// Formats and parses Kafka's `quorum-state` file, which holds one JSON object.
 /// <code>
 /// {"leaderId":1,"leaderEpoch":5,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}
 /// </code>
-/// Version 0 has no directory, and more fields, of which none is used. Written is version 1, with
-/// "isNewcomer":1 for a replica that is one; Kafka knows no such field, and passes it over.
+/// Version 0 has no directory id, and its additional fields are ignored. This class writes version 1. It adds
+/// "isNewcomer":1 for a replica that started on an empty disk and has not caught up; Kafka ignores that
+/// field.
 /// </summary>
 public static class QuorumStateText
 {
@@ -24,7 +25,7 @@ public static class QuorumStateText
         + "\"data_version\":1}";
 
     /// <summary>
-    /// Null when the text is no such object: then nobody knows what the replica has promised.
+    /// Returns null if the text is malformed. The replica's epoch and vote are then unknown.
     /// </summary>
     public static QuorumState? TryParse(string text)
     {
@@ -60,7 +61,7 @@ public static class QuorumStateText
     }
 
     /// <summary>
-    /// Values by name, strings without their quotes. A list is kept as it is: nobody reads one.
+    /// Returns the unquoted values by field name. Arrays stay unparsed, because none is needed.
     /// </summary>
     private static SortedDictionary<string, string>? Fields(string text)
     {

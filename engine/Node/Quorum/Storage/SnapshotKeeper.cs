@@ -5,8 +5,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Puts snapshots in the place of the log's older part, so that any crash leaves either. The newest two are
-/// kept, and the log from the older one on: a replica that lags a little still finds its records.
+/// Replaces old log records with snapshots, in an order that leaves the records or the snapshot after any
+/// crash. It keeps the latest two snapshots and the log from the older one on, so that a slightly lagging
+/// replica can still fetch records.
 /// </summary>
 internal sealed class SnapshotKeeper(
     IShard shard, QuorumLog log, SnapshotStore store, Func<IMetadataRecord, short> versionOf)
@@ -14,8 +15,8 @@ internal sealed class SnapshotKeeper(
     private readonly BatchMaker _batches = new(shard);
 
     /// <summary>
-    /// Writes a snapshot of what is committed, and shortens the log. <paramref name="last"/> is the newest
-    /// before, default for none. False when the disk failed, or a newer one has come from elsewhere.
+    /// Writes a snapshot and deletes the log below the previous snapshot, <paramref name="last"/> (default if
+    /// none). Returns false on a disk error or if a newer snapshot was fetched meanwhile.
     /// </summary>
     public async EngineTask<bool> Take(MetadataSnapshot snapshot, SnapshotId last)
     {
@@ -23,7 +24,7 @@ internal sealed class SnapshotKeeper(
         var isSuperseded = status == IoStatus.NotFound && log.Start >= snapshot.Id.End;
         if (isSuperseded || !log.Check(status))
         {
-            return false;    // perhaps only because a newer one was fetched, which takes older files away
+            return false;    // installing a newer snapshot may have deleted the partial file
         }
         if (last.End > log.Start)
         {
@@ -37,12 +38,12 @@ internal sealed class SnapshotKeeper(
         log.Check(await store.WritePart(part.Snapshot, part.Position, part.Bytes));
 
     /// <summary>
-    /// A fetched snapshot takes the place of the whole log. Null when it is not sound, or the disk has
-    /// failed.
+    /// Replaces the whole log with a fetched snapshot. Returns null if the snapshot is invalid or the disk
+    /// fails.
     /// </summary>
     public async EngineTask<MetadataSnapshot?> Install(SnapshotId id)
     {
-        // Looked at before it gets its name: what has one is believed at the next start.
+        // Validate before the rename, because the next startup trusts any file with the final name.
         if (await store.ReadPart(id) is not { } bytes
             || MetadataSnapshot.TryRead(id, bytes) is not { } snapshot
             || !log.Check(await store.Finish(id))
@@ -54,7 +55,7 @@ internal sealed class SnapshotKeeper(
         return snapshot;
     }
 
-    /// <summary>Bytes for a replica that fetches a snapshot, or why there are none.</summary>
+    /// <summary>Builds a FetchSnapshot response with the next chunk or an error.</summary>
     public async EngineTask<QuorumAnswer> Read(FetchSnapshotCall call, QuorumAnswer plain)
     {
         const int PartBytes = 1024 * 1024;

@@ -6,8 +6,9 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// The snapshots beside the metadata log (KIP-630), named `END-EPOCH.checkpoint`. One that is being written
-/// or fetched has `.part` behind its name: without that it is whole, and on the disk for good (KAFKA-15312).
+/// Reads and writes the metadata snapshot files, `END-EPOCH.checkpoint` (KIP-630). A file has the suffix
+/// `.part` while it is being written or fetched. A file without that suffix is complete and durable
+/// (KAFKA-15312).
 /// </summary>
 internal sealed class SnapshotStore(IDisk disk, string directory)
 {
@@ -15,7 +16,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
     private const string Extension = ".checkpoint";
     private const string PartExtension = Extension + ".part";
 
-    /// <summary>The whole ones, oldest first. Null when the directory cannot be read.</summary>
+    /// <summary>Lists the complete snapshots, oldest first; null if the directory cannot be read.</summary>
     public async EngineTask<List<SnapshotId>?> List()
     {
         var listing = await disk.List(directory);
@@ -40,7 +41,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         return status == IoStatus.Ok ? await Finish(id) : status;
     }
 
-    /// <summary>Keeps bytes of a snapshot that comes in pieces; at 0 it begins anew.</summary>
+    /// <summary>Writes a chunk to the `.part` file. Position 0 starts with an empty file.</summary>
     public async EngineTask<IoStatus> WritePart(SnapshotId id, long position, ReadOnlyMemory<byte> bytes)
     {
         var mode = position == 0 ? OpenMode.CreateEmpty : OpenMode.Existing;
@@ -54,7 +55,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         return done.Status;
     }
 
-    /// <summary>All of it has come: it is synced, and only then gets its name.</summary>
+    /// <summary>Syncs the complete `.part` file, and only then renames it to its final name.</summary>
     public async EngineTask<IoStatus> Finish(SnapshotId id)
     {
         var opened = await disk.Open(PathOf(id, PartExtension), OpenMode.Existing);
@@ -72,23 +73,23 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
     }
 
     /// <summary>
-    /// At most so many bytes from <paramref name="position"/> on, and the size of the whole. Null when there
-    /// is no such snapshot, or it cannot be read.
+    /// Returns a chunk from <paramref name="position"/> and the snapshot's total size; null if the snapshot
+    /// is missing or unreadable.
     /// </summary>
     public EngineTask<(byte[] Bytes, long SizeBytes)?> Read(SnapshotId id, long position, int maxBytes) =>
         Read(PathOf(id, Extension), position, maxBytes);
 
     /// <summary>
-    /// What a new cluster is to begin with, as `kafka-storage.sh format` has left it in the log directory;
-    /// null when there is nothing.
+    /// Reads bootstrap.checkpoint, the initial metadata written by `kafka-storage.sh format`; null if the
+    /// file is missing or unreadable.
     /// </summary>
     public async EngineTask<byte[]?> ReadFounding() => (await Read(Founding, 0, int.MaxValue))?.Bytes;
 
-    /// <summary>All of one that has come in pieces, before it is finished.</summary>
+    /// <summary>Reads the whole `.part` file of a fetched snapshot.</summary>
     public async EngineTask<byte[]?> ReadPart(SnapshotId id) =>
         (await Read(PathOf(id, PartExtension), 0, int.MaxValue))?.Bytes;
 
-    /// <summary>Takes all snapshots away that end below <paramref name="end"/>, whole or not.</summary>
+    /// <summary>Deletes all complete and partial snapshots that end below <paramref name="end"/>.</summary>
     public async EngineTask DeleteBelow(Offset end)
     {
         var listing = await disk.List(directory);

@@ -4,7 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Voters as records of the log (KIP-853).</summary>
+/// <summary>Converts between a voter set and a VotersRecord (KIP-853).</summary>
 internal static class VoterRecords
 {
     public static VoterSet Read(VotersRecord record) => VoterSet.Of(record.Voters.Select(static voter =>

@@ -3,7 +3,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>BeginQuorumEpoch, version 1, and back.</summary>
+/// <summary>Converts Raft messages to and from BeginQuorumEpoch version 1.</summary>
 internal static class BeginQuorumEpochWire
 {
     public static BeginQuorumEpochRequest Write(BeginQuorumEpochCall call) => new()

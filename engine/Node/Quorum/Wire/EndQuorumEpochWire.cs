@@ -4,7 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>EndQuorumEpoch, version 1, and back.</summary>
+/// <summary>Converts Raft messages to and from EndQuorumEpoch version 1.</summary>
 internal static class EndQuorumEpochWire
 {
     public static EndQuorumEpochRequest Write(EndQuorumEpochCall call)

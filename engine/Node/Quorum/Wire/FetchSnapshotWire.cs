@@ -4,7 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>FetchSnapshot, version 1, and back.</summary>
+/// <summary>Converts Raft messages to and from FetchSnapshot version 1.</summary>
 internal static class FetchSnapshotWire
 {
     private const int MaxBytes = 8 * 1024 * 1024;

@@ -5,12 +5,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Fetch of the metadata log, version 18, and back.</summary>
+/// <summary>Converts Raft messages to and from Fetch version 18.</summary>
 internal static class FetchWire
 {
     private const int MaxBytes = 8 * 1024 * 1024;
 
-    /// <summary>The id that every cluster's metadata log has.</summary>
+    /// <summary>The fixed topic id of the metadata log.</summary>
     private static readonly Uuid TopicId = new(0, 1);
 
     public static FetchRequest Write(FetchCall call) => new()
@@ -90,7 +90,7 @@ internal static class FetchWire
     }
 
     /// <summary>
-    /// Null when the response says nothing of the metadata log, or its batches are not sound.
+    /// Returns null unless the response has exactly one partition and its batches are valid.
     /// </summary>
     public static QuorumAnswer? Read(FetchResponse response)
     {

@@ -4,7 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>The quorum's questions and answers as Kafka's requests and responses.</summary>
+/// <summary>Converts the Raft core's messages to and from Kafka protocol requests and responses.</summary>
 public static class QuorumWire
 {
     public static IRequest Write(QuorumCall call)
@@ -25,7 +25,7 @@ public static class QuorumWire
         }
     }
 
-    /// <summary>Null when the request is none of the quorum's, or not about the metadata log alone.</summary>
+    /// <summary>Returns null unless this is a Raft request for only the metadata partition.</summary>
     public static QuorumCall? Read(IRequest request) => request switch
     {
         VoteRequest vote => VoteWire.Read(vote),
@@ -36,7 +36,7 @@ public static class QuorumWire
         _ => null,
     };
 
-    /// <summary>The response to a request of this API.</summary>
+    /// <summary>Builds the protocol response for the given API.</summary>
     public static IResponse Write(ApiKey api, QuorumAnswer answer)
     {
         switch (api)
@@ -55,7 +55,7 @@ public static class QuorumWire
         }
     }
 
-    /// <summary>Null when the response is not about the metadata log, or carries what is not sound.</summary>
+    /// <summary>Returns null unless this is a valid Raft response for exactly one partition.</summary>
     public static QuorumAnswer? Read(IResponse response) => response switch
     {
         VoteResponse vote => VoteWire.Read(vote),

@@ -5,7 +5,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Vote, version 2, and back.</summary>
+/// <summary>Converts Raft messages to and from Vote version 2.</summary>
 internal static class VoteWire
 {
     public static VoteRequest Write(VoteCall call) => new()
@@ -34,7 +34,7 @@ internal static class VoteWire
         ],
     };
 
-    /// <summary>Null when the request is not about the metadata log alone.</summary>
+    /// <summary>Returns null unless the request names only the metadata partition.</summary>
     public static VoteCall? Read(VoteRequest request)
     {
         if (request.Topics is not [{ TopicName: QuorumLog.Topic, Partitions: [{ PartitionIndex: 0 } asked] }])
@@ -70,7 +70,7 @@ internal static class VoteWire
         return response;
     }
 
-    /// <summary>Null when the response says nothing of the metadata log.</summary>
+    /// <summary>Returns null unless the response has exactly one partition.</summary>
     public static QuorumAnswer? Read(VoteResponse response)
     {
         if (response.Topics is not [{ Partitions: [var told] }])

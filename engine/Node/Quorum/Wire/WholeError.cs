@@ -2,9 +2,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// Errors that concern a whole request stand above the partitions too, where Kafka looks for them.
-/// </summary>
+/// <summary>Selects the errors that Kafka also expects in a response's top-level error code.</summary>
 internal static class WholeError
 {
     public static ErrorCode Of(ErrorCode error) =>

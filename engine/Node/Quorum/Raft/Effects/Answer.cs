@@ -1,4 +1,4 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Answer the question that came with <paramref name="Token"/>.</summary>
+/// <summary>Send the response to the request identified by <paramref name="Token"/>.</summary>
 public sealed record Answer(long Token, QuorumAnswer Reply) : RaftEffect;

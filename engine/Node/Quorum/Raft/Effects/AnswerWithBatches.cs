@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Answer with the flushed batches from <paramref name="Start"/> on, as many as the answer may hold and at
-/// least one. The log may have been cut once they are read: then this replica no longer leads the answer's
-/// epoch, and the answer is not sent.
+/// Respond with the flushed batches from <paramref name="Start"/>, as many as fit and at least one. If this
+/// replica loses leadership during the read, the log may have been truncated, so the batches must not be
+/// sent.
 /// </summary>
 public sealed record AnswerWithBatches(long Token, FetchAnswer Reply, Offset Start) : RaftEffect;

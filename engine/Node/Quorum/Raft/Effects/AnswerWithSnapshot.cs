@@ -1,4 +1,4 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Answer with bytes of a snapshot, or with the reason why there are none.</summary>
+/// <summary>Respond with a chunk of the requested snapshot, or with an error.</summary>
 public sealed record AnswerWithSnapshot(long Token, FetchSnapshotCall Call) : RaftEffect;

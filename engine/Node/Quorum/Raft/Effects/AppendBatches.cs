@@ -2,5 +2,5 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Append batches at the end of the log, where they say they belong.</summary>
+/// <summary>Append batches whose offsets continue from the log end.</summary>
 public sealed record AppendBatches(IReadOnlyList<LogBatch> Batches) : RaftEffect;

@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Append a LeaderChange record as a batch of its own at <paramref name="At"/>, the first of the epoch. Where
-/// the log does not name the voters yet, KRaftVersion and Voters follow in the same batch
-/// (<paramref name="IsNamingVoters"/>).
+/// Append the epoch's first batch, a LeaderChange record, at <paramref name="At"/>. With
+/// <paramref name="IsNamingVoters"/>, the log has no voter set yet, and KRaftVersion and Voters records
+/// follow in the same batch.
 /// </summary>
 public sealed record AppendLeaderChange(
     LeaderEpoch Epoch,

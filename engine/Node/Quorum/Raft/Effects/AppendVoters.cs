@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Append a Voters record as a batch of its own at <paramref name="At"/>; behind a KRaftVersion record where
-/// it is the first that the log has (<paramref name="IsFirst"/>).
+/// Append a batch with a Voters record at <paramref name="At"/>. The log's first Voters record
+/// (<paramref name="IsFirst"/>) is preceded by a KRaftVersion record.
 /// </summary>
 public sealed record AppendVoters(LeaderEpoch Epoch, Offset At, VoterSet Voters, bool IsFirst) : RaftEffect
 {

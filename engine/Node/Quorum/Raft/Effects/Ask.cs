@@ -1,7 +1,7 @@
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Send a question to <see cref="QuorumCall.To"/>, or to any replica that can be reached where that is None.
-/// The answer comes back with the question; one that is lost need not be reported.
+/// Send a request to <see cref="QuorumCall.To"/>, or to any reachable replica if that is None. Pass the
+/// response to the core together with the request. A lost request need not be reported.
 /// </summary>
 public sealed record Ask(QuorumCall Call) : RaftEffect;

@@ -2,11 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// Take note that this replica has another role, or follows another leader (None while there is none).
-/// </summary>
+/// <summary>Report that this replica's role or leader changed. The leader is None while unknown.</summary>
 public sealed record ChangeRole(RaftRole Role, LeaderEpoch Epoch, NodeId Leader) : RaftEffect
 {
-    /// <summary>Where the epoch's first record is, for the one who leads it; null for all others.</summary>
+    /// <summary>The first offset of the epoch if this replica is the leader; otherwise null.</summary>
     public Offset? EpochStart { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// All of the snapshot has come: bring it to the disk for good, then empty the log, which begins anew at the
-/// snapshot's end, and load it. <see cref="RaftCore.OnSnapshotInstalled"/> or
-/// <see cref="RaftCore.OnSnapshotRefused"/> hears of it.
+/// Make a fully downloaded snapshot durable, reset the log to start at the snapshot's end, and load the
+/// snapshot. Then call <see cref="RaftCore.OnSnapshotInstalled"/> or
+/// <see cref="RaftCore.OnSnapshotRefused"/>.
 /// </summary>
 public sealed record InstallSnapshot(SnapshotId Snapshot) : RaftEffect;

@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Everything below <paramref name="To"/> is committed, and in the log here.</summary>
+/// <summary>Report that all records below <paramref name="To"/> are committed and in the local log.</summary>
 public sealed record MoveHighWatermark(Offset To) : RaftEffect;

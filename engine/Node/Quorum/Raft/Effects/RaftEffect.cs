@@ -1,8 +1,8 @@
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Something the core wants done. Effects are carried out in their order, and one begins only when those
-/// before it are done for good; that is how a vote is on the disk before it leaves the node. An append alone
-/// is not waited for: the core hears of it when it is flushed. A crash may come between any two.
+/// A command that <see cref="RaftCore"/>, which does no I/O, gives to its host. The host executes effects in
+/// order and starts each only after earlier ones are durable, so a vote is on disk before it is sent. Appends
+/// are the exception; the host reports their flush later. A crash may occur between any two effects.
 /// </summary>
 public abstract record RaftEffect;

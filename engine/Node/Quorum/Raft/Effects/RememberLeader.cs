@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// The leader has said where it listens: reach it there. That may differ from what its voters know until it
-/// can change that.
+/// Use the endpoint that the leader announced. It may differ from the voter set until the leader has updated
+/// its entry there.
 /// </summary>
 public sealed record RememberLeader(NodeId Leader, VoterEndpoint Endpoint) : RaftEffect;

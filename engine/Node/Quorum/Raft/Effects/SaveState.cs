@@ -1,4 +1,4 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>Bring the state to the disk: file, rename, directory.</summary>
+/// <summary>Save the election state durably: write a file, rename it, and sync the directory.</summary>
 public sealed record SaveState(QuorumState State) : RaftEffect;

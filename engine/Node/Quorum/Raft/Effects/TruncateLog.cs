@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Cut the log, so that it ends at <paramref name="End"/>, where a batch ends.</summary>
+/// <summary>Truncate the log to <paramref name="End"/>, which is a batch boundary.</summary>
 public sealed record TruncateLog(Offset End) : RaftEffect;

@@ -2,5 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Take note that a candidate gets no vote, as this replica is a newcomer.</summary>
+/// <summary>
+/// Report that a candidate got no vote, because this replica started on an empty disk and has not caught up.
+/// </summary>
 public sealed record WithholdVote(NodeId Candidate) : RaftEffect;

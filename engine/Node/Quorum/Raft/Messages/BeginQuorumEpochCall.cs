@@ -2,10 +2,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>A leader tells a voter that does not fetch from it that it has won the epoch.</summary>
+/// <summary>Announces a leader and its epoch to a voter that is not fetching from it.</summary>
 public sealed record BeginQuorumEpochCall(string ClusterId, ReplicaKey From, ReplicaKey To, LeaderEpoch Epoch)
     : QuorumCall(ClusterId, From, To, Epoch)
 {
-    /// <summary>Where the leader listens, if it says so.</summary>
+    /// <summary>The leader's endpoint; null if the request has none.</summary>
     public VoterEndpoint? LeaderEndpoint { get; init; }
 }

@@ -3,9 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// A leader steps down, and names who had better follow it: those with the longest logs first.
-/// </summary>
+/// <summary>Announces that a leader resigns, and lists its preferred successors, longest log first.</summary>
 public sealed record EndQuorumEpochCall(
     string ClusterId, ReplicaKey From, ReplicaKey To, LeaderEpoch Epoch, IReadOnlyList<ReplicaKey> Successors)
     : QuorumCall(ClusterId, From, To, Epoch);

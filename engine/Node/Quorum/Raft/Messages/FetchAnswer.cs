@@ -6,20 +6,18 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What a leader has for a replica: batches that follow its log, or, when the logs have parted, where they
-/// may have, or, when what it needs is deleted, the snapshot to take instead. At most one of the three.
+/// The leader's response to a fetch. It has at most one of three things: new batches, the diverging epoch, or
+/// a snapshot id if the requested records were deleted.
 /// </summary>
 public sealed record FetchAnswer(LeaderEpoch Epoch, NodeId Leader, Offset HighWatermark)
     : QuorumAnswer(ErrorCode.None, Epoch, Leader)
 {
-    /// <summary>
-    /// Whole batches from the end that was asked about; none when there is nothing new.
-    /// </summary>
+    /// <summary>Whole batches from the fetch offset; empty if there is nothing new.</summary>
     public IReadOnlyList<LogBatch> Batches { get; init; } = [];
 
     /// <summary>
-    /// The newest epoch of the leader's log that is not above the asking replica's, and where it ends there
-    /// (KIP-595).
+    /// Set if the logs diverge: the leader's highest epoch that is not above the last fetched epoch, and its
+    /// end offset (KIP-595).
     /// </summary>
     public EpochStart? Diverging { get; init; }
 

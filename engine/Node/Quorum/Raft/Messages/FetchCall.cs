@@ -4,16 +4,16 @@ using Testbed.Log;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Asks the leader for what follows <paramref name="LogEnd"/>, the end of the asking replica's log and the
-/// epoch of its last record. All below is on the asking replica's disk for good: the leader counts on it.
+/// Requests the records from <paramref name="LogEnd"/> on. All records below must be durable on the sender,
+/// because the leader treats the fetch as their acknowledgement.
 /// </summary>
-/// <param name="ClusterId">See <see cref="QuorumCall"/>.</param>
-/// <param name="From">See <see cref="QuorumCall"/>.</param>
-/// <param name="To">None where the protocol does not tell it.</param>
-/// <param name="Epoch">See <see cref="QuorumCall"/>.</param>
-/// <param name="LogEnd">See above.</param>
-/// <param name="HighWatermark">What the asking replica knows to be committed (KIP-1166).</param>
-/// <param name="MaxWaitMs">How long the answer may wait for something new.</param>
+/// <param name="ClusterId">The sender's cluster id.</param>
+/// <param name="From">The fetching replica.</param>
+/// <param name="To">The target replica; None on the receiving side, because Fetch has no such field.</param>
+/// <param name="Epoch">The sender's current epoch.</param>
+/// <param name="LogEnd">The sender's log end offset and the epoch of its last record.</param>
+/// <param name="HighWatermark">The sender's high watermark (KIP-1166).</param>
+/// <param name="MaxWaitMs">How long the leader may wait for new data.</param>
 public sealed record FetchCall(
     string ClusterId,
     ReplicaKey From,

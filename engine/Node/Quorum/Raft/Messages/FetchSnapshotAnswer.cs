@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Bytes of a snapshot of <paramref name="SizeBytes"/> bytes, from <paramref name="Position"/> on; at least
-/// one.
+/// A non-empty chunk of a snapshot, starting at <paramref name="Position"/>. <paramref name="SizeBytes"/> is
+/// the size of the whole snapshot.
 /// </summary>
 public sealed record FetchSnapshotAnswer(
     LeaderEpoch Epoch,

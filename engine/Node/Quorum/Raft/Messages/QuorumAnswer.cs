@@ -4,17 +4,17 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// An answer, whatever the question: refused or not, it says which epoch the answering replica knows, and who
-/// leads it (None while unknown). Alone it answers notices, and refuses everything else.
+/// A Raft response. It always carries the responder's epoch and leader (None if unknown). The base type
+/// itself is used for BeginQuorumEpoch, EndQuorumEpoch and all errors.
 /// </summary>
 public record QuorumAnswer(ErrorCode Error, LeaderEpoch Epoch, NodeId Leader)
 {
-    /// <summary>No replica's: nobody listens where it was asked for.</summary>
+    /// <summary>A locally created response which means that the connection was refused.</summary>
     public static QuorumAnswer NobodyThere { get; } =
         new(ErrorCode.NetworkException, LeaderEpoch.None, NodeId.None);
 
     /// <summary>
-    /// Where the leader listens, for replicas that do not know the voters yet; the core does not look at it.
+    /// The leader's address, for replicas that do not know the voters yet. The Raft core ignores it.
     /// </summary>
     public NetworkAddress? LeaderAddress { get; init; }
 }

@@ -3,15 +3,15 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>The votes of one election. Each voter counts once, and nobody else counts.</summary>
-/// <param name="voters">Who is asked.</param>
-/// <param name="needed">So many have to agree.</param>
+/// <summary>Counts the votes of one election. Repeated votes and votes of non-voters are ignored.</summary>
+/// <param name="voters">The replicas that may vote.</param>
+/// <param name="needed">The number of votes needed to win.</param>
 public sealed class Ballots(VoterSet voters, int needed)
 {
     private readonly List<ReplicaKey> _granting = [];
     private readonly List<ReplicaKey> _refusing = [];
 
-    /// <summary>In the order in which the votes came.</summary>
+    /// <summary>The voters that granted their vote, in order of arrival.</summary>
     public IReadOnlyList<ReplicaKey> Granting => _granting;
 
     public IReadOnlyList<ReplicaKey> Refusing => _refusing;
@@ -20,7 +20,7 @@ public sealed class Ballots(VoterSet voters, int needed)
 
     public bool IsWon => _granting.Count >= needed;
 
-    /// <summary>Those who have not refused are too few.</summary>
+    /// <summary>True if so many voters refused that the election cannot be won.</summary>
     public bool IsLost => voters.Count - _refusing.Count < needed;
 
     public void Record(ReplicaKey voter, bool isGranted)

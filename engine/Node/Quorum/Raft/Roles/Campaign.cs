@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Asks all voters for their votes, once: as a prospective candidate whether they would vote for it, as a
-/// candidate to do so. Won with a majority; lost when too few are left who could agree, or time is up.
+/// The Prospective and Candidate roles. Sends one pre-vote or vote request to each voter. The round is won
+/// with a majority, and lost when a majority becomes impossible or the election times out.
 /// </summary>
 internal sealed class Campaign : Role
 {
@@ -44,8 +44,8 @@ internal sealed class Campaign : Role
     }
 
     /// <summary>
-    /// Counts an answer, if it is one to this campaign: votes of other epochs, and promises for votes, are
-    /// none (Raft 5.2).
+    /// Counts a response that belongs to this round. Votes from other epochs are ignored, and pre-votes do
+    /// not count as votes (Raft 5.2).
     /// </summary>
     public void OnAnswer(VoteCall call, QuorumAnswer answer)
     {

@@ -5,16 +5,16 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Copies the leader's log, one question at a time: what it has is on the disk before it asks for more, so
-/// that every question is an acknowledgement (KIP-595).
+/// Replicates the leader's log with one request in flight. The follower flushes its log before each fetch, so
+/// that the fetch offset is an acknowledgement (KIP-595).
 /// </summary>
 internal sealed class Follower(Replica replica, Roles roles) : Role
 {
     private Instant _leaderLostAt = replica.After(replica.Timeouts.FetchMs, replica.Timeouts.FetchMs / 4);
-    private QuorumCall? _question;             // the one that is out, if any
-    private Instant _askAt = replica.Now;      // with a question out: then it is taken for lost
-    private bool _hasFetched;                  // the leader has answered in this role
-    private Offset _committed;                 // the leader's high watermark, which may be beyond this log
+    private QuorumCall? _question;             // the request in flight, if any
+    private Instant _askAt = replica.Now;      // next send; also the in-flight request's timeout
+    private bool _hasFetched;                  // the leader has responded since this role began
+    private Offset _committed;                 // the leader's high watermark; may exceed the log end
     private SnapshotDownload? _download;
 
     public override RaftRole Kind => RaftRole.Follower;
@@ -34,8 +34,8 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     }
 
     /// <summary>
-    /// All that the leader knows to be committed is here. It knows of everything before its epoch once a
-    /// record of its own is committed.
+    /// True if the local log has all committed records. The leader's high watermark proves that only after a
+    /// record of the leader's own epoch is committed.
     /// </summary>
     private bool HasCaughtUp =>
         replica.HighWatermark == _committed && replica.Log.EpochBefore(_committed) == replica.State.Epoch;
@@ -64,8 +64,8 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     }
 
     /// <summary>
-    /// What came of a question; null when it is lost. Only the question that was asked last counts: each
-    /// answer leads to another question, and so they never become more.
+    /// Handles a response; null means that it was lost. Responses to older requests are ignored. Otherwise
+    /// each would trigger another request, and the requests in flight would multiply.
     /// </summary>
     public void OnAnswer(QuorumCall call, QuorumAnswer? answer)
     {
@@ -91,7 +91,9 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         }
     }
 
-    /// <summary>The leader lives.</summary>
+    /// <summary>
+    /// Records that the leader is alive, restarts the fetch timeout and allows the next fetch.
+    /// </summary>
     public void OnHeard()
     {
         _hasFetched = true;
@@ -103,13 +105,13 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     {
         if (error == ErrorCode.NotLeaderOrFollower)
         {
-            roles.BecomeUnattached(roles.ElectionTimeout());    // it has stepped down, or was started anew
+            roles.BecomeUnattached(roles.ElectionTimeout());    // the leader resigned or restarted
             return;
         }
         if (error == QuorumAnswer.NobodyThere.Error)
         {
-            // Its process is gone: no need to wait for what it cannot say. Should it live all the same, then
-            // the others refuse to vote, and nothing changes.
+            // A refused connection means that the leader's process has ended, so skip the fetch timeout. If
+            // the leader is alive after all, the other voters reject the pre-vote and nothing changes.
             _hasFetched = false;
             _leaderLostAt = replica.After(0, 2 * replica.Timeouts.RetryBackoffMs);
         }
@@ -129,7 +131,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
             _download = new SnapshotDownload(snapshot, 0);
             return;
         }
-        // Only now is it certain that this log is the leader's as far as it goes.
+        // Accept the high watermark only now that this log is known to be a prefix of the leader's.
         _committed = answer.HighWatermark;
         if (answer.Batches.Count > 0)
         {
@@ -165,8 +167,8 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     }
 
     /// <summary>
-    /// A committed record is on a majority, and no leader lacks it: one that asks for it to be cut off cannot
-    /// be, and the node stops rather than obey (KAFKA-12460).
+    /// Truncates the diverging end of the log. Every valid leader has all committed records, so the node
+    /// stops rather than truncate below the high watermark (KAFKA-12460).
     /// </summary>
     private void Truncate(EpochStart leaderEnd)
     {

@@ -7,17 +7,18 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Owns an epoch: hands its log out, commits what a majority has, calls on voters that stay away, and steps
-/// down when a majority does. It gives out only what it has flushed, as Kafka does.
+/// The Leader role. It serves fetches, advances the high watermark, and sends BeginQuorumEpoch to voters that
+/// do not fetch. It resigns when it no longer gets fetches from a majority. Like Kafka, it serves only
+/// flushed records.
 /// </summary>
 internal sealed class Leader : Role
 {
     private readonly Replica _replica;
     private readonly Roles _roles;
     private readonly ReplicaTable _replicas;
-    private readonly SortedDictionary<int, ReplicaKey> _voters = [];    // by node id: as they fetched last
+    private readonly SortedDictionary<int, ReplicaKey> _voters = [];    // by node id, from the last fetch
     private readonly List<WaitingFetch> _waiting = [];    // at most one for each node
-    private Instant _noticeAt;                            // next look for voters that stay away
+    private Instant _noticeAt;                            // next check for voters that do not fetch
 
     public Leader(Replica replica, Roles roles, Offset epochStart)
     {
@@ -32,10 +33,13 @@ internal sealed class Leader : Role
 
     public override bool HasLiveLeader => true;
 
-    /// <summary>Where the epoch's first record is.</summary>
+    /// <summary>The offset of the epoch's first record.</summary>
     public Offset EpochStart { get; }
 
-    /// <summary>The voters may have been named since they were heard.</summary>
+    /// <summary>
+    /// The progress of the other replicas. Keys are looked up again, because the voter set may have gained
+    /// directory ids since the last fetch.
+    /// </summary>
     public IReadOnlyCollection<ReplicaProgress> Progress =>
         [.. _replicas.All.Select(row => row with { Replica = _replica.NameOf(row.Replica) })];
 
@@ -67,7 +71,7 @@ internal sealed class Leader : Role
         }
     }
 
-    /// <summary>A replica asks for what follows its log, and acknowledges what it has.</summary>
+    /// <summary>Handles a fetch, whose offset acknowledges all records below it.</summary>
     public void OnFetch(FetchCall call, long token)
     {
         var from = _replica.NameOf(call.From);
@@ -99,7 +103,7 @@ internal sealed class Leader : Role
         _replicas.Of(replica).CaughtUpAt is { } at
         && _replica.Now.MsSince(at) <= _replica.Timeouts.FetchMs;
 
-    /// <summary>The others, those with the longest logs first.</summary>
+    /// <summary>Returns the other voters, longest log first.</summary>
     public IReadOnlyList<ReplicaKey> Successors() =>
     [
         .. _replica.OtherVoters()
@@ -108,7 +112,7 @@ internal sealed class Leader : Role
     ];
 
     /// <summary>
-    /// The voters with the directories of their logs; null while one has not fetched in this epoch.
+    /// Returns the voters with their directory ids; null if a voter has not fetched in this epoch.
     /// </summary>
     public VoterSet? NamedVoters()
     {
@@ -148,7 +152,7 @@ internal sealed class Leader : Role
         _replica.Commit(CommitRules.QuorumCommit(flushed, EpochStart, _replica.HighWatermark));
     }
 
-    /// <summary>When a majority of the voters will have been silent for too long.</summary>
+    /// <summary>Returns when the check-quorum timeout expires unless more voters fetch.</summary>
     private Instant QuorumLostAt()
     {
         var voters = _replica.Voters.Latest.Voters;
@@ -162,7 +166,7 @@ internal sealed class Leader : Role
         return CommitRules.ReachedByMajority(askedAt).PlusMs(_replica.Timeouts.CheckQuorumMs);
     }
 
-    /// <summary>The quorum goes on without this replica: it has led until that was committed.</summary>
+    /// <summary>True once this leader's removal from the voters is committed. It leads until then.</summary>
     private bool IsRemoved() => !_replica.IsVoter && _replica.HighWatermark > _replica.Voters.LatestAt;
 
     private void AnswerWaiting()
@@ -181,7 +185,9 @@ internal sealed class Leader : Role
         }
     }
 
-    /// <summary>A node that asks again has given up on its last question.</summary>
+    /// <summary>
+    /// Completes a node's waiting fetch, because a node that fetches again has abandoned it.
+    /// </summary>
     private void AnswerWaitingOf(NodeId node)
     {
         var index = _waiting.FindIndex(fetch => fetch.Call.From.Node == node);

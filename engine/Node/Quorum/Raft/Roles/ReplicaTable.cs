@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// What a leader knows of the other replicas, voters and observers, in this epoch. By node id: a node that
-/// comes back with another directory is another replica, and begins anew.
+/// The leader's record of the progress of voters and observers in this epoch, by node id. A node that returns
+/// with another directory id is a new replica, so its progress is reset.
 /// </summary>
 internal sealed class ReplicaTable(Instant epochBegan)
 {
@@ -19,18 +19,19 @@ internal sealed class ReplicaTable(Instant epochBegan)
         {
             return new ReplicaProgress(replica, Offset.None, epochBegan, CaughtUpAt: null);
         }
-        // The voters may have been named since.
+        // The voter set may have gained directory ids since the row was stored.
         return row.Replica == replica ? row : row with { Replica = replica };
     }
 
     /// <summary>
-    /// A replica has asked: it lives. Nodes beyond the limit are served without being remembered.
+    /// Records the time of a replica's request. Replicas beyond <see cref="Limits.QuorumReplicas"/> are
+    /// served but not tracked.
     /// </summary>
     public void OnAsked(ReplicaKey replica, Instant now) => Keep(Of(replica) with { AskedAt = now });
 
     /// <summary>
-    /// Its log agrees with the leader's below <paramref name="flushedEnd"/>. That may be less than before: a
-    /// question may have been overtaken by the next.
+    /// Records that the replica's log matches the leader's below <paramref name="flushedEnd"/>. The offset
+    /// can decrease, because fetches may arrive out of order.
     /// </summary>
     public void OnFollowing(ReplicaKey replica, Offset flushedEnd, Offset leaderEnd, Instant now)
     {

@@ -3,26 +3,26 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// One role of a replica, with what matters only while it lasts. Messages leave facts in it;
-/// <see cref="Act"/> alone draws conclusions from them.
+/// The base class of the Raft roles, each of which holds the state that only it needs. Message handlers
+/// update that state, and <see cref="Act"/> decides what follows from it.
 /// </summary>
 internal abstract class Role
 {
     public abstract RaftRole Kind { get; }
 
-    /// <summary>When <see cref="Act"/> has something to do though nothing has come.</summary>
+    /// <summary>When <see cref="Act"/> must run even if no message arrives.</summary>
     public abstract Instant Deadline { get; }
 
-    /// <summary>Whether a leader works here, as far as this replica can tell.</summary>
+    /// <summary>Whether this replica is the leader or has recently heard from the leader.</summary>
     public virtual bool HasLiveLeader => false;
 
     /// <summary>
-    /// Does all that can be done now; doing it again at once does nothing. Called after every input, and once
-    /// more after each change of role.
+    /// Does all work that is due; an immediate second call does nothing. The core calls it after every event
+    /// and again after each role change.
     /// </summary>
     public abstract void Act();
 
-    /// <summary>The replica has taken on another role.</summary>
+    /// <summary>Called after the replica has changed to another role.</summary>
     public virtual void End()
     {
     }

@@ -4,14 +4,16 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>The role of a replica. It changes only here; <see cref="RaftCore"/> has a drawing.</summary>
+/// <summary>
+/// Holds a replica's Raft role and makes all transitions; see the diagram at <see cref="RaftCore"/>.
+/// </summary>
 internal sealed class Roles
 {
     private readonly Replica _replica;
 
     /// <summary>
-    /// A replica that was started anew follows the leader it knew. If it led itself, or has voted, that epoch
-    /// is over for it: to lead again it has to win another (KAFKA-10527).
+    /// Chooses the role after a restart. The replica follows its saved leader if that is another node, and is
+    /// otherwise unattached. A former leader or candidate must win a new epoch to lead (KAFKA-10527).
     /// </summary>
     public Roles(Replica replica)
     {
@@ -26,17 +28,18 @@ internal sealed class Roles
 
     public Role Current { get; private set; }
 
-    /// <summary>Who leads as far as this replica can tell; None once it has lost its leader.</summary>
+    /// <summary>The current leader; None unless this replica is a follower or the leader.</summary>
     public NodeId Leader =>
         Current.Kind is RaftRole.Follower or RaftRole.Leader ? _replica.State.Leader : NodeId.None;
 
-    /// <summary>The epoch was won by somebody else, who may lead it still.</summary>
+    /// <summary>True if another node won the current epoch. That node may or may not still lead.</summary>
     private bool HasOtherLeader =>
         _replica.State.Leader != NodeId.None && _replica.State.Leader != _replica.Key.Node;
 
     /// <summary>
-    /// What others say of epochs and leaders. Who leads is news once an epoch: a voter that has lost a leader
-    /// does not go back to it because others have not noticed yet. An observer has nothing better to do.
+    /// Applies the epoch and leader that another replica reports. A voter accepts such a report once per
+    /// epoch, so that it does not return to a failed leader that others still name. An unattached observer
+    /// always accepts it, because an observer cannot start an election.
     /// </summary>
     public void Learn(LeaderEpoch epoch, NodeId leader)
     {
@@ -53,7 +56,9 @@ internal sealed class Roles
         }
     }
 
-    /// <summary>A leader has spoken for itself: it works, whoever had given it up.</summary>
+    /// <summary>
+    /// Follows a leader that has sent a message itself, even if this replica thought it failed.
+    /// </summary>
     public void OnLeaderHeard(LeaderEpoch epoch, NodeId leader)
     {
         if (epoch > _replica.State.Epoch || (epoch == _replica.State.Epoch && Current is not Follower))
@@ -68,7 +73,7 @@ internal sealed class Roles
         BecomeUnattached(ElectionTimeout());
     }
 
-    /// <summary>Somebody else has won an epoch, this one or a newer.</summary>
+    /// <summary>Follows another node in the current or a higher epoch.</summary>
     public void BecomeFollower(LeaderEpoch epoch, NodeId leader)
     {
         Invariant.Assert(leader != _replica.Key.Node);
@@ -78,7 +83,9 @@ internal sealed class Roles
         Become(new Follower(_replica, this));
     }
 
-    /// <summary>The leader of an epoch has stepped down: the next in line need not wait.</summary>
+    /// <summary>
+    /// Handles EndQuorumEpoch. Preferred successors start an election before the usual timeout.
+    /// </summary>
     public void OnLeaderResigned(LeaderEpoch epoch, NodeId leader, IReadOnlyList<ReplicaKey> successors)
     {
         var state = epoch > _replica.State.Epoch ? _replica.State.InEpoch(epoch) : _replica.State;
@@ -88,7 +95,7 @@ internal sealed class Roles
         BecomeUnattached(waitMs is { } ms ? _replica.Now.PlusMs(ms) : ElectionTimeout());
     }
 
-    /// <summary>A follower has lost its leader: a voter looks for another.</summary>
+    /// <summary>Handles a fetch timeout. A voter starts a pre-vote; an observer becomes unattached.</summary>
     public void LoseLeader()
     {
         if (_replica.CanCampaign)
@@ -106,8 +113,8 @@ internal sealed class Roles
     public void BecomeProspective() => Campaign(isPreVote: true);
 
     /// <summary>
-    /// Enough would vote for this replica: it begins an epoch with its own vote. Nothing is missing where a
-    /// newcomer gets here: none of the others knows more.
+    /// Starts a new epoch with a vote for itself after a won pre-vote. A replica that started on an empty
+    /// disk now counts as caught up, because no other voter has a more up-to-date log.
     /// </summary>
     public void BecomeCandidate()
     {
@@ -117,8 +124,8 @@ internal sealed class Roles
     }
 
     /// <summary>
-    /// Without a majority this round. The old leader may still be there for those who refused; otherwise a
-    /// pause by lot keeps candidates from meeting again.
+    /// Handles a lost round. If the epoch has a leader, the replica follows it again, because it may still be
+    /// alive. Otherwise a random backoff keeps candidates from colliding again.
     /// </summary>
     public void LoseElection()
     {
@@ -142,7 +149,7 @@ internal sealed class Roles
         Become(new Leader(_replica, this, epochStart));
     }
 
-    /// <summary>Gives the epoch up, and calls on those who had better lead the next.</summary>
+    /// <summary>Resigns and sends EndQuorumEpoch with the preferred successors to the other voters.</summary>
     public void Resign()
     {
         if (Current is not Leader leader)
@@ -158,13 +165,13 @@ internal sealed class Roles
         BecomeUnattached(ElectionTimeout());
     }
 
-    /// <summary>An answer that says no more than who leads.</summary>
+    /// <summary>Builds a response with only an error code, the epoch and the leader.</summary>
     public QuorumAnswer Plain(ErrorCode error) => new(error, _replica.State.Epoch, Leader);
 
     public Instant ElectionTimeout() =>
         _replica.After(_replica.Timeouts.ElectionMs, _replica.Timeouts.ElectionMs);
 
-    /// <summary>A newer epoch is known, and not yet who leads it.</summary>
+    /// <summary>Moves to a higher epoch whose leader is not known yet.</summary>
     private void EnterEpoch(LeaderEpoch epoch)
     {
         _replica.Remember(_replica.State.InEpoch(epoch));

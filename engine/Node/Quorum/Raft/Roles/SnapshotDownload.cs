@@ -1,6 +1,6 @@
 namespace Testbed.Node.Quorum;
 
-/// <summary>A snapshot that is being fetched; all before <paramref name="Position"/> has come.</summary>
+/// <summary>A snapshot being fetched. The bytes before <paramref name="Position"/> have arrived.</summary>
 internal readonly record struct SnapshotDownload(SnapshotId Snapshot, long Position)
 {
     public bool IsContinuedBy(FetchSnapshotAnswer answer) =>

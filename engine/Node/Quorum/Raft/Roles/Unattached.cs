@@ -3,11 +3,12 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Knows of no leader that works: asks around for one, and after a while, being a voter, for votes.
+/// The role of a replica that knows no live leader. It fetches from random voters to discover the leader. If
+/// it is a voter, it starts a pre-vote after the election timeout.
 /// </summary>
 internal sealed class Unattached(Replica replica, Roles roles, Instant electionAt) : Role
 {
-    private Instant _askAt = replica.Now.PlusMs(replica.Timeouts.RetryBackoffMs);    // whoever it may be
+    private Instant _askAt = replica.Now.PlusMs(replica.Timeouts.RetryBackoffMs);    // time of the next fetch
 
     public override RaftRole Kind => RaftRole.Unattached;
 
@@ -25,7 +26,7 @@ internal sealed class Unattached(Replica replica, Roles roles, Instant electionA
         }
         else if (CanAsk && replica.Now >= _askAt)
         {
-            // Whoever is asked tells its epoch and leader; the leader itself begins to serve at once.
+            // Any voter responds with its epoch and leader. The leader itself serves the fetch at once.
             replica.Do(new Ask(replica.Fetch(replica.AnyOtherVoter())));
             _askAt = replica.Now.PlusMs(replica.Timeouts.FetchWaitMs);
         }

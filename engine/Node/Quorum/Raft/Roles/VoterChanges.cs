@@ -4,8 +4,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Changes of the quorum by its leader (KIP-853). A change counts as soon as it is in the log; whoever asked
-/// for it waits until it is committed.
+/// Validates and appends changes of the voter set on the leader (KIP-853). A change applies as soon as it is
+/// in the log, but the caller waits until it is committed.
 /// </summary>
 internal sealed class VoterChanges(Replica replica, Leader leader)
 {
@@ -31,7 +31,7 @@ internal sealed class VoterChanges(Replica replica, Leader leader)
         return Append(error, Voters.Without(voter.Node));
     }
 
-    /// <summary>A voter has other endpoints, or supports other versions.</summary>
+    /// <summary>Updates a voter's endpoints and supported kraft.version range.</summary>
     public ErrorCode Update(Voter voter)
     {
         var error = CanChange();
@@ -42,9 +42,7 @@ internal sealed class VoterChanges(Replica replica, Leader leader)
         return Append(error, Voters.With(voter));
     }
 
-    /// <summary>
-    /// Has the log name the voters, which so far were those of the settings: from then on they can change.
-    /// </summary>
+    /// <summary>Writes the statically configured voters to the log, which makes the quorum dynamic.</summary>
     public ErrorCode Name()
     {
         var isSettled = replica.HighWatermark > leader.EpochStart;

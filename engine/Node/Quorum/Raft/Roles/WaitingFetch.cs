@@ -2,7 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// A replica that has all there is; it is answered when there is more, or at the latest then.
-/// </summary>
+/// <summary>A fetch that waits for new data, at most until <paramref name="Until"/>.</summary>
 internal readonly record struct WaitingFetch(FetchCall Call, long Token, Instant Until);

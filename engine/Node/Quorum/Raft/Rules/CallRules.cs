@@ -3,17 +3,18 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Which questions a replica looks into at all.</summary>
+/// <summary>The validation that applies to every Raft request.</summary>
 public static class CallRules
 {
     /// <summary>
-    /// Nobody gets here by elections, and there is room for those to come: a later epoch is an error or an
-    /// attack, and would be on the disk for good.
+    /// The highest epoch accepted from another replica. Real elections never reach it, and it leaves space
+    /// for further ones. A higher epoch comes from a bug or an attack and would be stored permanently.
     /// </summary>
     public static LeaderEpoch LatestEpoch => new(int.MaxValue / 2);
 
     /// <summary>
-    /// Why <paramref name="call"/> is refused by a replica in <paramref name="epoch"/>; None when it is not.
+    /// Returns the error with which a replica in <paramref name="epoch"/> rejects <paramref name="call"/>;
+    /// None if the request is acceptable.
     /// </summary>
     public static ErrorCode Refusal(QuorumCall call, string clusterId, ReplicaKey self, LeaderEpoch epoch)
     {
@@ -25,7 +26,7 @@ public static class CallRules
         {
             return ErrorCode.InvalidVoterKey;
         }
-        // No replica asks itself, and no log has records of an epoch that its replica does not know.
+        // A replica never sends requests to itself, and its log has no epoch above its current epoch.
         var logEpoch = (call as FetchCall)?.LogEnd.Epoch ?? (call as VoteCall)?.LogEnd.Epoch ?? call.Epoch;
         if (call.From.Node == self.Node || logEpoch > call.Epoch || call.Epoch > LatestEpoch)
         {

@@ -3,11 +3,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>What a majority has reached.</summary>
+/// <summary>Computes the high watermark and other values that a majority of voters has reached.</summary>
 public static class CommitRules
 {
     /// <summary>
-    /// The largest value that a majority has reached, of one value for each voter; sorts them.
+    /// Given one value per voter, returns the largest that a majority has reached. Sorts the span.
     /// </summary>
     public static T ReachedByMajority<T>(Span<T> values)
         where T : IComparable<T>
@@ -18,10 +18,10 @@ public static class CommitRules
     }
 
     /// <summary>
-    /// The high watermark after voters have flushed their logs up to <paramref name="flushed"/>, the leader's
-    /// own among them if it is a voter. It moves only when a record of the leader's own epoch, which begins
-    /// at <paramref name="epochStart"/>, is on a majority: before that, records of earlier epochs can still
-    /// be replaced although a majority has them (Raft 5.4.2).
+    /// Returns the new high watermark. <paramref name="flushed"/> holds each voter's flushed offset,
+    /// including the leader's if it is a voter. The high watermark advances only once a majority has the
+    /// leader's first record, at <paramref name="epochStart"/>. Until then, records of earlier epochs can be
+    /// overwritten even if a majority has them (Raft 5.4.2).
     /// </summary>
     public static Offset QuorumCommit(Span<Offset> flushed, Offset epochStart, Offset highWatermark)
     {

@@ -3,10 +3,11 @@ using Testbed.Log;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Where a replica's log ends, seen from its leader's: it can go on from there, unless one of the two is set.
+/// The result of validating a fetch offset and epoch against the leader's log. The fetch is valid if both
+/// fields are null.
 /// </summary>
-/// <param name="Diverging">The logs have parted, at the latest at this end of an epoch.</param>
-/// <param name="Snapshot">What the replica needs is deleted; this stands for it.</param>
+/// <param name="Diverging">Set if the logs diverge, at or below this epoch's end offset.</param>
+/// <param name="Snapshot">The snapshot to fetch if the requested records were deleted.</param>
 public readonly record struct FetchPosition(EpochStart? Diverging, SnapshotId? Snapshot)
 {
     public static FetchPosition Following => default;

@@ -4,12 +4,12 @@ using Testbed.Log;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>How a replica's log stands to its leader's.</summary>
+/// <summary>Validates fetch positions on the leader and fetched batches on the follower.</summary>
 public static class FetchRules
 {
     /// <summary>
-    /// Whether batches can follow a log that ends at <paramref name="logEnd"/>: one behind the other, in
-    /// epochs that never fall and that the leader's <paramref name="epoch"/> bounds.
+    /// Whether the batches can be appended at <paramref name="logEnd"/>. Offsets must be contiguous, and
+    /// epochs must neither decrease nor exceed the leader's <paramref name="epoch"/>.
     /// </summary>
     public static bool IsContinued(EpochStart logEnd, IReadOnlyList<LogBatch> batches, LeaderEpoch epoch)
     {
@@ -25,14 +25,14 @@ public static class FetchRules
     }
 
     /// <summary>
-    /// Compares a replica's log, by its end and the epoch of its last record, with the leader's
-    /// <paramref name="log"/>. Logs that agree on the epoch of a record agree on all before it (Raft 5.3).
+    /// Compares a replica's log end offset and last epoch with the leader's <paramref name="log"/>. Two logs
+    /// with the same epoch at an offset are identical up to that offset (Raft 5.3).
     /// <code>
-    /// the replica's log                                        then it needs
-    /// ends within the leader's, in the same epoch              what follows
-    /// ends before the leader's begins                          a snapshot
-    /// has parted from it before the leader's begins            a snapshot
-    /// has parted from it later                                 to cut its log (KIP-595)
+    /// the replica's log                                        the replica must
+    /// ends within the leader's log, in the same epoch          fetch the next records
+    /// ends below the leader's log start                        fetch a snapshot
+    /// diverges below the leader's log start                    fetch a snapshot
+    /// diverges later                                           truncate (KIP-595)
     /// </code>
     /// </summary>
     public static FetchPosition Compare(LogOutline log, EpochStart logEnd)
@@ -50,7 +50,8 @@ public static class FetchRules
                 ? FetchPosition.Following
                 : FetchPosition.Parted(shared);
         }
-        // Its last epoch is older than all records here. It may be the one that ends just before them.
+        // The replica's last epoch is older than all records in the leader's log. It may still be the epoch
+        // that ends at the log start.
         return logEnd.Epoch >= log.Beginning.Epoch
             ? FetchPosition.Parted(log.Beginning.AsEnd)
             : FetchPosition.Behind(log.Snapshot);

@@ -3,13 +3,12 @@ using Testbed.Log;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Whether a snapshot and a log that lie beside one another belong together (KIP-630).</summary>
+/// <summary>Checks at startup that the log is consistent with the latest snapshot (KIP-630).</summary>
 public static class SnapshotRules
 {
     /// <summary>
-    /// False for a log that the snapshot was about to take the place of when the node stopped: it ends before
-    /// the snapshot does, or went another way, which shows in the epoch of the record before the snapshot's
-    /// end.
+    /// Returns false if the node stopped before a fetched snapshot had replaced the log. Such a log ends
+    /// below the snapshot's end offset, or has a conflicting epoch there.
     /// </summary>
     public static bool IsContinued(SnapshotId snapshot, Offset logStart, Offset logEnd, LeaderEpochs epochs)
     {

@@ -2,14 +2,12 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// Who stands for election when a leader has stepped down, and when (KIP-595, EndQuorumEpoch).
-/// </summary>
+/// <summary>Staggers the elections that follow a leader's EndQuorumEpoch (KIP-595).</summary>
 public static class SuccessionRules
 {
     /// <summary>
-    /// How long <paramref name="self"/> waits, in milliseconds: the first successor not at all, the others
-    /// one after another; null for one that is not named, which waits as if its leader had fallen silent.
+    /// Returns the election backoff of <paramref name="self"/> in milliseconds: 0 for the first successor and
+    /// more for each later one. Returns null for an unlisted replica, which uses the normal election timeout.
     /// </summary>
     public static long? WaitMs(IReadOnlyList<ReplicaKey> successors, ReplicaKey self, long backoffMaxMs)
     {

@@ -5,51 +5,56 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>Who may have a vote.</summary>
+/// <summary>
+/// The rules for granting votes. A "newcomer" is a static voter that started on an empty, unformatted disk
+/// and has not caught up. It may have lost records that it had acknowledged, so stricter rules apply.
+/// </summary>
 public static class VoteRules
 {
     /// <summary>
-    /// How a newcomer answers a pre-vote for a log that is not behind its own: it cannot vote, but agrees.
-    /// That counts for another newcomer, who needs everybody's agreement; for all others it is a refusal.
+    /// A newcomer's response to a pre-vote that it would grant if it were allowed to vote. Another newcomer,
+    /// which needs all voters to agree, counts it as granted. Other replicas count it as rejected.
     /// </summary>
     public const ErrorCode Agrees = ErrorCode.IneligibleReplica;
 
     /// <summary>
-    /// A log is at least as far as another when its last record is of a later epoch, or of the same and the
-    /// log is no shorter (Raft 5.4.1). A leader whose log is behind a majority's could lack what is
-    /// committed.
+    /// True if the candidate's last epoch is higher, or is equal and its log is at least as long (Raft
+    /// 5.4.1). Without this check a leader could lack committed records.
     /// </summary>
     public static bool IsUpToDate(EpochStart candidate, EpochStart own) =>
         candidate.Epoch > own.Epoch || (candidate.Epoch == own.Epoch && candidate.Start >= own.Start);
 
     /// <summary>
-    /// A newcomer leads with the votes of all: a voter that is missing might have what the others have lost.
-    /// So newcomers found a cluster when all are there. Where directories were formatted, somebody has said
-    /// that it is new, and a majority is enough.
+    /// A newcomer needs the votes of all voters, because an absent voter might have records that the others
+    /// lost. Unformatted nodes therefore form a cluster only when all are running. Formatted nodes need only
+    /// a majority, because formatting declares the cluster to be new.
     /// </summary>
     public static int VotesNeeded(bool isNewcomer, VoterSet voters) =>
         isNewcomer ? voters.Count : voters.Majority;
 
     /// <summary>
-    /// A newcomer votes for nobody who may lack what it has lost. That leaves the one voter that knows more
-    /// than itself, if all others know less. With more than four voters others could have committed something
-    /// that this one lacks.
+    /// Returns the candidate that a newcomer may vote for, or None. The candidate must have every record that
+    /// the newcomer may have lost. That holds if it is the only voter that rejected the newcomer's pre-vote,
+    /// because its log is then the most up to date. With more than four voters no candidate is trusted,
+    /// because the others could have committed records without it.
     /// </summary>
-    /// <param name="refusing">Who would not vote for the newcomer, of all voters that there are.</param>
+    /// <param name="refusing">The voters that rejected the newcomer, after all voters have responded.</param>
     /// <param name="voters">All voters.</param>
     public static NodeId Trusted(IReadOnlyList<ReplicaKey> refusing, VoterSet voters) =>
         refusing is [var only] && voters.Count - 1 <= voters.Majority ? only.Node : NodeId.None;
 
     /// <summary>
-    /// Who asks a newcomer by its directory has the record that names it as a voter. So that log has all
-    /// that was committed before the disk was lost, and the newcomer votes like everybody.
+    /// True if the vote request includes the voter's directory id. The candidate then has the record that
+    /// added this directory, and so everything committed before the old disk was lost. A newcomer may vote
+    /// normally for such a candidate.
     /// </summary>
-    /// <param name="asked">The voter as the candidate knows it.</param>
+    /// <param name="asked">The voter's key in the vote request.</param>
     public static bool IsNamed(ReplicaKey asked) => !asked.Directory.IsZero;
 
     /// <summary>
-    /// One vote an epoch, and none once the epoch has a leader. Whoever has the vote may ask again: the
-    /// answer may have been lost. Asked of a replica that is already in the candidate's epoch.
+    /// Grants one vote per epoch, and no new vote once the epoch has a leader. The same candidate gets the
+    /// vote again, because the response may have been lost. The replica must already be in the candidate's
+    /// epoch.
     /// </summary>
     public static bool CanGrantVote(QuorumState state, ReplicaKey candidate, bool isUpToDate) =>
         state.VotedFor.IsNone
@@ -57,8 +62,8 @@ public static class VoteRules
             : state.VotedFor == candidate;
 
     /// <summary>
-    /// A pre-vote binds nobody (KIP-996). A replica that hears from its leader refuses it: so one that was
-    /// cut off does not unseat a leader that works when it comes back.
+    /// A pre-vote is not binding (KIP-996). A replica with a live leader rejects it, so that a node returning
+    /// from a network partition does not depose a healthy leader.
     /// </summary>
     public static bool CanGrantPreVote(bool hasLiveLeader, bool isUpToDate) => !hasLiveLeader && isUpToDate;
 }

@@ -3,17 +3,17 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>When the quorum may change (KIP-853).</summary>
+/// <summary>The preconditions for changing the voter set (KIP-853).</summary>
 public static class VoterRules
 {
     /// <summary>
-    /// One change at a time, and only once a record of the leader's own epoch is committed: two majorities
-    /// that do not overlap could decide otherwise (Raft 4.1, and the correction of 2015).
+    /// Allows one change at a time, and only after a record of the leader's epoch is committed. Otherwise two
+    /// disjoint majorities could form (Raft 4.1, and the correction of 2015).
     /// </summary>
-    /// <param name="voters">The voters up to now.</param>
-    /// <param name="votersAt">Where they stand in the log; None when they do not.</param>
-    /// <param name="epochStart">Where the leader's epoch begins.</param>
-    /// <param name="highWatermark">Everything below is committed.</param>
+    /// <param name="voters">The current voters.</param>
+    /// <param name="votersAt">The offset of the current voters' batch; None if it is not in the log.</param>
+    /// <param name="epochStart">The first offset of the leader's epoch.</param>
+    /// <param name="highWatermark">The leader's high watermark.</param>
     public static ErrorCode CanChange(
         VoterSet voters, Offset votersAt, Offset epochStart, Offset highWatermark)
     {
@@ -27,7 +27,8 @@ public static class VoterRules
     }
 
     /// <summary>
-    /// A node id votes once, and a replica that lags would hold commits up: it has to have caught up first.
+    /// A new voter needs a directory id and an unused node id. It must have caught up, because a lagging
+    /// voter would delay commits.
     /// </summary>
     public static ErrorCode CanAdd(VoterSet voters, ReplicaKey replica, bool isCaughtUp)
     {
@@ -43,8 +44,8 @@ public static class VoterRules
     }
 
     /// <summary>
-    /// The last voter stays: without it nobody could commit anything. Kafka has one code for that and for a
-    /// voter that is none.
+    /// The last voter cannot be removed, because nothing could be committed afterwards. Kafka returns
+    /// VOTER_NOT_FOUND both for that case and for an unknown voter.
     /// </summary>
     public static ErrorCode CanRemove(VoterSet voters, ReplicaKey replica) =>
         voters.Has(replica) && voters.Count > 1 ? ErrorCode.None : ErrorCode.VoterNotFound;

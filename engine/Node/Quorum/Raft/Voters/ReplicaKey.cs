@@ -3,19 +3,18 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// One copy of the metadata log: a node and the log directory the copy lies in (KIP-853). A node that has
-/// lost its disk comes back as another replica, so nobody takes it for the one that has voted and
-/// acknowledged. The directory is zero where it is not known: a quorum that is fixed by the settings knows
-/// only node ids.
+/// Identifies a replica of the metadata log by node id and directory id (KIP-853). After a disk is replaced
+/// the node is a new replica, so it is not mistaken for the one that voted and acknowledged records. The
+/// directory id is zero if unknown, as in a static quorum.
 /// </summary>
 public readonly record struct ReplicaKey(NodeId Node, Uuid Directory)
 {
-    /// <summary>Nobody, or whoever can be reached.</summary>
+    /// <summary>No replica. As the target of a request, it means any reachable replica.</summary>
     public static ReplicaKey None => new(NodeId.None, Uuid.Zero);
 
     public bool IsNone => Node == NodeId.None;
 
-    /// <summary>Both may be the same replica, as far as directories are known.</summary>
+    /// <summary>Compares two keys, treating a zero directory id as a wildcard.</summary>
     public bool Matches(ReplicaKey other) =>
         Node == other.Node
         && (Directory == other.Directory || Directory.IsZero || other.Directory.IsZero);

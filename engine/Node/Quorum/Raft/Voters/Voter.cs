@@ -4,12 +4,11 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// A member of the quorum as the log names it (VotersRecord), with where its controller listens and which
-/// levels of kraft.version it supports.
+/// A voter as stored in a VotersRecord, with its endpoints and supported kraft.version range.
 /// </summary>
 public sealed record Voter(ReplicaKey Key)
 {
-    /// <summary>In the voter's order of preference.</summary>
+    /// <summary>The controller endpoints, in the voter's order of preference.</summary>
     public IReadOnlyList<VoterEndpoint> Endpoints { get; init; } = [];
 
     public short KRaftVersionLowest { get; init; }
@@ -20,6 +19,6 @@ public sealed record Voter(ReplicaKey Key)
 /// <summary>An address of a controller, with the name of its listener.</summary>
 public readonly record struct VoterEndpoint(string ListenerName, NetworkAddress Address)
 {
-    /// <summary>False for an address that stands for all of a machine's: it tells others nothing.</summary>
+    /// <summary>False for a wildcard host or port 0, to which other nodes cannot connect.</summary>
     public bool IsReachable => Address is { Host: not ("" or "0.0.0.0" or "::"), Port: > 0 };
 }

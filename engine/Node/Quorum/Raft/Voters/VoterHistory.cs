@@ -4,9 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Which voters the quorum has from which offset on. A set counts as soon as it is in the log, committed or
-/// not (Raft 4.1); when its batch is cut off, the one before counts again. The first entry stands for all
-/// that is older: the newest snapshot, or what the replica was started with. Offsets ascend strictly.
+/// The quorum's voter sets, by strictly ascending offset. A set applies as soon as it is in the log,
+/// committed or not (Raft 4.1). If its batch is truncated, the previous set applies again. The first entry
+/// covers all earlier offsets and initially comes from the latest snapshot or the configuration.
 /// </summary>
 public sealed class VoterHistory
 {
@@ -16,12 +16,14 @@ public sealed class VoterHistory
 
     public VoterSet Latest => _entries[^1].Voters;
 
-    /// <summary>Where the batch with the latest set begins; None when it is not in the log.</summary>
+    /// <summary>
+    /// The base offset of the batch with the latest set; None if that set is not from the log.
+    /// </summary>
     public Offset LatestAt => _entries[^1].At;
 
     /// <summary>
-    /// The voters where the log ends at <paramref name="end"/>, which is committed; later ones, if committed
-    /// too, where those are forgotten.
+    /// Returns the voters in effect just below the committed offset <paramref name="end"/>. If that set was
+    /// already discarded, returns a later committed set.
     /// </summary>
     public VoterSet At(Offset end)
     {
@@ -34,7 +36,7 @@ public sealed class VoterHistory
     }
 
     /// <summary>
-    /// The replica votes now, or would again if what is not committed yet were cut off.
+    /// True if the replica is a voter, or would be after uncommitted records were truncated.
     /// </summary>
     public bool MayHave(ReplicaKey replica) => _entries.Exists(entry => entry.Voters.Has(replica));
 
@@ -44,7 +46,7 @@ public sealed class VoterHistory
         _entries.Add((at, voters));
     }
 
-    /// <summary>The log now ends at <paramref name="end"/>.</summary>
+    /// <summary>Removes the sets at or above <paramref name="end"/> after a log truncation.</summary>
     public void TruncateFrom(Offset end)
     {
         while (_entries.Count > 1 && LatestAt >= end)
@@ -54,8 +56,8 @@ public sealed class VoterHistory
     }
 
     /// <summary>
-    /// Nothing below <paramref name="committed"/> is ever cut off: what was in force there is all that
-    /// matters of it.
+    /// Keeps only the last set below <paramref name="committed"/> and later sets, because committed records
+    /// are never truncated.
     /// </summary>
     public void ForgetBelow(Offset committed)
     {

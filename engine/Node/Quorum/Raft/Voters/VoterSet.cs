@@ -4,10 +4,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Quorum;
 
-/// <summary>
-/// The voters of a quorum at one moment, by ascending node id, each id once. Never changes: what is added or
-/// taken away gives another set.
-/// </summary>
+/// <summary>An immutable set of voters with unique node ids, sorted by node id.</summary>
 public sealed class VoterSet
 {
     private readonly Voter[] _voters;
@@ -21,24 +18,27 @@ public sealed class VoterSet
         }
     }
 
-    /// <summary>Nobody: a replica that has yet to hear from the quorum.</summary>
+    /// <summary>The set used by a replica that has not learned the voters yet.</summary>
     public static VoterSet Empty => new([]);
 
     public IReadOnlyList<Voter> Voters => _voters;
 
     public int Count => _voters.Length;
 
-    /// <summary>The fewest voters that overlap with any other so many; 1 for nobody.</summary>
+    /// <summary>The size of the smallest majority; 1 for the empty set.</summary>
     public int Majority => _voters.Length / 2 + 1;
 
     /// <summary>
-    /// The log may change the set: directories are known, so kraft.version is at least 1 (KIP-853).
+    /// True if all directory ids are known. Then kraft.version is at least 1, and voters can be added and
+    /// removed (KIP-853).
     /// </summary>
     public bool IsDynamic => _voters.Length > 0 && _voters.All(static voter => !voter.Key.Directory.IsZero);
 
     public static VoterSet Of(IEnumerable<Voter> voters) => new(voters);
 
-    /// <summary>The voter with this node id, whatever its directory; null when there is none.</summary>
+    /// <summary>
+    /// Returns the voter with this node id, regardless of directory id; null if there is none.
+    /// </summary>
     public Voter? Find(NodeId node)
     {
         foreach (var voter in _voters)
@@ -53,7 +53,7 @@ public sealed class VoterSet
 
     public bool Has(ReplicaKey replica) => Find(replica.Node) is { } voter && voter.Key.Matches(replica);
 
-    /// <summary>With this voter added, or in place of the one with its node id.</summary>
+    /// <summary>Returns a copy with this voter added, replacing any voter with the same node id.</summary>
     public VoterSet With(Voter voter) => new(Without(voter.Key.Node)._voters.Append(voter));
 
     public VoterSet Without(NodeId node) => new(_voters.Where(voter => voter.Key.Node != node));
