@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
 
@@ -54,3 +56,9 @@ public sealed class ControllerCore
     public T Preview<T>(Offset logEnd, Func<MetadataDraft, T> rule) =>
         rule(new MetadataDraft(Image, _settings, Sessions, logEnd));
 }
+
+/// <summary>
+/// The result of a controller operation: a response, and the records to commit as one batch before sending
+/// it. Without records, the response waits only for earlier decisions to commit.
+/// </summary>
+public sealed record Decision<T>(T Answer, IReadOnlyList<IMetadataRecord> Records);

@@ -22,3 +22,6 @@ public sealed record ControllerSettings
 
     public TopicDefaults Topics { get; init; } = new(1, 1);
 }
+
+/// <summary>num.partitions and default.replication.factor, used where CreateTopics specifies -1.</summary>
+public sealed record TopicDefaults(int PartitionCount, int ReplicationFactor);

@@ -190,3 +190,8 @@ public sealed class LogManager : IWork
         }
     }
 }
+
+/// <summary>A periodic log maintenance task.</summary>
+/// <param name="Interval">The name of the setting that gives the pause between runs, in milliseconds.</param>
+/// <param name="Work">Runs the task once.</param>
+internal sealed record LogChore(string Interval, Func<EngineTask> Work);

@@ -256,3 +256,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         return "";
     }
 }
+
+/// <summary>
+/// A controller request handler. It adds its records to the draft and returns the response.
+/// </summary>
+public delegate IResponse ControllerRule(ControllerCore core, MetadataDraft draft, IRequest request);

@@ -286,3 +286,26 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         }
     }
 }
+
+/// <summary>The result of appending records to the metadata log.</summary>
+public enum AppendOutcome
+{
+    /// <summary>The records are committed and have been delivered to the listener.</summary>
+    Committed,
+
+    /// <summary>
+    /// Nothing was appended, because this node is not the leader or is not ready to lead yet.
+    /// </summary>
+    NotLeader,
+
+    /// <summary>
+    /// This node lost leadership before the commit. The records may still be committed, all or none.
+    /// </summary>
+    Unknown,
+}
+
+/// <summary>The sender of a Raft request. The quorum gives it exactly one response.</summary>
+public interface IQuorumCaller
+{
+    void Answer(QuorumAnswer answer);
+}

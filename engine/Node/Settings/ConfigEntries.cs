@@ -93,3 +93,30 @@ public static class ConfigEntries
             isSensitive ? synonyms.ConvertAll(static synonym => synonym with { Value = null }) : synonyms);
     }
 }
+
+/// <summary>One entry of DescribeConfigs: a setting's effective value, its source and its synonyms.</summary>
+public sealed record ConfigEntry(
+    string Name,
+    string? Value,
+    ConfigSource Source,
+    SettingType Type,
+    bool IsReadOnly,
+    bool IsSensitive,
+    IReadOnlyList<ConfigSynonym> Synonyms);
+
+/// <summary>A setting's value at one source. Synonyms are listed in order of precedence.</summary>
+public sealed record ConfigSynonym(string Name, string? Value, ConfigSource Source);
+
+/// <summary>The source of a config value, with Kafka's numeric ids (KIP-226).</summary>
+public enum ConfigSource : sbyte
+{
+    Unknown = 0,
+    TopicConfig = 1,
+    DynamicBrokerConfig = 2,
+    DynamicDefaultBrokerConfig = 3,
+    StaticBrokerConfig = 4,
+    DefaultConfig = 5,
+    DynamicBrokerLoggerConfig = 6,
+    ClientMetricsConfig = 7,
+    GroupConfig = 8,
+}

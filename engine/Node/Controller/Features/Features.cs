@@ -41,3 +41,6 @@ public static class Features
         (GroupVersion, 1),
     ];
 }
+
+/// <summary>The inclusive range of levels that a node supports for a feature.</summary>
+public sealed record FeatureRange(string Name, short Lowest, short Highest);

@@ -63,3 +63,10 @@ public sealed record BrokerImage(
         || directory == DirectoryIds.Unassigned
         || Directories.Contains(directory);
 }
+
+/// <summary>The name and address of one of a broker's listeners.</summary>
+public sealed record BrokerEndpoint(string ListenerName, NetworkAddress Address)
+{
+    /// <summary>Kafka's security protocol id; 0 is PLAINTEXT.</summary>
+    public short SecurityProtocol { get; init; }
+}

@@ -17,3 +17,14 @@ public readonly record struct ConfigResource(ConfigResourceType Type, string Nam
     public static bool operator <=(ConfigResource left, ConfigResource right) => left.CompareTo(right) <= 0;
     public static bool operator >=(ConfigResource left, ConfigResource right) => left.CompareTo(right) >= 0;
 }
+
+/// <summary>The types of config resources, with the ids of Kafka's ConfigResource.Type.</summary>
+public enum ConfigResourceType : sbyte
+{
+    Unknown = 0,
+    Topic = 2,
+    Broker = 4,
+    BrokerLogger = 8,
+    ClientMetrics = 16,
+    Group = 32,
+}

@@ -120,3 +120,13 @@ public sealed class MetadataImage
         _configs = after.IsEmpty ? _configs.Remove(resource) : _configs.SetItem(resource, after);
     }
 }
+
+/// <summary>
+/// A lookup for immutable sorted dictionaries that returns the default value for a missing key.
+/// </summary>
+internal static class SortedMaps
+{
+    public static TValue? Find<TKey, TValue>(this ImmutableSortedDictionary<TKey, TValue> map, TKey key)
+        where TKey : notnull =>
+        map.TryGetValue(key, out var value) ? value : default;
+}

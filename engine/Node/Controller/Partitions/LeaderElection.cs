@@ -57,3 +57,24 @@ public static class LeaderElection
         return new LeaderChoice(NodeId.None, IsClean: true);
     }
 }
+
+/// <summary>The policy of a partition leader election.</summary>
+public enum ElectionKind
+{
+    /// <summary>
+    /// Keeps the leader if possible; otherwise elects a replica with all committed records.
+    /// </summary>
+    Clean,
+
+    /// <summary>Like Clean, but elects the first assigned replica if it qualifies.</summary>
+    Preferred,
+
+    /// <summary>Like Clean, but falls back to any online replica, which may lose records.</summary>
+    Unclean,
+}
+
+/// <summary>
+/// The result of a leader election. The leader is None if no replica qualifies. A leader that is not clean
+/// may lack committed records.
+/// </summary>
+public readonly record struct LeaderChoice(NodeId Leader, bool IsClean);

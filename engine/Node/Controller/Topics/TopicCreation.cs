@@ -180,3 +180,15 @@ public static class TopicCreation
         return new TopicPlan(null, Placement.Spread(brokers, wish.Name, 0, partitions, replicas));
     }
 }
+
+/// <summary>
+/// The outcome of creating a topic or partitions: an error, or each new partition's replicas.
+/// </summary>
+public sealed record TopicPlan(AdminError? Error, IReadOnlyList<IReadOnlyList<int>> Assignment)
+{
+    public int PartitionCount => Assignment.Count;
+
+    public int ReplicationFactor => Assignment[0].Count;
+
+    public static TopicPlan Refused(ErrorCode code, string message) => new(new AdminError(code, message), []);
+}

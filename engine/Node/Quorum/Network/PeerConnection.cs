@@ -149,3 +149,31 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         }
     }
 }
+
+/// <summary>A request to another replica that has no response yet.</summary>
+internal sealed class PeerQuestion(QuorumCall call, IRequest request)
+{
+    public QuorumCall Call => call;
+
+    public IRequest Request => request;
+
+    /// <summary>
+    /// The highest stable API version. It is not negotiated, because all replicas of a quorum run the same
+    /// implementation.
+    /// </summary>
+    public short Version { get; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
+
+    public int CorrelationId { get; set; }
+
+    public HeapHandle Deadline { get; set; }
+}
+
+/// <summary>Receives the responses to Raft requests, each in its own unit of work on the shard.</summary>
+internal interface IAnswerTaker
+{
+    /// <summary>
+    /// Called by the connection when a request completes. <paramref name="answer"/> is null if the request or
+    /// its response was lost.
+    /// </summary>
+    void OnAnswer(QuorumCall call, QuorumAnswer? answer);
+}

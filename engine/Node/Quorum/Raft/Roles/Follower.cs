@@ -177,3 +177,10 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         replica.Truncate(end);
     }
 }
+
+/// <summary>A snapshot being fetched. The bytes before <paramref name="Position"/> have arrived.</summary>
+internal readonly record struct SnapshotDownload(SnapshotId Snapshot, long Position)
+{
+    public bool IsContinuedBy(FetchSnapshotAnswer answer) =>
+        answer.Snapshot == Snapshot && answer.Position == Position && !answer.Bytes.IsEmpty;
+}

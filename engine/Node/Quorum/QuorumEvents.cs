@@ -1,0 +1,91 @@
+using Testbed.Foundation;
+
+namespace Testbed.Node.Quorum;
+
+/// <summary>A replica loaded its epoch and vote from disk at startup.</summary>
+public readonly record struct QuorumStateRead(QuorumState State) : ITraceEvent
+{
+    public string Name => "quorum-state-read";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("epoch", State.Epoch.Value);
+        fields.Add("voted", State.VotedFor.Node.Value);
+        fields.Add("leader", State.Leader.Value);
+    }
+}
+
+/// <summary>A replica made its epoch and vote durable, and may now send them to other replicas.</summary>
+public readonly record struct QuorumStateSaved(QuorumState State) : ITraceEvent
+{
+    public string Name => "quorum-state-saved";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("epoch", State.Epoch.Value);
+        fields.Add("voted", State.VotedFor.Node.Value);
+        fields.Add("leader", State.Leader.Value);
+    }
+}
+
+/// <summary>A replica of the metadata log changed its Raft role, epoch or leader.</summary>
+public readonly record struct QuorumRoleChanged(RaftRole Role, LeaderEpoch Epoch, NodeId Leader) : ITraceEvent
+{
+    public string Name => "quorum-role-changed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("role", Role.ToString());
+        fields.Add("epoch", Epoch.Value);
+        fields.Add("leader", Leader.Value);
+    }
+}
+
+/// <summary>A replica learned that the metadata log is committed below <paramref name="End"/>.</summary>
+public readonly record struct QuorumCommitted(Offset End) : ITraceEvent
+{
+    public string Name => "quorum-committed";
+
+    public void Describe(ITraceFields fields) => fields.Add("end", End.Value);
+}
+
+/// <summary>The quorum leader appended a new voter set, which applies immediately.</summary>
+/// <param name="Epoch">The leader's epoch.</param>
+/// <param name="At">The base offset of the batch.</param>
+/// <param name="Voters">The complete new voter set.</param>
+public readonly record struct VotersAppended(LeaderEpoch Epoch, Offset At, VoterSet Voters) : ITraceEvent
+{
+    public string Name => "voters-appended";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("epoch", Epoch.Value);
+        fields.Add("at", At.Value);
+        fields.Add("voters", Voters.ToString());
+    }
+}
+
+/// <summary>
+/// This controller refused to vote, because it started on an empty disk and has not caught up.
+/// </summary>
+/// <param name="Candidate">The node that requested the vote.</param>
+public readonly record struct QuorumVoteWithheld(NodeId Candidate) : ITraceEvent
+{
+    public string Name => "quorum-vote-withheld";
+
+    public void Describe(ITraceFields fields) => fields.Add("candidate", Candidate.Value);
+}
+
+/// <summary>A controller responded with INCONSISTENT_CLUSTER_ID.</summary>
+/// <param name="Controller">The controller that responded; None for a bootstrap server.</param>
+/// <param name="ClusterId">The cluster id in this node's log directories.</param>
+public readonly record struct QuorumOfAnotherCluster(NodeId Controller, string ClusterId) : ITraceEvent
+{
+    public string Name => "quorum-of-another-cluster";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("controller", Controller.Value);
+        fields.Add("cluster", ClusterId);
+    }
+}
