@@ -13,17 +13,17 @@ namespace Testbed.Node.Boot;
 public static class NodeFormat
 {
     /// <returns>Null on success; otherwise an error message that names the fix.</returns>
-    public static async EngineTask<string?> Run(IShard shard, NodeSettings settings, FormatWishes wishes)
+    public static async EngineTask<string?> Run(IShard shard, NodeSettings settings, FormatWishes options)
     {
         var disks = shard.Disks.Select(static disk => new BootDisk(disk)).ToList();
-        var founder = wishes.Founders.FirstOrDefault(voter => voter.Key.Node == settings.NodeId);
+        var founder = options.Founders.FirstOrDefault(voter => voter.Key.Node == settings.NodeId);
         var directories = new DirectoryBoot(shard, settings, disks)
         {
             IsFormatting = true,
             MetadataId = founder?.Key.Directory,
         };
         var metadata = new MetadataDirectory(disks);
-        if ((await directories.Read() ?? Problem(settings, wishes, disks) ?? await metadata.Find())
+        if ((await directories.Read() ?? Problem(settings, options, disks) ?? await metadata.Find())
             is { } problem)
         {
             return problem;
@@ -35,7 +35,7 @@ public static class NodeFormat
         }
         var own = directories.Directories.First(one => ReferenceEquals(one.Disk, metadata.Disk)).Id;
         IReadOnlyList<Voter> voters =
-            wishes.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : wishes.Founders;
+            options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.Founders;
         var status = voters.Count == 0 || !isNew
             ? IoStatus.Ok
             : await QuorumFounding.Write(shard, metadata.Disk, VoterSet.Of(voters));
@@ -44,15 +44,15 @@ public static class NodeFormat
             : $"{metadata.Disk.Name} cannot be written ({status}); free space or check its permissions";
     }
 
-    private static string? Problem(NodeSettings settings, FormatWishes wishes, IReadOnlyList<BootDisk> disks)
+    private static string? Problem(NodeSettings settings, FormatWishes options, IReadOnlyList<BootDisk> disks)
     {
         var known = disks.FirstOrDefault(static disk => disk.Meta is not null);
-        if (known is not null && !wishes.SparesFormatted)
+        if (known is not null && !options.SparesFormatted)
         {
             return $"{known.Disk.Name} is formatted for cluster {known.Meta!.ClusterId}; "
                 + "to format the others only, add --ignore-formatted";
         }
-        var isFounding = wishes.IsStandalone || wishes.Founders.Count > 0;
+        var isFounding = options.IsStandalone || options.Founders.Count > 0;
         if (isFounding && (settings.Voters.Count > 0 || settings.ControllerListeners.Count == 0))
         {
             return "a quorum that can change its voters needs controller.listener.names with its listener, "

@@ -35,7 +35,7 @@ internal sealed class NodeStorage(NodeContext node)
         var metadata = new MetadataDirectory(disks);
         var quorum = new OwnQuorum(node.Shard, node.Settings);
         var problem = await directories.Read()
-            ?? Stranger(disks)
+            ?? MissingClusterId(disks)
             ?? await metadata.Find()
             ?? await quorum.Check(disks, metadata.Disk);
         if (problem is not null)
@@ -65,7 +65,7 @@ internal sealed class NodeStorage(NodeContext node)
     /// <summary>
     /// Returns an error if a new node is to join an existing cluster but has no cluster id.
     /// </summary>
-    private string? Stranger(List<BootDisk> disks) =>
+    private string? MissingClusterId(List<BootDisk> disks) =>
         node.Settings is
             { QuorumBootstrap.Count: > 0, Voters.Count: 0, IsOwnBootstrap: false, ClusterId: null }
         && disks.TrueForAll(static disk => disk.Meta is null)

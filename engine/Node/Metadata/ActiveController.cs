@@ -128,7 +128,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     {
         if (_core is { } core && _epoch.Value == token)
         {
-            FenceSilent(core);
+            FenceExpired(core);
         }
     }
 
@@ -151,7 +151,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         if (_core.Image.FeatureLevel(Features.MetadataVersion) == 0)
         {
-            _ = Decide(Found);
+            _ = Decide(Bootstrap);
         }
         WatchSessions(_core);
     }
@@ -195,14 +195,14 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         {
             core.Sessions.Doubt(broker, _shard.Now);
         }
-        FenceSilent(core);
+        FenceExpired(core);
     }
 
     /// <summary>
     /// Fences brokers whose sessions have expired. A new controller first waits briefly for the heartbeats of
     /// affected partition leaders. Otherwise those would lose leadership only to regain it moments later.
     /// </summary>
-    private void FenceSilent(ControllerCore core)
+    private void FenceExpired(ControllerCore core)
     {
         var silent = core.Sessions.Expired(core.Image, _shard.Now);
         if (_shard.Now < _reportsDue && BrokerStanding.DeposesUnheard(core.Image, core.Sessions, silent))
@@ -240,7 +240,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// <summary>
     /// Writes a new cluster's bootstrap records, and the default feature levels if those records set none.
     /// </summary>
-    private string Found(ControllerCore core, MetadataDraft draft)
+    private string Bootstrap(ControllerCore core, MetadataDraft draft)
     {
         foreach (var record in _quorum.Founding)
         {

@@ -32,7 +32,7 @@ public sealed class BrokerMembership(
     private TimerId _timer;
     private bool _isLeaving;
     private bool _isBeating;
-    private bool _isHurried;    // send another heartbeat right after the one in flight
+    private bool _isHeartbeatDue;    // send another heartbeat right after the one in flight
 
     /// <summary>True if the metadata shows this incarnation as registered and unfenced.</summary>
     public bool IsActive =>
@@ -105,7 +105,7 @@ public sealed class BrokerMembership(
         }
         metadata.Watch(this);
         _reportedIn = metadata.Epoch;
-        Hurry();
+        HeartbeatNow();
         return await metadata.Until(() => IsActive);
     }
 
@@ -139,14 +139,14 @@ public sealed class BrokerMembership(
         if (metadata.Controller != NodeId.None && metadata.Epoch != _reportedIn)
         {
             _reportedIn = metadata.Epoch;
-            Hurry();
+            HeartbeatNow();
         }
     }
 
     /// <summary>Runs when the next heartbeat is due.</summary>
-    void IWork.Run(long token) => Hurry();
+    void IWork.Run(long token) => HeartbeatNow();
 
-    void ILogDirectoryListener.OnFailed(LogDirectory directory) => Hurry();
+    void ILogDirectoryListener.OnFailed(LogDirectory directory) => HeartbeatNow();
 
     /// <summary>Returns the message for a fatal registration error; null for a retriable error.</summary>
     private string? Refusal(ErrorCode error) => error switch
@@ -200,11 +200,11 @@ public sealed class BrokerMembership(
             .Select(static directory => directory.Id).Order(),
     ];
 
-    private void Hurry()
+    private void HeartbeatNow()
     {
         if (_isBeating)
         {
-            _isHurried = true;
+            _isHeartbeatDue = true;
         }
         else if (!_isLeaving)
         {
@@ -217,13 +217,13 @@ public sealed class BrokerMembership(
     {
         do
         {
-            _isHurried = false;
+            _isHeartbeatDue = false;
             if (await Beat(self.TimeoutMs) is { ErrorCode: ErrorCode.StaleBrokerEpoch })
             {
-                await ComeBack();
+                await RegisterAgain();
             }
         }
-        while (_isHurried && !_isLeaving);
+        while (_isHeartbeatDue && !_isLeaving);
         _isBeating = false;
         shard.Cancel(_timer);
         _timer = shard.SetTimer(shard.Now.PlusMs(_heartbeatMs), this, 0);
@@ -233,7 +233,7 @@ public sealed class BrokerMembership(
     /// Registers again after this broker was unregistered or its registration was superseded. A competing
     /// process first gets time to become unfenced, which shows that it is alive.
     /// </summary>
-    private async EngineTask ComeBack()
+    private async EngineTask RegisterAgain()
     {
         if (Other is not null)
         {

@@ -17,7 +17,7 @@ public sealed class ControllerLink : IMetadataWatcher
 {
     private const long RetryMs = 20;
     private const long AttemptMaxMs = 2_000;    // a dead controller may not close the connection
-    private const long LastWordsMs = 100;       // time to respond for a controller that a request made resign
+    private const long CloseDelayMs = 100;      // lets a resigning controller send its last response
 
     private readonly IShard _shard;
     private readonly ClusterMetadata _metadata;
@@ -64,7 +64,7 @@ public sealed class ControllerLink : IMetadataWatcher
 
     private async EngineTask CloseLater(BrokerConnection left)
     {
-        await _shard.Delay(LastWordsMs);
+        await _shard.Delay(CloseDelayMs);
         left.Close();
     }
 

@@ -45,35 +45,35 @@ internal sealed class DirectorySweep(
     private IEnumerable<LogDirectory> Working() =>
         directories.Where(static directory => !directory.IsOffline);
 
-    private async EngineTask ClearAway(LogDirectory place, string directory)
+    private async EngineTask ClearAway(LogDirectory logDir, string directory)
     {
         if (DirectoryNames.IsDeleted(directory))
         {
-            await PartitionRemoval.Delete(place.Disk, directory);
+            await PartitionRemoval.Delete(logDir.Disk, directory);
         }
         else if (DirectoryNames.IsFuture(directory))
         {
-            await BeginAnew(place, directory);
+            await RestartMove(logDir, directory);
         }
         else if (DirectoryNames.TryParse(directory, out var partition)
-            && !IsKnown(place, partition)
-            && await PartitionDirectory.IsOne(place.Disk, directory)
-            && !(place.Disk.IgnoresCase && await _twins.IsUsed(place, directory)))
+            && !IsKnown(logDir, partition)
+            && await PartitionDirectory.IsOne(logDir.Disk, directory)
+            && !(logDir.Disk.IgnoresCase && await _twins.IsUsed(logDir, directory)))
         {
-            await PartitionDirectory.SetAside(node.Shard, place.Disk, directory);
+            await PartitionDirectory.SetAside(node.Shard, logDir.Disk, directory);
         }
     }
 
     /// <summary>Deletes a future replica that was unfinished at shutdown, and restarts its move.</summary>
-    private async EngineTask BeginAnew(LogDirectory place, string directory)
+    private async EngineTask RestartMove(LogDirectory logDir, string directory)
     {
-        var topic = await PartitionDirectory.TopicOf(place.Disk, directory);
-        await PartitionRemoval.Delete(place.Disk, directory);
+        var topic = await PartitionDirectory.TopicOf(logDir.Disk, directory);
+        await PartitionRemoval.Delete(logDir.Disk, directory);
         if (DirectoryNames.IndexOfFuture(directory) is { } index
             && topic is { } id
             && node.Partitions.Find(id, index) is { } partition)
         {
-            await moves.Request(partition, place);
+            await moves.Request(partition, logDir);
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class DirectorySweep(
     /// Whether the partition may have files in this log directory. An offline partition's files may be in any
     /// directory, so nothing with its name is removed.
     /// </summary>
-    private bool IsKnown(LogDirectory place, TopicPartition name) =>
+    private bool IsKnown(LogDirectory logDir, TopicPartition name) =>
         node.Partitions.Find(name.Topic, name.Partition) is { } known
-        && (known.Log.IsOffline || known.Log.Place == place || moves.Find(known)?.Target == place);
+        && (known.Log.IsOffline || known.Log.Place == logDir || moves.Find(known)?.Target == logDir);
 }

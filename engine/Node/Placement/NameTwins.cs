@@ -23,17 +23,17 @@ internal sealed class NameTwins(NodeContext node)
     /// Returns null if the partition may use its directory; otherwise a description of the owner for an error
     /// message.
     /// </summary>
-    public async EngineTask<string?> FindOwner(LogDirectory place, TopicPartition name, Uuid topicId)
+    public async EngineTask<string?> FindOwner(LogDirectory logDir, TopicPartition name, Uuid topicId)
     {
         var directory = name.ToString();
         if (TopicNames.IsSameButForCase(directory, MetadataQuorum.Directory))
         {
             return "the metadata log";
         }
-        var stored = await PartitionDirectory.TopicOf(place.Disk, directory);
+        var stored = await PartitionDirectory.TopicOf(logDir.Disk, directory);
         // Two colliding partitions opened concurrently may both find no directory. The first claim wins.
-        var key = (place.Id, directory.ToLowerInvariant());
-        if ((TwinOf(name, stored, place) ?? TwinOf(name, _first.GetValueOrDefault(key), place)) is { } twin)
+        var key = (logDir.Id, directory.ToLowerInvariant());
+        if ((TwinOf(name, stored, logDir) ?? TwinOf(name, _first.GetValueOrDefault(key), logDir)) is { } twin)
         {
             return $"topic {twin}";
         }
@@ -44,25 +44,25 @@ internal sealed class NameTwins(NodeContext node)
     /// <summary>
     /// Whether an apparently stray directory belongs to a partition whose name differs in case.
     /// </summary>
-    public async EngineTask<bool> IsUsed(LogDirectory place, string directory) =>
+    public async EngineTask<bool> IsUsed(LogDirectory logDir, string directory) =>
         DirectoryNames.TryParse(directory, out var name)
-        && await PartitionDirectory.TopicOf(place.Disk, directory) is { } topicId
+        && await PartitionDirectory.TopicOf(logDir.Disk, directory) is { } topicId
         && node.Partitions.Find(topicId, name.Partition) is { } partition
         && partition.Name.ToString().Equals(directory, StringComparison.OrdinalIgnoreCase)
-        && (partition.Log.IsOffline || partition.Log.Place == place);
+        && (partition.Log.IsOffline || partition.Log.Place == logDir);
 
     /// <summary>
     /// Returns the name of the topic with this id, if the name differs only in case and the topic's replica
     /// may be in this log directory.
     /// </summary>
-    private string? TwinOf(TopicPartition name, Uuid? topicId, LogDirectory place) =>
+    private string? TwinOf(TopicPartition name, Uuid? topicId, LogDirectory logDir) =>
         topicId is { } id
         && node.Image.Topic(id) is { } topic
         && TopicNames.IsSameButForCase(topic.Name, name.Topic)
         && name.Partition < topic.Partitions.Count
         && topic.Partitions[name.Partition].Replicas.Contains(node.Settings.NodeId.Value)
         && (node.Partitions.Find(id, name.Partition) is not { Log.IsOffline: false } open
-            || open.Log.Place == place)
+            || open.Log.Place == logDir)
             ? topic.Name
             : null;
 }

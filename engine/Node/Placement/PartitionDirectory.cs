@@ -23,9 +23,9 @@ internal static class PartitionDirectory
     /// </summary>
     /// <returns>An error message if the directory must not be used; otherwise null.</returns>
     public static async EngineTask<string?> Ensure(
-        IShard shard, LogDirectory place, TopicPartition partition, Uuid topicId)
+        IShard shard, LogDirectory logDir, TopicPartition partition, Uuid topicId)
     {
-        var (disk, directory) = (place.Disk, partition.ToString());
+        var (disk, directory) = (logDir.Disk, partition.ToString());
         var (status, text) = await AtomicText.Read(disk, PathIn(directory));
         var found = TryParse(text ?? "");
         if (found == topicId)
@@ -45,16 +45,16 @@ internal static class PartitionDirectory
         // creation or by an older release.
         if (isThere == false)
         {
-            await place.Forget(partition);
+            await logDir.Forget(partition);
         }
         if (isThere is not null && await Make(disk, directory, topicId) == IoStatus.Ok)
         {
-            return place.OfflineReason;
+            return logDir.OfflineReason;
         }
         var problem = $"{disk.Name}/{directory} cannot be made ready";
         if (isThere != true)
         {
-            place.Fail(problem);
+            logDir.Fail(problem);
         }
         return problem;
     }

@@ -110,7 +110,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         if (!_isBusy && _changed.Count > 0)
         {
             _isBusy = true;
-            _ = SeeToAll();
+            _ = ApplyChanges();
         }
     }
 
@@ -134,7 +134,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     public EngineTask<bool> KeepLogStart(Partition partition) =>
         partition.Log.Place.LogStarts.Keep(partition.Name, partition.Log.StartOffset);
 
-    private async EngineTask SeeToAll()
+    private async EngineTask ApplyChanges()
     {
         while (_changed.TryDequeue(out var id))
         {
@@ -195,7 +195,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         {
             _reports.Tell(_node.Partitions.Find(now.Id, image.Index));
         }
-        await LeaveToOthers(now);
+        await RemoveUnassigned(now);
         _node.Visibility.Show(topic);
     }
 
@@ -223,7 +223,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     /// Removes the replicas that are no longer assigned to this node, including those of cancelled
     /// reassignments. If assigned again, they start empty, because the local copy would be stale.
     /// </summary>
-    private async EngineTask LeaveToOthers(TopicImage topic)
+    private async EngineTask RemoveUnassigned(TopicImage topic)
     {
         var hasLeft = false;
         foreach (var image in topic.Partitions)
@@ -232,7 +232,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
                 && _node.Partitions.Remove(topic.Id, image.Index) is { } partition)
             {
                 _node.Shard.Trace.Mark("node.partition-left");
-                await TakeAway(partition, ErrorCode.NotLeaderOrFollower);
+                await RemoveReplica(partition, ErrorCode.NotLeaderOrFollower);
                 hasLeft = true;
             }
         }
@@ -281,7 +281,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         }
     }
 
-    private async EngineTask TakeAway(Partition partition, ErrorCode reason)
+    private async EngineTask RemoveReplica(Partition partition, ErrorCode reason)
     {
         _fetchers.LeaveAlone(partition);
         await Moves.End(partition);
@@ -303,7 +303,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         _node.Visibility.Forget(topic);
         foreach (var partition in partitions)
         {
-            await TakeAway(partition, ErrorCode.UnknownTopicOrPartition);
+            await RemoveReplica(partition, ErrorCode.UnknownTopicOrPartition);
         }
         await _sweep.ForgetOffsets();
         _node.ForgetSettingsOf(partitions[0].Name.Topic);

@@ -134,52 +134,52 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         TopicPartition name, Uuid topicId, PartitionImage image, LogSettings settings)
     {
         var directory = name.ToString();
-        if (await _places.Find(name, topicId, image) is not { } place)
+        if (await _places.Find(name, topicId, image) is not { } logDir)
         {
-            var any = directories.First(static place => !place.IsOffline);
+            var any = directories.First(static logDir => !logDir.IsOffline);
             return Offline(any, "it is in none of the log directories that work; put it back, or "
                 + "have another replica lead, with what that has, by an unclean election that names it");
         }
-        if (place.OfflineReason is { } failure)
+        if (logDir.OfflineReason is { } failure)
         {
-            return Offline(place, failure);
+            return Offline(logDir, failure);
         }
-        if (place.Disk.IgnoresCase && await _twins.FindOwner(place, name, topicId) is { } owner)
+        if (logDir.Disk.IgnoresCase && await _twins.FindOwner(logDir, name, topicId) is { } owner)
         {
             node.Shard.Trace.Mark("node.partition-name-taken");
             // Use a placeholder name, so that deleting this partition spares the other topic's directory.
             directory = DirectoryNames.OfNone(directory, topicId);
-            return Offline(place, $"{place.Disk.Name}/{name} belongs to {owner}, because the file system "
+            return Offline(logDir, $"{logDir.Disk.Name}/{name} belongs to {owner}, because the file system "
                 + $"ignores case; delete topic {name.Topic} and create it with another name");
         }
-        if (await PartitionDirectory.Ensure(node.Shard, place, name, topicId) is { } problem)
+        if (await PartitionDirectory.Ensure(node.Shard, logDir, name, topicId) is { } problem)
         {
-            return Offline(place, problem);
+            return Offline(logDir, problem);
         }
-        var opening = Opening(place, name, image);
-        var log = await LogOpener.Open(node.Shard, place, directory, name, settings, opening);
+        var opening = Opening(logDir, name, image);
+        var log = await LogOpener.Open(node.Shard, logDir, directory, name, settings, opening);
         // If the log now starts below its saved start offset, new records will reuse those offsets. Save the
         // lower value; otherwise the next startup would treat these records as deleted.
         if (log.IsOffline
             || log.StartOffset >= opening.StartOffset
-            || await place.LogStarts.Keep(name, log.StartOffset))
+            || await logDir.LogStarts.Keep(name, log.StartOffset))
         {
             return log;
         }
         await log.Close();
-        return Offline(place, $"{place.Disk.Name} cannot be written");
+        return Offline(logDir, $"{logDir.Disk.Name} cannot be written");
 
         PartitionLog Offline(LogDirectory at, string reason) =>
             LogOpener.Offline(node.Shard, at, directory, name, settings, reason);
     }
 
-    private LogOpening Opening(LogDirectory place, TopicPartition name, PartitionImage image) => new()
+    private LogOpening Opening(LogDirectory logDir, TopicPartition name, PartitionImage image) => new()
     {
-        StartOffset = place.LogStarts.Of(name),
-        RecoveryPoint = place.RecoveryPoints.Of(name),
-        GapsEnd = place.GapsEnd(name),
+        StartOffset = logDir.LogStarts.Of(name),
+        RecoveryPoint = logDir.RecoveryPoints.Of(name),
+        GapsEnd = logDir.GapsEnd(name),
         // A clean shutdown does not cover a log that was offline at the time.
-        IsClean = node.CleanDirectories.Contains(place.Id) && !image.IsLost(node.Settings.NodeId.Value),
+        IsClean = node.CleanDirectories.Contains(logDir.Id) && !image.IsLost(node.Settings.NodeId.Value),
         NewestEpoch = image.LeaderEpoch,
         MayLackRecords = image.Replicas.Count > 1,
     };

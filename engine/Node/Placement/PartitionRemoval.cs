@@ -13,12 +13,12 @@ namespace Testbed.Node.Placement;
 internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
 {
     private readonly NodeContext _node;
-    private readonly DeadlineQueue<DoomedPartition> _doomed;
+    private readonly DeadlineQueue<DoomedPartition> _pending;
 
     public PartitionRemoval(NodeContext node)
     {
         _node = node;
-        _doomed = new DeadlineQueue<DoomedPartition>(node.Shard, this);
+        _pending = new DeadlineQueue<DoomedPartition>(node.Shard, this);
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
             // The next startup recognizes the leftover by its topic id and renames it to "-stray".
             log.Place.Fail($"{disk.Name}/{log.Directory} cannot be renamed");
         }
-        _doomed.Add(
+        _pending.Add(
             _node.Shard.Now.PlusMs(log.Settings.FileDeleteDelayMs),
             new DoomedPartition(disk, renamed.IsOk ? away : null, log));
         return isAway;
@@ -69,12 +69,12 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
         await disk.Delete(directory);
     }
 
-    private static async EngineTask CloseAndDelete(DoomedPartition doomed)
+    private static async EngineTask CloseAndDelete(DoomedPartition pending)
     {
-        await doomed.Log.Close();
-        if (doomed.Directory is { } directory)
+        await pending.Log.Close();
+        if (pending.Directory is { } directory)
         {
-            await Delete(doomed.Disk, directory);
+            await Delete(pending.Disk, directory);
         }
     }
 }

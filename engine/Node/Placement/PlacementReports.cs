@@ -63,7 +63,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         && self.HasOnline(known)
         && !(log.Place.IsOffline && log.Place.Id == known);
 
-    private static Uuid PlaceOf(Partition partition) =>
+    private static Uuid DirectoryIdOf(Partition partition) =>
         partition.Log.IsOffline ? DirectoryIds.Lost : partition.Log.Place.Id;
 
     private async EngineTask AskForAll()
@@ -85,7 +85,7 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
         BrokerEpoch = node.Image.Broker(node.Settings.NodeId)?.Epoch ?? -1,
         Directories =
         [
-            .. _due.GroupBy(PlaceOf)
+            .. _due.GroupBy(DirectoryIdOf)
                 .Select(static directory => new AssignReplicasToDirsRequestDirectoryData
                 {
                     Id = directory.Key,

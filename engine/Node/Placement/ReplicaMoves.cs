@@ -158,7 +158,7 @@ public sealed class ReplicaMoves
             var move = _moves[0];
             if (await move.Run() is { } left)
             {
-                await GoOn(move, left);
+                await Finish(move, left);
             }
             else
             {
@@ -196,7 +196,7 @@ public sealed class ReplicaMoves
     /// Finishes a move. Appends resume only after the old directory is renamed or the controller knows the
     /// new directory. Otherwise the next startup could open the old log, which lacks the new records.
     /// </summary>
-    private async EngineTask GoOn(ReplicaMove move, PartitionLog left)
+    private async EngineTask Finish(ReplicaMove move, PartitionLog left)
     {
         var partition = move.Partition;
         var isAway = await _removal.PutAway(left);

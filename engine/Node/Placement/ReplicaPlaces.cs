@@ -19,7 +19,7 @@ namespace Testbed.Node.Placement;
 /// </remarks>
 internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory> directories)
 {
-    private readonly SortedSet<(Uuid Topic, int Index)> _homeless = [];    // last search found no directory
+    private readonly SortedSet<(Uuid Topic, int Index)> _unplaced = [];    // last search found no directory
     private readonly SortedSet<(Uuid Topic, int Index)> _lost = [];        // known to the controller as lost
 
     /// <summary>
@@ -29,17 +29,17 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
     /// </summary>
     public async EngineTask<LogDirectory?> Find(TopicPartition name, Uuid topicId, PartitionImage image)
     {
-        var place = Named(image);
+        var logDir = Named(image);
         var isReplaced = IsReplaced(image);
         var isAnywhere = isReplaced || DirectoryOf(image) == DirectoryIds.Migrating;
-        _homeless.Remove((topicId, image.Index));
+        _unplaced.Remove((topicId, image.Index));
         if (image.IsLost(node.Settings.NodeId.Value))
         {
-            place = await Holder(name, topicId);
+            logDir = await Holder(name, topicId);
         }
-        else if (directories.Count > 1 && (isAnywhere || place is { IsOffline: false }))
+        else if (directories.Count > 1 && (isAnywhere || logDir is { IsOffline: false }))
         {
-            foreach (var candidate in directories.OrderBy(candidate => candidate != place))
+            foreach (var candidate in directories.OrderBy(candidate => candidate != logDir))
             {
                 if (!candidate.IsOffline
                     && await PartitionDirectory.TopicOf(candidate.Disk, name.ToString()) == topicId)
@@ -48,19 +48,20 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
                 }
             }
         }
-        place ??= isReplaced ? directories.MinBy(static directory => directory.LogCount)
-            : isAnywhere ? directories.First(static place => !place.IsOffline)
+        logDir ??= isReplaced ? directories.MinBy(static directory => directory.LogCount)
+            : isAnywhere ? directories.First(static logDir => !logDir.IsOffline)
             : null;
-        if (place is null)
+        if (logDir is null)
         {
-            _homeless.Add((topicId, image.Index));
+            _unplaced.Add((topicId, image.Index));
         }
-        return place;
+        return logDir;
     }
 
     /// <summary>Whether this offline log may be replaced with an empty log.</summary>
     public bool MayBeginAnew(Uuid topicId, PartitionImage image, PartitionLog log) =>
-        (IsReplaced(image) && _homeless.Contains((topicId, image.Index))) || IsGivenUp(topicId, image, log);
+        (IsReplaced(image) && _unplaced.Contains((topicId, image.Index)))
+        || IsLossAccepted(topicId, image, log);
 
     /// <summary>
     /// Tracks whether the controller considers this offline log lost. Returns true the first time that it
@@ -74,18 +75,18 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
             _lost.Remove(key);
             return false;
         }
-        return _lost.Add(key) && !log.Place.IsOffline && !_homeless.Contains(key);
+        return _lost.Add(key) && !log.Place.IsOffline && !_unplaced.Contains(key);
     }
 
     /// <summary>Renames all remains of a replica to "-stray" before the replica is recreated.</summary>
     public async EngineTask Clear(TopicPartition name, Uuid topicId)
     {
         _lost.Remove((topicId, name.Partition));
-        while (await Holder(name, topicId) is { } place)
+        while (await Holder(name, topicId) is { } logDir)
         {
-            if (await PartitionDirectory.SetAside(node.Shard, place.Disk, name.ToString()) != IoStatus.Ok)
+            if (await PartitionDirectory.SetAside(node.Shard, logDir.Disk, name.ToString()) != IoStatus.Ok)
             {
-                place.Fail($"{place.Disk.Name}/{name} cannot be renamed");
+                logDir.Fail($"{logDir.Disk.Name}/{name} cannot be renamed");
             }
         }
     }
@@ -95,11 +96,11 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
     /// </summary>
     private async EngineTask<LogDirectory?> Holder(TopicPartition name, Uuid topicId)
     {
-        foreach (var place in directories)
+        foreach (var logDir in directories)
         {
-            if (!place.IsOffline && await PartitionDirectory.MayBeOf(place.Disk, name.ToString(), topicId))
+            if (!logDir.IsOffline && await PartitionDirectory.MayBeOf(logDir.Disk, name.ToString(), topicId))
             {
-                return place;
+                return logDir;
             }
         }
         return null;
@@ -124,18 +125,18 @@ internal sealed class ReplicaPlaces(NodeContext node, IReadOnlyList<LogDirectory
     /// True if an operator accepted the loss of this log. The log was in no online directory, and an unclean
     /// election has made this replica the leader in an online directory.
     /// </summary>
-    private bool IsGivenUp(Uuid topicId, PartitionImage image, PartitionLog log) =>
+    private bool IsLossAccepted(Uuid topicId, PartitionImage image, PartitionLog log) =>
         image.IsRecovering
         && image.Leader == node.Settings.NodeId
         && Named(image) is { IsOffline: false }
         && (log.Place.IsOffline
-            || _homeless.Contains((topicId, image.Index))
+            || _unplaced.Contains((topicId, image.Index))
             || _lost.Contains((topicId, image.Index)));
 
     private LogDirectory? Named(PartitionImage image)
     {
         var wanted = DirectoryOf(image);
-        return directories.FirstOrDefault(place => place.Id == wanted);
+        return directories.FirstOrDefault(logDir => logDir.Id == wanted);
     }
 
     private Uuid DirectoryOf(PartitionImage image) => image.DirectoryOf(node.Settings.NodeId.Value);

@@ -15,16 +15,16 @@ public sealed class QuorumOpening
     private const int ReadBytes = 1024 * 1024;
 
     private readonly IShard _shard;
-    private readonly LogDirectory _place;
+    private readonly LogDirectory _logDir;
     private readonly QuorumSettings _settings;
     private readonly SnapshotStore _snapshots;
 
-    private QuorumOpening(IShard shard, LogDirectory place, QuorumSettings settings)
+    private QuorumOpening(IShard shard, LogDirectory logDir, QuorumSettings settings)
     {
         _shard = shard;
-        _place = place;
+        _logDir = logDir;
         _settings = settings;
-        _snapshots = new SnapshotStore(place.Disk, QuorumLog.Directory);
+        _snapshots = new SnapshotStore(logDir.Disk, QuorumLog.Directory);
     }
 
     /// <summary>
@@ -32,13 +32,13 @@ public sealed class QuorumOpening
     /// operator; the node must then not start.
     /// </summary>
     public static EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(
-        IShard shard, LogDirectory place, QuorumSettings settings, IMetadataListener listener) =>
-        new QuorumOpening(shard, place, settings).Open(listener);
+        IShard shard, LogDirectory logDir, QuorumSettings settings, IMetadataListener listener) =>
+        new QuorumOpening(shard, logDir, settings).Open(listener);
 
     private async EngineTask<(MetadataQuorum? Quorum, string? Problem)> Open(IMetadataListener listener)
     {
-        await _place.Disk.CreateDirectory(QuorumLog.Directory);
-        await _place.Disk.SyncDirectory("");
+        await _logDir.Disk.CreateDirectory(QuorumLog.Directory);
+        await _logDir.Disk.SyncDirectory("");
         if (await _snapshots.List() is not { } ids)
         {
             return (null, $"{QuorumLog.Directory} cannot be listed; check the disk and its permissions");
@@ -49,7 +49,7 @@ public sealed class QuorumOpening
         {
             return (null, $"snapshot {newest} of the metadata log cannot be read; put back a copy of it");
         }
-        var log = await QuorumLog.Open(_shard, _place, oldest.End);
+        var log = await QuorumLog.Open(_shard, _logDir, oldest.End);
         var (status, saved) = await log.ReadState();
         if (log.Problem is null && saved is null && status != IoStatus.NotFound)
         {
@@ -92,14 +92,14 @@ public sealed class QuorumOpening
 
     private RaftCore NewCore(QuorumState? saved, LogOutline log, VoterHistory voters)
     {
-        var self = new ReplicaKey(_settings.NodeId, _place.Id);
+        var self = new ReplicaKey(_settings.NodeId, _logDir.Id);
         var first = QuorumState.Initial with
         {
             IsNewcomer = !_settings.IsFormatted && log.End == Offset.Zero,
         };
         return new RaftCore(
             new ReplicaSettings(_settings.ClusterId, self, _settings.Timeouts),
-            Promised(saved ?? first, log.Last.Epoch, self),
+            InitialState(saved ?? first, log.Last.Epoch, self),
             log,
             voters,
             _shard.Random("quorum"),
@@ -123,7 +123,7 @@ public sealed class QuorumOpening
     /// missing or outdated, and the vote in that epoch is unknown. Recording a vote for itself keeps the
     /// replica from voting twice.
     /// </summary>
-    private static QuorumState Promised(QuorumState saved, LeaderEpoch logEpoch, ReplicaKey self) =>
+    private static QuorumState InitialState(QuorumState saved, LeaderEpoch logEpoch, ReplicaKey self) =>
         logEpoch > saved.Epoch ? saved.InEpoch(logEpoch).VotingFor(self) : saved;
 
     /// <summary>

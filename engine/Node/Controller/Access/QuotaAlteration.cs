@@ -20,10 +20,10 @@ public static class QuotaAlteration
     {
         var response = new AlterClientQuotasResponse();
         var seen = new SortedSet<QuotaEntity>();
-        foreach (var wish in request.Entries)
+        foreach (var entry in request.Entries)
         {
-            var problem = EntityProblem(wish.Entity, out var entity)
-                ?? (seen.Add(entity) ? Alter(draft, entity, wish.Ops) : "the entity is named twice");
+            var problem = EntityProblem(entry.Entity, out var entity)
+                ?? (seen.Add(entity) ? Alter(draft, entity, entry.Ops) : "the entity is named twice");
             var error = problem is null ? null : new AdminError(ErrorCode.InvalidRequest, problem);
             response.Entries.Add(new AlterClientQuotasResponseEntryData
             {
@@ -31,7 +31,7 @@ public static class QuotaAlteration
                 ErrorMessage = error?.Message,
                 Entity =
                 [
-                    .. wish.Entity.Select(static part => new AlterClientQuotasResponseEntityData
+                    .. entry.Entity.Select(static part => new AlterClientQuotasResponseEntityData
                     {
                         EntityType = part.EntityType,
                         EntityName = part.EntityName,

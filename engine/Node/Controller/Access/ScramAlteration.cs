@@ -17,8 +17,8 @@ public static class ScramAlteration
         MetadataDraft draft, AlterUserScramCredentialsRequest request)
     {
         var response = new AlterUserScramCredentialsResponse();
-        var names = request.Deletions.Select(static wish => wish.Name)
-            .Concat(request.Upsertions.Select(static wish => wish.Name));
+        var names = request.Deletions.Select(static entry => entry.Name)
+            .Concat(request.Upsertions.Select(static entry => entry.Name));
         foreach (var user in names.GroupBy(static name => name))
         {
             var error = user.Count() > 1
@@ -39,10 +39,10 @@ public static class ScramAlteration
     private static AdminError? Alter(
         MetadataDraft draft, AlterUserScramCredentialsRequest request, string user)
     {
-        var deletion = request.Deletions.Find(wish => wish.Name == user);
+        var deletion = request.Deletions.Find(entry => entry.Name == user);
         return deletion is not null
             ? Delete(draft, new ScramUser(user, deletion.Mechanism))
-            : Set(draft, request.Upsertions.Find(wish => wish.Name == user)!);
+            : Set(draft, request.Upsertions.Find(entry => entry.Name == user)!);
     }
 
     private static AdminError? Delete(MetadataDraft draft, ScramUser user)
@@ -61,31 +61,31 @@ public static class ScramAlteration
     }
 
     private static AdminError? Set(
-        MetadataDraft draft, AlterUserScramCredentialsRequestScramCredentialUpsertion wish)
+        MetadataDraft draft, AlterUserScramCredentialsRequestScramCredentialUpsertion entry)
     {
-        if (Problem(new ScramUser(wish.Name, wish.Mechanism)) is { } problem)
+        if (Problem(new ScramUser(entry.Name, entry.Mechanism)) is { } problem)
         {
             return problem;
         }
-        if (wish.Iterations is < IterationsMin or > IterationsMax)
+        if (entry.Iterations is < IterationsMin or > IterationsMax)
         {
             return new AdminError(
                 ErrorCode.UnacceptableCredential,
-                wish.Iterations < IterationsMin ? "Too few iterations" : "Too many iterations");
+                entry.Iterations < IterationsMin ? "Too few iterations" : "Too many iterations");
         }
-        if (wish.Salt.IsEmpty || wish.SaltedPassword.IsEmpty)
+        if (entry.Salt.IsEmpty || entry.SaltedPassword.IsEmpty)
         {
             return new AdminError(
                 ErrorCode.UnacceptableCredential, "salt and salted password must not be empty");
         }
         draft.Add(new UserScramCredentialRecord
         {
-            Name = wish.Name,
-            Mechanism = wish.Mechanism,
-            Salt = wish.Salt.ToArray(),
-            StoredKey = ScramKeys.Stored(wish.Mechanism, wish.SaltedPassword.Span),
-            ServerKey = ScramKeys.Server(wish.Mechanism, wish.SaltedPassword.Span),
-            Iterations = wish.Iterations,
+            Name = entry.Name,
+            Mechanism = entry.Mechanism,
+            Salt = entry.Salt.ToArray(),
+            StoredKey = ScramKeys.Stored(entry.Mechanism, entry.SaltedPassword.Span),
+            ServerKey = ScramKeys.Server(entry.Mechanism, entry.SaltedPassword.Span),
+            Iterations = entry.Iterations,
         });
         return null;
     }

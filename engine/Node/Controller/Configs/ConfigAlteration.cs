@@ -16,17 +16,17 @@ public static class ConfigAlteration
         MetadataDraft draft, IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse();
-        foreach (var wish in request.Resources)
+        foreach (var entry in request.Resources)
         {
-            var resource = new ConfigResource((ConfigResourceType)wish.ResourceType, wish.ResourceName);
+            var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
             var isTwice = request.Resources.Count(other =>
-                other.ResourceType == wish.ResourceType && other.ResourceName == wish.ResourceName) > 1;
-            var error = Alter(draft, resource, isTwice, [.. wish.Configs.Select(static config =>
+                other.ResourceType == entry.ResourceType && other.ResourceName == entry.ResourceName) > 1;
+            var error = Alter(draft, resource, isTwice, [.. entry.Configs.Select(static config =>
                 new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value))]);
             response.Responses.Add(new IncrementalAlterConfigsResponseAlterConfigsResourceResponse
             {
-                ResourceType = wish.ResourceType,
-                ResourceName = wish.ResourceName,
+                ResourceType = entry.ResourceType,
+                ResourceName = entry.ResourceName,
                 ErrorCode = error?.Code ?? ErrorCode.None,
                 ErrorMessage = error?.Message,
             });
@@ -40,23 +40,23 @@ public static class ConfigAlteration
     public static AlterConfigsResponse Answer(MetadataDraft draft, AlterConfigsRequest request)
     {
         var response = new AlterConfigsResponse();
-        foreach (var wish in request.Resources)
+        foreach (var entry in request.Resources)
         {
-            var resource = new ConfigResource((ConfigResourceType)wish.ResourceType, wish.ResourceName);
+            var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
             var isTwice = request.Resources.Count(other =>
-                other.ResourceType == wish.ResourceType && other.ResourceName == wish.ResourceName) > 1;
-            var names = wish.Configs.Select(static config => config.Name).ToList();
+                other.ResourceType == entry.ResourceType && other.ResourceName == entry.ResourceName) > 1;
+            var names = entry.Configs.Select(static config => config.Name).ToList();
             var error = Alter(draft, resource, isTwice,
             [
                 .. draft.Image.Configs(resource).Keys.Except(names)
                     .Select(static name => new ConfigChange(name, ConfigOperation.Delete, null)),
-                .. wish.Configs.Select(static config =>
+                .. entry.Configs.Select(static config =>
                     new ConfigChange(config.Name, ConfigOperation.Set, config.Value)),
             ]);
             response.Responses.Add(new AlterConfigsResponseResourceResponse
             {
-                ResourceType = wish.ResourceType,
-                ResourceName = wish.ResourceName,
+                ResourceType = entry.ResourceType,
+                ResourceName = entry.ResourceName,
                 ErrorCode = error?.Code ?? ErrorCode.None,
                 ErrorMessage = error?.Message,
             });

@@ -18,7 +18,7 @@ public static class FeatureUpdates
     public static UpdateFeaturesResponse Answer(
         MetadataDraft draft, UpdateFeaturesRequest request, QuorumLevel quorum)
     {
-        var problem = request.FeatureUpdates.Select(wish => Problem(draft.Image, wish, quorum))
+        var problem = request.FeatureUpdates.Select(entry => Problem(draft.Image, entry, quorum))
             .FirstOrDefault(static problem => problem is not null);
         if (problem is not null)
         {
@@ -26,15 +26,15 @@ public static class FeatureUpdates
             return new UpdateFeaturesResponse { ErrorCode = error.Code, ErrorMessage = error.Message };
         }
         var response = new UpdateFeaturesResponse { ErrorMessage = null };
-        foreach (var wish in request.FeatureUpdates)
+        foreach (var entry in request.FeatureUpdates)
         {
-            if (wish.Feature != Features.KraftVersion)
+            if (entry.Feature != Features.KraftVersion)
             {
-                Apply(draft, wish.Feature, wish.MaxVersionLevel);
+                Apply(draft, entry.Feature, entry.MaxVersionLevel);
             }
             response.Results.Add(new UpdateFeaturesResponseUpdatableFeatureResult
             {
-                Feature = wish.Feature,
+                Feature = entry.Feature,
                 ErrorMessage = null,
             });
         }
@@ -62,17 +62,19 @@ public static class FeatureUpdates
     }
 
     private static string? Problem(
-        MetadataImage image, UpdateFeaturesRequestFeatureUpdateKey wish, QuorumLevel quorum)
+        MetadataImage image, UpdateFeaturesRequestFeatureUpdateKey entry, QuorumLevel quorum)
     {
-        var level = wish.MaxVersionLevel;
-        var isOfQuorum = wish.Feature == Features.KraftVersion;
-        var current = isOfQuorum ? quorum.Level : image.FeatureLevel(wish.Feature);
-        var reason = wish.UpgradeType is < Upgrade or > UnsafeDowngrade
+        var level = entry.MaxVersionLevel;
+        var isOfQuorum = entry.Feature == Features.KraftVersion;
+        var current = isOfQuorum ? quorum.Level : image.FeatureLevel(entry.Feature);
+        var reason = entry.UpgradeType is < Upgrade or > UnsafeDowngrade
             ? "The controller does not support the given upgrade type."
-            : Unsupported(image, wish.Feature, level)
-                ?? Direction(current, wish)
+            : Unsupported(image, entry.Feature, level)
+                ?? Direction(current, entry)
                 ?? (isOfQuorum && level > current ? quorum.Obstacle : null);
-        return reason is null ? null : $"Invalid update version {level} for feature {wish.Feature}. {reason}";
+        return reason is null
+            ? null
+            : $"Invalid update version {level} for feature {entry.Feature}. {reason}";
     }
 
     private static string? Unsupported(MetadataImage image, string feature, short level)
@@ -104,20 +106,20 @@ public static class FeatureUpdates
         return null;
     }
 
-    private static string? Direction(short current, UpdateFeaturesRequestFeatureUpdateKey wish)
+    private static string? Direction(short current, UpdateFeaturesRequestFeatureUpdateKey entry)
     {
-        var isUpgrade = wish.UpgradeType == Upgrade && !wish.AllowDowngrade;
-        if (wish.MaxVersionLevel < current && isUpgrade)
+        var isUpgrade = entry.UpgradeType == Upgrade && !entry.AllowDowngrade;
+        if (entry.MaxVersionLevel < current && isUpgrade)
         {
             return "Can't downgrade the version of this feature without setting the upgrade type to either "
                 + "safe or unsafe downgrade.";
         }
-        if (wish.MaxVersionLevel > current && !isUpgrade)
+        if (entry.MaxVersionLevel > current && !isUpgrade)
         {
             return "Can't downgrade to a newer version.";
         }
-        return wish.MaxVersionLevel < current
-            && wish.Feature is Features.MetadataVersion or Features.KraftVersion
+        return entry.MaxVersionLevel < current
+            && entry.Feature is Features.MetadataVersion or Features.KraftVersion
             ? "What was written since might be lost; this version cannot go back."
             : null;
     }

@@ -35,15 +35,15 @@ public static class DirectoryAssignment
     }
 
     private static AssignReplicasToDirsResponseTopicData Answer(
-        MetadataDraft draft, int broker, Uuid directory, AssignReplicasToDirsRequestTopicData wish) => new()
+        MetadataDraft draft, int broker, Uuid directory, AssignReplicasToDirsRequestTopicData entry) => new()
     {
-        TopicId = wish.TopicId,
+        TopicId = entry.TopicId,
         Partitions =
         [
-            .. wish.Partitions.Select(partition => new AssignReplicasToDirsResponsePartitionData
+            .. entry.Partitions.Select(partition => new AssignReplicasToDirsResponsePartitionData
             {
                 PartitionIndex = partition.PartitionIndex,
-                ErrorCode = Assign(draft, broker, directory, wish.TopicId, partition.PartitionIndex),
+                ErrorCode = Assign(draft, broker, directory, entry.TopicId, partition.PartitionIndex),
             }),
         ],
     };

@@ -35,10 +35,10 @@ public static class ElectionRequest
             }
             return response;
         }
-        foreach (var wish in request.TopicPartitions)
+        foreach (var entry in request.TopicPartitions)
         {
             response.ReplicaElectionResults.Add(
-                Elect(draft, wish.Topic, wish.Partitions, isUnclean, isNamed: true));
+                Elect(draft, entry.Topic, entry.Partitions, isUnclean, isNamed: true));
         }
         return response;
     }

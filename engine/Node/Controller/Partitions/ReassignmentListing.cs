@@ -18,11 +18,11 @@ public static class ReassignmentListing
             }
             return response;
         }
-        foreach (var wish in request.Topics)
+        foreach (var entry in request.Topics)
         {
-            if (image.Topic(wish.Name) is { } topic)
+            if (image.Topic(entry.Name) is { } topic)
             {
-                Add(response, topic, wish);
+                Add(response, topic, entry);
             }
         }
         return response;
@@ -31,11 +31,11 @@ public static class ReassignmentListing
     private static void Add(
         ListPartitionReassignmentsResponse response,
         TopicImage topic,
-        ListPartitionReassignmentsRequestTopics? wish)
+        ListPartitionReassignmentsRequestTopics? entry)
     {
         var moving = topic.Partitions
             .Where(partition => partition.IsReassigned
-                && (wish is null || wish.PartitionIndexes.Contains(partition.Index)))
+                && (entry is null || entry.PartitionIndexes.Contains(partition.Index)))
             .Select(static partition => new ListPartitionReassignmentsResponseOngoingPartitionReassignment
             {
                 PartitionIndex = partition.Index,

@@ -27,8 +27,8 @@ public static class ReassignmentRequests
                 Name = topic.Name,
                 Partitions =
                 [
-                    .. topic.Partitions.Select(wish => Result(
-                        wish, Reassign(draft, topic.Name, wish, request.AllowReplicationFactorChange))),
+                    .. topic.Partitions.Select(entry => Result(
+                        entry, Reassign(draft, topic.Name, entry, request.AllowReplicationFactorChange))),
                 ],
             });
         }
@@ -38,22 +38,22 @@ public static class ReassignmentRequests
     private static AdminError? Reassign(
         MetadataDraft draft,
         string name,
-        AlterPartitionReassignmentsRequestReassignablePartition wish,
+        AlterPartitionReassignmentsRequestReassignablePartition entry,
         bool mayChangeFactor)
     {
-        if (draft.Image.Topic(name) is not { } topic || !topic.Has(wish.PartitionIndex))
+        if (draft.Image.Topic(name) is not { } topic || !topic.Has(entry.PartitionIndex))
         {
             return new AdminError(
-                ErrorCode.UnknownTopicOrPartition, $"there is no partition {name}-{wish.PartitionIndex}");
+                ErrorCode.UnknownTopicOrPartition, $"there is no partition {name}-{entry.PartitionIndex}");
         }
-        var partition = topic.Partitions[wish.PartitionIndex];
+        var partition = topic.Partitions[entry.PartitionIndex];
         var original = Reassignment.Original(partition);
-        if (Refusal(draft.Image, partition, wish.Replicas, mayChangeFactor) is { } error)
+        if (Refusal(draft.Image, partition, entry.Replicas, mayChangeFactor) is { } error)
         {
             return error;
         }
         var wanted = ReplicaHosts.WithDirectories(
-            draft.Image, topic.Id, Reassignment.Begin(partition, wish.Replicas ?? original));
+            draft.Image, topic.Id, Reassignment.Begin(partition, entry.Replicas ?? original));
         var rules = PartitionChanges.Rules(draft, topic, wanted);
         if (LosesRecords(partition, PartitionTransition.Next(partition, wanted, rules), rules.Election))
         {
@@ -107,9 +107,9 @@ public static class ReassignmentRequests
     }
 
     private static AlterPartitionReassignmentsResponseReassignablePartitionResponse Result(
-        AlterPartitionReassignmentsRequestReassignablePartition wish, AdminError? error) => new()
+        AlterPartitionReassignmentsRequestReassignablePartition entry, AdminError? error) => new()
     {
-        PartitionIndex = wish.PartitionIndex,
+        PartitionIndex = entry.PartitionIndex,
         ErrorCode = error?.Code ?? ErrorCode.None,
         ErrorMessage = error?.Message,
     };

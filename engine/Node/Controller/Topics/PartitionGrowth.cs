@@ -12,55 +12,55 @@ public static class PartitionGrowth
     /// Adds the new partitions to the draft and returns their assignment, or returns an error.
     /// </summary>
     public static TopicPlan Make(
-        MetadataDraft draft, PartitionAllowance allowance, CreatePartitionsRequestTopic wish)
+        MetadataDraft draft, PartitionAllowance allowance, CreatePartitionsRequestTopic entry)
     {
-        var plan = Plan(draft.Image, allowance, wish);
+        var plan = Plan(draft.Image, allowance, entry);
         if (plan.Error is null)
         {
-            draft.Add(Records(draft.Image, draft.Image.Topic(wish.Name)!, plan));
+            draft.Add(Records(draft.Image, draft.Image.Topic(entry.Name)!, plan));
         }
         return plan;
     }
 
     private static TopicPlan Plan(
-        MetadataImage image, PartitionAllowance allowance, CreatePartitionsRequestTopic wish)
+        MetadataImage image, PartitionAllowance allowance, CreatePartitionsRequestTopic entry)
     {
-        var topic = image.Topic(wish.Name);
+        var topic = image.Topic(entry.Name);
         if (topic is null)
         {
-            return TopicPlan.Refused(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{wish.Name}'");
+            return TopicPlan.Refused(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{entry.Name}'");
         }
-        if (TopicNames.IsInternal(wish.Name))
+        if (TopicNames.IsInternal(entry.Name))
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidRequest,
-                $"'{wish.Name}' keeps its partitions: what is known of a group is found by their number");
+                $"'{entry.Name}' keeps its partitions: what is known of a group is found by their number");
         }
         var present = topic.Partitions.Count;
-        if (wish.Count <= present)
+        if (entry.Count <= present)
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidPartitions,
-                $"topic '{wish.Name}' has {present} partitions; {wish.Count} is not more");
+                $"topic '{entry.Name}' has {present} partitions; {entry.Count} is not more");
         }
-        var added = wish.Count - present;
+        var added = entry.Count - present;
         if (!allowance.TryTake(added))
         {
             return TopicPlan.Refused(ErrorCode.PolicyViolation, PartitionAllowance.Excess);
         }
         var brokers = ReplicaHosts.Usable(image);
         var replicationFactor = Reassignment.Original(topic.Partitions[0]).Count;
-        if (wish.Assignments is null)
+        if (entry.Assignments is null)
         {
             return replicationFactor <= brokers.Count
                 ? new TopicPlan(null, Placement.Spread(
-                    brokers, wish.Name, present, added, replicationFactor))
+                    brokers, entry.Name, present, added, replicationFactor))
                 : TopicPlan.Refused(
                     ErrorCode.InvalidReplicationFactor,
-                    $"topic '{wish.Name}' has {replicationFactor} replicas, "
+                    $"topic '{entry.Name}' has {replicationFactor} replicas, "
                     + $"but only {brokers.Count} brokers are there");
         }
-        return PlanByHand(image, wish, present, replicationFactor);
+        return PlanByHand(image, entry, present, replicationFactor);
     }
 
     public static IReadOnlyList<IMetadataRecord> Records(
@@ -76,17 +76,17 @@ public static class PartitionGrowth
     }
 
     private static TopicPlan PlanByHand(
-        MetadataImage image, CreatePartitionsRequestTopic wish, int present, int replicationFactor)
+        MetadataImage image, CreatePartitionsRequestTopic entry, int present, int replicationFactor)
     {
-        var added = wish.Count - present;
+        var added = entry.Count - present;
         IReadOnlyList<IReadOnlyList<int>> assignment =
-            [.. wish.Assignments!.Select(static row => row.BrokerIds)];
+            [.. entry.Assignments!.Select(static row => row.BrokerIds)];
         var problem = assignment.Count != added
             ? $"{added} partitions are added, but the assignment has {assignment.Count}"
             : ReplicaHosts.Problem(image, assignment, present);
         if (problem is null && assignment[0].Count != replicationFactor)
         {
-            problem = $"topic '{wish.Name}' has {replicationFactor} replicas, "
+            problem = $"topic '{entry.Name}' has {replicationFactor} replicas, "
                 + $"the assignment has {assignment[0].Count}";
         }
         return problem is null

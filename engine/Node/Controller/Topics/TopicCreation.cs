@@ -13,15 +13,15 @@ public static class TopicCreation
 {
     /// <summary>Creates the topic and returns its assignment, or returns an error.</summary>
     /// <param name="draft">Receives the topic's records.</param>
-    /// <param name="wish">The topic's entry in the request.</param>
+    /// <param name="entry">The topic's entry in the request.</param>
     /// <param name="topicId">A newly generated topic id.</param>
     public static TopicPlan Make(
-        MetadataDraft draft, CreateTopicsRequestCreatableTopic wish, Uuid topicId)
+        MetadataDraft draft, CreateTopicsRequestCreatableTopic entry, Uuid topicId)
     {
-        var plan = Plan(draft.Image, draft.Settings.Topics, wish);
+        var plan = Plan(draft.Image, draft.Settings.Topics, entry);
         if (plan.Error is null)
         {
-            draft.Add(Records(draft.Image, plan, topicId, wish));
+            draft.Add(Records(draft.Image, plan, topicId, entry));
         }
         return plan;
     }
@@ -30,50 +30,52 @@ public static class TopicCreation
     /// Validates the request against the metadata, and returns the replica assignment or an error.
     /// </summary>
     public static TopicPlan Plan(
-        MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic wish)
+        MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic entry)
     {
-        if (TopicNames.Problem(wish.Name) is { } nameProblem)
+        if (TopicNames.Problem(entry.Name) is { } nameProblem)
         {
             return TopicPlan.Refused(ErrorCode.InvalidTopicException, nameProblem);
         }
-        if (wish.Name == TopicNames.Metadata)
+        if (entry.Name == TopicNames.Metadata)
         {
             return TopicPlan.Refused(
-                ErrorCode.InvalidRequest, $"{wish.Name} is the cluster's own log and cannot be a topic");
+                ErrorCode.InvalidRequest, $"{entry.Name} is the cluster's own log and cannot be a topic");
         }
-        if (image.Topic(wish.Name) is not null)
+        if (image.Topic(entry.Name) is not null)
         {
-            return TopicPlan.Refused(ErrorCode.TopicAlreadyExists, $"topic '{wish.Name}' already exists");
+            return TopicPlan.Refused(ErrorCode.TopicAlreadyExists, $"topic '{entry.Name}' already exists");
         }
-        if (TopicNames.Collision(wish.Name, image.Topics) is { } other)
+        if (TopicNames.Collision(entry.Name, image.Topics) is { } other)
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidTopicException,
-                $"topic '{wish.Name}' collides with existing topic '{other}': "
+                $"topic '{entry.Name}' collides with existing topic '{other}': "
                 + "'.' and '_' are the same in metrics");
         }
-        if (CaseProblem(image, wish.Name) is { } caseProblem)
+        if (CaseProblem(image, entry.Name) is { } caseProblem)
         {
             return TopicPlan.Refused(ErrorCode.InvalidTopicException, caseProblem);
         }
-        if (ConfigProblem(wish.Configs) is { } configProblem)
+        if (ConfigProblem(entry.Configs) is { } configProblem)
         {
             return TopicPlan.Refused(ErrorCode.InvalidConfig, configProblem);
         }
-        return wish.Assignments.Count > 0 ? PlanByHand(image, wish) : PlanBySpreading(image, defaults, wish);
+        return entry.Assignments.Count > 0
+            ? PlanByHand(image, entry)
+            : PlanBySpreading(image, defaults, entry);
     }
 
     /// <summary>Returns the records that create the topic, in the order in which Kafka writes them.</summary>
     public static IReadOnlyList<IMetadataRecord> Records(
-        MetadataImage image, TopicPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic wish)
+        MetadataImage image, TopicPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry)
     {
-        var records = new List<IMetadataRecord> { new TopicRecord { Name = wish.Name, TopicId = topicId } };
-        foreach (var config in wish.Configs)
+        var records = new List<IMetadataRecord> { new TopicRecord { Name = entry.Name, TopicId = topicId } };
+        foreach (var config in entry.Configs)
         {
             records.Add(new ConfigRecord
             {
                 ResourceType = (sbyte)ConfigResourceType.Topic,
-                ResourceName = wish.Name,
+                ResourceName = entry.Name,
                 Name = config.Name,
                 Value = config.Value,
             });
@@ -133,15 +135,15 @@ public static class TopicCreation
         return TopicSettingRules.Conflict(own);
     }
 
-    private static TopicPlan PlanByHand(MetadataImage image, CreateTopicsRequestCreatableTopic wish)
+    private static TopicPlan PlanByHand(MetadataImage image, CreateTopicsRequestCreatableTopic entry)
     {
-        if (wish.NumPartitions != -1 || wish.ReplicationFactor != -1)
+        if (entry.NumPartitions != -1 || entry.ReplicationFactor != -1)
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidRequest,
                 "with an assignment, partitions and replication factor must both be -1");
         }
-        var ordered = wish.Assignments.OrderBy(static row => row.PartitionIndex).ToList();
+        var ordered = entry.Assignments.OrderBy(static row => row.PartitionIndex).ToList();
         for (var i = 0; i < ordered.Count; i++)
         {
             if (ordered[i].PartitionIndex != i)
@@ -159,10 +161,10 @@ public static class TopicCreation
     }
 
     private static TopicPlan PlanBySpreading(
-        MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic wish)
+        MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic entry)
     {
-        var partitions = wish.NumPartitions == -1 ? defaults.PartitionCount : wish.NumPartitions;
-        var replicas = wish.ReplicationFactor == -1 ? defaults.ReplicationFactor : wish.ReplicationFactor;
+        var partitions = entry.NumPartitions == -1 ? defaults.PartitionCount : entry.NumPartitions;
+        var replicas = entry.ReplicationFactor == -1 ? defaults.ReplicationFactor : entry.ReplicationFactor;
         var brokers = ReplicaHosts.Usable(image);
         if (partitions < 1)
         {
@@ -177,7 +179,7 @@ public static class TopicCreation
                 $"replication factor {replicas}: allowed is 1 to the number of brokers, {brokers.Count}, "
                 + "or -1 for the default");
         }
-        return new TopicPlan(null, Placement.Spread(brokers, wish.Name, 0, partitions, replicas));
+        return new TopicPlan(null, Placement.Spread(brokers, entry.Name, 0, partitions, replicas));
     }
 }
 

@@ -41,12 +41,12 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     public void Ask(QuorumCall call)
     {
         Invariant.Assert(!HasEnded);
-        var question = new PeerQuestion(call, QuorumWire.Write(call)) { CorrelationId = _asked };
+        var pending = new PeerQuestion(call, QuorumWire.Write(call)) { CorrelationId = _asked };
         _asked = (_asked + 1) & int.MaxValue;
-        _open.Enqueue(question);
+        _open.Enqueue(pending);
         if (_connection is not null)
         {
-            Send(question);
+            Send(pending);
         }
     }
 
@@ -58,9 +58,9 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
             connection.Close(CloseReason.Timeout);
             return this;
         }
-        foreach (var question in _open)
+        foreach (var pending in _open)
         {
-            Send(question);
+            Send(pending);
         }
         return this;
     }
@@ -105,11 +105,11 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     /// Sends a request and starts its timeout. The timeout excludes connecting, because that also takes long
     /// on a slow link.
     /// </summary>
-    private void Send(PeerQuestion question)
+    private void Send(PeerQuestion pending)
     {
-        question.Deadline = _deadlines.Add(_shard.Now.PlusMs(_timeoutMs), question);
-        var header = new RequestHeader { CorrelationId = question.CorrelationId, ClientId = "quorum" };
-        RequestFrame.Write(_writer, header, question.Request, question.Version);
+        pending.Deadline = _deadlines.Add(_shard.Now.PlusMs(_timeoutMs), pending);
+        var header = new RequestHeader { CorrelationId = pending.CorrelationId, ClientId = "quorum" };
+        RequestFrame.Write(_writer, header, pending.Request, pending.Version);
         _writer.SendTo(_connection!);
         _writer.Release();
     }
@@ -117,20 +117,20 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private void TakeAnswer(byte[] bytes)
     {
         var reader = new WireReader(bytes);
-        if (!_open.TryPeek(out var question))
+        if (!_open.TryPeek(out var pending))
         {
             throw reader.Malformed(MalformedReason.UnknownFrame);
         }
-        var api = question.Request.ApiKey;
-        var header = ResponseFrame.ReadHeader(ref reader, api, question.Version);
-        if (header.CorrelationId != question.CorrelationId)
+        var api = pending.Request.ApiKey;
+        var header = ResponseFrame.ReadHeader(ref reader, api, pending.Version);
+        if (header.CorrelationId != pending.CorrelationId)
         {
             throw reader.Malformed(MalformedReason.UnknownFrame);
         }
-        var answer = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, question.Version));
+        var answer = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, pending.Version));
         _open.Dequeue();
-        _deadlines.Remove(question.Deadline);
-        _taker.OnAnswer(question.Call, answer);
+        _deadlines.Remove(pending.Deadline);
+        _taker.OnAnswer(pending.Call, answer);
     }
 
     private void Close(CloseReason reason)
@@ -142,10 +142,10 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private void End(QuorumAnswer? answer = null)
     {
         HasEnded = true;
-        while (_open.TryDequeue(out var question))
+        while (_open.TryDequeue(out var pending))
         {
-            _deadlines.Remove(question.Deadline);
-            _taker.OnAnswer(question.Call, answer);
+            _deadlines.Remove(pending.Deadline);
+            _taker.OnAnswer(pending.Call, answer);
         }
     }
 }

@@ -18,7 +18,7 @@ internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswer
     // By node id: the address that a leader announced, and its address in the voter set at that time.
     private readonly SortedDictionary<int, (NetworkAddress Now, NetworkAddress? Before)> _moved = [];
     private int _bootstrapIndex;
-    private bool _isStrange;    // a cluster id mismatch has been reported
+    private bool _hasReportedMismatch;    // a cluster id mismatch has been reported
 
     /// <summary>
     /// Sends a request to its target, whose address is looked up in <paramref name="voters"/>. If the address
@@ -55,9 +55,9 @@ internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswer
         {
             _addresses[answer.Leader.Value] = address;
         }
-        if (answer?.Error == ErrorCode.InconsistentClusterId && !_isStrange)
+        if (answer?.Error == ErrorCode.InconsistentClusterId && !_hasReportedMismatch)
         {
-            _isStrange = true;
+            _hasReportedMismatch = true;
             shard.Trace.Emit(new QuorumOfAnotherCluster(call.To.Node, settings.ClusterId));
         }
         taker.OnAnswer(call, answer);

@@ -37,11 +37,11 @@ internal sealed class QuorumLog
     /// <summary>
     /// Opens the log, whose directory must exist, with <paramref name="start"/> as log start offset.
     /// </summary>
-    public static async EngineTask<QuorumLog> Open(IShard shard, LogDirectory place, Offset start)
+    public static async EngineTask<QuorumLog> Open(IShard shard, LogDirectory logDir, Offset start)
     {
         var opening = new LogOpening { NewestEpoch = NewestEpoch, StartOffset = start };
         var name = new TopicPartition(Topic, 0);
-        return new QuorumLog(await LogOpener.Open(shard, place, Directory, name, Settings, opening));
+        return new QuorumLog(await LogOpener.Open(shard, logDir, Directory, name, Settings, opening));
     }
 
     public void Listen(ILogListener listener) => _log.Listen(listener);

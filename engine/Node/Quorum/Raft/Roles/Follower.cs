@@ -11,7 +11,7 @@ namespace Testbed.Node.Quorum;
 internal sealed class Follower(Replica replica, Roles roles) : Role
 {
     private Instant _leaderLostAt = replica.After(replica.Timeouts.FetchMs, replica.Timeouts.FetchMs / 4);
-    private QuorumCall? _question;             // the request in flight, if any
+    private QuorumCall? _inFlight;             // the request in flight, if any
     private Instant _askAt = replica.Now;      // next send; also the in-flight request's timeout
     private bool _hasFetched;                  // the leader has responded since this role began
     private Offset _committed;                 // the leader's high watermark; may exceed the log end
@@ -69,11 +69,11 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     /// </summary>
     public void OnAnswer(QuorumCall call, QuorumAnswer? answer)
     {
-        if (!ReferenceEquals(call, _question))
+        if (!ReferenceEquals(call, _inFlight))
         {
             return;
         }
-        _question = null;
+        _inFlight = null;
         switch (answer)
         {
             case FetchAnswer fetched
@@ -154,7 +154,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     private void Ask()
     {
         var leader = replica.NameOf(new ReplicaKey(replica.State.Leader, Uuid.Zero));
-        _question = _download is { } download
+        _inFlight = _download is { } download
             ? new FetchSnapshotCall(
                 replica.ClusterId,
                 replica.Key,
@@ -163,7 +163,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
                 download.Snapshot,
                 download.Position)
             : replica.Fetch(leader);
-        replica.Do(new Ask(_question));
+        replica.Do(new Ask(_inFlight));
     }
 
     /// <summary>

@@ -66,7 +66,7 @@ internal sealed class Leader : Role
         }
         else if (_replica.Now >= _noticeAt)
         {
-            CallOnAbsentVoters();
+            NotifyAbsentVoters();
             _noticeAt = _replica.Now.PlusMs(_replica.Timeouts.NoticeMs);
         }
     }
@@ -207,7 +207,7 @@ internal sealed class Leader : Role
             : new Answer(fetch.Token, Reply()));
     }
 
-    private void CallOnAbsentVoters()
+    private void NotifyAbsentVoters()
     {
         foreach (var voter in _replica.OtherVoters())
         {

@@ -11,11 +11,11 @@ public static class SuccessionRules
     /// </summary>
     public static long? WaitMs(IReadOnlyList<ReplicaKey> successors, ReplicaKey self, long backoffMaxMs)
     {
-        for (var place = 0; place < successors.Count; place++)
+        for (var rank = 0; rank < successors.Count; rank++)
         {
-            if (successors[place].Matches(self))
+            if (successors[rank].Matches(self))
             {
-                return backoffMaxMs * place / successors.Count;
+                return backoffMaxMs * rank / successors.Count;
             }
         }
         return null;
