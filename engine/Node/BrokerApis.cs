@@ -14,11 +14,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node;
 
-/// <summary>Every API that a broker serves to clients, and who answers.</summary>
+/// <summary>Registers a handler for every API that a broker serves to clients.</summary>
 internal static class BrokerApis
 {
     /// <summary>
-    /// For requests that say nothing of time. Clients wait ten seconds and more: they hear what is wrong.
+    /// The timeout for requests without a timeout field. Clients wait ten seconds or more, so they receive
+    /// the broker's error before they time out themselves.
     /// </summary>
     private const int DefaultTimeoutMs = 9_000;
 
@@ -34,7 +35,9 @@ internal static class BrokerApis
         WithoutSecurity.AddTo(served);
     }
 
-    /// <summary>Both create __consumer_offsets when a client needs it.</summary>
+    /// <summary>
+    /// Adds Metadata and FindCoordinator. Both create __consumer_offsets when a client needs it.
+    /// </summary>
     private static void AddLookups(ServedApis served, AdminContext admin, MissingTransactions transactions)
     {
         var offsets = new OffsetsTopic(admin.Node, admin.Controller);

@@ -13,24 +13,27 @@ using Testbed.Node.Requests.Admin;
 
 namespace Testbed.Node;
 
-/// <summary>The broker of a node, composed: a member of the cluster that serves partitions.</summary>
+/// <summary>Creates, starts and stops the components of a node's broker role.</summary>
 internal sealed class BrokerServer(NodeContext node)
 {
     private readonly ServedApis _served = new();
     private readonly List<int> _ports = [];
     private RequestServer? _server;
-    private BrokerMembership? _membership;    // from a start on, as the rest
+    private BrokerMembership? _membership;    // this field and those below are null before Start
     private PartitionLifecycle? _partitions;
     private GroupCoordinator? _coordinator;
     private LogManager? _logs;
 
-    /// <summary>The ports really bound, one a listener, in the order of the settings.</summary>
+    /// <summary>The bound port of each listener, in the order of the listeners setting.</summary>
     public IReadOnlyList<int> Ports => _ports;
 
-    /// <summary>Another process is this broker now.</summary>
+    /// <summary>True when another process has registered with this broker's id.</summary>
     public bool IsReplaced => _membership is { IsReplaced: true };
 
-    /// <summary>Binds the listeners; requests wait until it serves. Null when all are bound.</summary>
+    /// <summary>
+    /// Binds the listeners. Requests wait until <see cref="Start"/> has completed. Returns an error message,
+    /// or null on success.
+    /// </summary>
     public string? Listen()
     {
         _server = new RequestServer(
@@ -38,8 +41,8 @@ internal sealed class BrokerServer(NodeContext node)
         return ListenerBinding.Bind(node.Shard, node.Settings.Listeners, _server, _ports);
     }
 
-    /// <summary>Joins the cluster, opens the partitions, answers requests.</summary>
-    /// <returns>Null when all is well.</returns>
+    /// <summary>Joins the cluster, opens the partitions and starts serving requests.</summary>
+    /// <returns>An error message, or null on success.</returns>
     public async EngineTask<string?> Start(
         NodeStorage storage, BrokerIdentity self, ControllerLink controller)
     {
@@ -81,8 +84,8 @@ internal sealed class BrokerServer(NodeContext node)
     }
 
     /// <summary>
-    /// Gives its partitions to others, and answers requests for as long as that takes; then everything goes
-    /// to the disk, the metadata last.
+    /// Performs a controlled shutdown. The broker serves requests until its leaderships have moved to other
+    /// brokers. It then flushes all logs, the metadata log last.
     /// </summary>
     public async EngineTask Stop(MetadataQuorum quorum)
     {
@@ -101,7 +104,7 @@ internal sealed class BrokerServer(NodeContext node)
     }
 
     /// <summary>
-    /// What clients are told: the advertised port, or the bound one where any was asked for.
+    /// Returns the advertised endpoints. An advertised port of 0 is replaced by the bound port.
     /// </summary>
     public IReadOnlyList<BrokerEndpoint> Endpoints()
     {

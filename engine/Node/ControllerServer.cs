@@ -13,8 +13,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node;
 
 /// <summary>
-/// The controller of a node, composed: a voter of the metadata quorum that decides while it leads. The other
-/// nodes reach it by the controllers' listeners; a node alone needs none.
+/// Creates and starts the components of a node's controller role. A controller votes in the metadata quorum,
+/// and is the active controller while it leads the quorum. Other nodes connect to its controller listeners,
+/// which a single-node cluster does not need.
 /// </summary>
 internal sealed class ControllerServer(NodeContext node)
 {
@@ -22,7 +23,7 @@ internal sealed class ControllerServer(NodeContext node)
     private readonly List<int> _ports = [];
     private RequestServer? _server;
 
-    /// <summary>Binds the listeners. Null when all are bound.</summary>
+    /// <summary>Binds the controller listeners. Returns an error message, or null on success.</summary>
     public string? Listen()
     {
         _server = new RequestServer(
@@ -30,7 +31,7 @@ internal sealed class ControllerServer(NodeContext node)
         return ListenerBinding.Bind(node.Shard, node.Settings.ControllerListeners, _server, _ports);
     }
 
-    /// <summary>Takes part in decisions from now on.</summary>
+    /// <summary>Creates the controller, registers its handlers and starts serving requests.</summary>
     public ActiveController Start(MetadataQuorum quorum, BrokerIdentity self)
     {
         var settings = QuorumRoles.ControllerOf(node.Settings, self);

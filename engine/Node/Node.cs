@@ -10,15 +10,15 @@ using Testbed.Node.Settings;
 namespace Testbed.Node;
 
 /// <summary>
-/// One node of a cluster, composed: broker, controller or both. <see cref="Listen"/> first, then
-/// <see cref="Boot"/>; requests that come before it is ready wait.
+/// One node of a cluster: a broker, a controller or both. Call <see cref="Listen"/> first, then
+/// <see cref="Boot"/>. Requests that arrive before the node is ready wait.
 /// </summary>
 public sealed class Node
 {
     private readonly NodeContext _context;
     private readonly BrokerServer? _broker;
     private readonly ControllerServer? _controller;
-    private MetadataQuorum? _quorum;    // from a boot on
+    private MetadataQuorum? _quorum;    // null before Boot
 
     public Node(IShard shard, NodeSettings settings)
     {
@@ -29,23 +29,24 @@ public sealed class Node
 
     public string ClusterId => _context.ClusterId;
 
-    /// <summary>The ports where clients connect, one a listener, in the order of the settings.</summary>
+    /// <summary>The bound port of each broker listener, in the order of the listeners setting.</summary>
     public IReadOnlyList<int> Ports => _broker?.Ports ?? [];
 
-    /// <summary>What this node knows of the cluster.</summary>
+    /// <summary>This node's view of the cluster metadata.</summary>
     public ClusterMetadata Metadata => _context.Metadata;
 
-    /// <summary>The partitions that this node serves; none before it has booted.</summary>
+    /// <summary>The replicas on this node. The table is empty before the node has booted.</summary>
     public PartitionTable Partitions => _context.Partitions;
 
     /// <summary>
-    /// Binds the listeners. Nothing on disk has been touched before, so a port in use changes nothing. Null
-    /// when all are bound.
+    /// Binds the listeners. This comes before any disk access, so a port conflict leaves the disk unchanged.
+    /// Returns an error message, or null on success.
     /// </summary>
     public string? Listen() => _broker?.Listen() ?? _controller?.Listen();
 
     /// <summary>
-    /// Reads the log directories, joins or founds the cluster, opens the partitions, answers requests.
+    /// Reads the log directories, joins or bootstraps the cluster, opens the partitions and starts serving
+    /// requests.
     /// </summary>
     public async EngineTask<BootOutcome> Boot()
     {
@@ -82,8 +83,9 @@ public sealed class Node
     }
 
     /// <summary>
-    /// Completes when this node must end, with the reason: another process is this broker, or what others
-    /// decide would pass it by, as it has lost its part of the metadata log. A node alone serves on then.
+    /// Completes with a reason when this node must shut down. Either another process has registered with this
+    /// broker's id, or the local metadata log has failed and the node would miss metadata changes. If the
+    /// quorum has only one voter, the node keeps serving after such a failure.
     /// </summary>
     public async EngineTask<string> MustEnd()
     {
@@ -94,15 +96,15 @@ public sealed class Node
         }
         if (_quorum!.Voters.Count == 1)
         {
-            await new EngineOp<bool>(_context.Shard);    // never
+            await new EngineOp<bool>(_context.Shard);    // never completes
         }
         return $"the metadata log is lost: {Metadata.Problem}; mend the disk and start the node again";
     }
 
     /// <summary>
-    /// Answers no more requests, leaves the cluster in order and brings everything to the disk for good, so
-    /// that the next start has nothing to examine. The shard may be stopped afterwards; stopping it without
-    /// this loses nothing either.
+    /// Stops serving requests, leaves the cluster by controlled shutdown and flushes all logs, so that the
+    /// next start needs no recovery. The shard (the node's event loop) may be stopped afterwards. Stopping
+    /// the shard without this call loses no data either.
     /// </summary>
     public async EngineTask Stop()
     {

@@ -12,7 +12,10 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Node.Followers;
 
-/// <summary>A partition that this node copies from its leader, for one leader epoch.</summary>
+/// <summary>
+/// The follower's state for one partition in one leader epoch. Applies the leader's fetch responses to the
+/// local log: truncates where the logs diverge, and appends the fetched batches.
+/// </summary>
 internal sealed class FollowedPartition(
     NodeContext node, Partition partition, LeaderEpoch epoch, DoublingPause pause)
 {
@@ -22,32 +25,39 @@ internal sealed class FollowedPartition(
 
     public LeaderEpoch Epoch => epoch;
 
-    /// <summary>Not asked for before, after something went wrong.</summary>
+    /// <summary>The end of the current backoff. The partition is not fetched before this time.</summary>
     public Instant RetryAt { get; private set; }
 
     /// <summary>
-    /// False while answers can only be about another copy, or another epoch, that was followed before.
+    /// True once this object has been part of a fetch request. Any earlier response for the partition belongs
+    /// to a previous local replica or leader epoch.
     /// </summary>
     public bool IsAskedFor { get; private set; }
 
-    /// <summary>Nothing is on its way to the disk.</summary>
+    /// <summary>True when the log has no pending writes.</summary>
     public bool IsWritten => Log.WrittenEnd == Log.EndOffset;
 
-    /// <summary>False once this node leads, another leader is elected, or the log is gone.</summary>
+    /// <summary>
+    /// False once this node leads, the leader epoch has changed, or the replica is removed or offline.
+    /// </summary>
     public bool IsFollowed => partition is { IsLeader: false, IsGone: false }
         && partition.Epoch == epoch
         && !Log.IsOffline;
 
-    /// <summary>The same, and nobody else changes the log at the moment.</summary>
+    /// <summary>
+    /// True when <see cref="IsFollowed"/> is true and no truncation or move has locked the log.
+    /// </summary>
     public bool IsCurrent => IsFollowed && !partition.IsHeld;
 
-    /// <summary>It is not in sync, and may be copied at a bounded rate only (KIP-73).</summary>
+    /// <summary>True when the replica is configured as throttled and is outside the ISR (KIP-73).</summary>
     public bool IsThrottled =>
         partition.Settings.ThrottledFollowers.Contains(partition.Name.Partition, node.Settings.NodeId)
         && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
         && !image.Isr.Contains(node.Settings.NodeId.Value);
 
-    /// <summary>The leader was asked, and all went well or not.</summary>
+    /// <summary>
+    /// Called after each response. Success resets the backoff, and failure delays the next fetch.
+    /// </summary>
     public void OnTaken(bool isWell)
     {
         if (isWell)
@@ -60,10 +70,16 @@ internal sealed class FollowedPartition(
         }
     }
 
-    /// <summary>The log is cut or moved by somebody else, who does not tell when that is done.</summary>
+    /// <summary>
+    /// Delays the next fetch. The fetcher uses this to poll a log that is being truncated or moved, because
+    /// it is not notified when that work ends.
+    /// </summary>
     public void Rest(long ms) => RetryAt = node.Shard.Now.PlusMs(ms);
 
-    /// <summary>Everything before is written here, and of the epoch that it names.</summary>
+    /// <summary>
+    /// Builds this partition's entry of a fetch request. The entry tells the leader that all records below
+    /// the fetch offset are written here, and names the epoch of the last one.
+    /// </summary>
     public FetchWish Wish(int bytesMax)
     {
         IsAskedFor = true;
@@ -80,7 +96,7 @@ internal sealed class FollowedPartition(
         };
     }
 
-    /// <summary>Takes an answer over. False when the partition should be left alone for a while.</summary>
+    /// <summary>Applies the leader's response. Returns false when the fetcher should back off.</summary>
     public async EngineTask<bool> Take(FetchResponsePartitionData answer)
     {
         if (answer.ErrorCode != ErrorCode.None)
@@ -122,8 +138,9 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// What the leader has deleted stays deleted when this node leads. First of all: the leader does not
-    /// compare what it has deleted, and what is here in its place was never committed.
+    /// Advances the log start offset, so that deleted records stay deleted if this node becomes leader.
+    /// Returns true if the offset moved. This must happen before the high watermark advances. The leader does
+    /// not check deleted offsets for divergence, so local records there may never have been committed.
     /// </summary>
     private bool ForgetBelow(Offset start)
     {
@@ -135,13 +152,15 @@ internal sealed class FollowedPartition(
         return true;
     }
 
-    /// <summary>False when the disk failed.</summary>
+    /// <summary>
+    /// Saves the log start offset if it lies inside a segment. Returns false on a disk error.
+    /// </summary>
     private async EngineTask<bool> KeepStart() => !Log.IsStartWithinSegment
         || await Log.Place.LogStarts.Keep(partition.Name, Log.StartOffset);
 
     /// <summary>
-    /// The leader has nothing at the end of this log: it has deleted what would come next, or never had what
-    /// is here.
+    /// Handles OFFSET_OUT_OF_RANGE. Resets the log if it ends below the leader's log start, and truncates it
+    /// if it ends above the leader's log end. Returns false on a disk error.
     /// </summary>
     public async EngineTask<bool> FitInto(LeaderRange leader)
     {
@@ -153,7 +172,9 @@ internal sealed class FollowedPartition(
         return Log.EndOffset <= leader.End || await Cut(leader.End);
     }
 
-    /// <summary>Cuts the log where it parts from the leader's. False when the disk failed.</summary>
+    /// <summary>
+    /// Truncates the log where it diverges from the leader's. Returns false on a disk error.
+    /// </summary>
     private async EngineTask<bool> Cut(Offset at)
     {
         Hold(at);
@@ -162,10 +183,12 @@ internal sealed class FollowedPartition(
         return status == IoStatus.Ok;
     }
 
-    /// <summary>Empties the log, which goes on where the leader's begins.</summary>
+    /// <summary>
+    /// Empties the log and restarts it at <paramref name="start"/>. Returns false on a disk error.
+    /// </summary>
     private async EngineTask<bool> BeginAnewAt(Offset start, ProducerStates producers)
     {
-        Hold(Offset.Zero);    // nothing of it is to be read any more
+        Hold(Offset.Zero);    // no existing record may be read any more
         var status = await Log.TruncateFully(start, producers);
         partition.Release();
         return status == IoStatus.Ok;
@@ -179,8 +202,9 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// Where the leader's log was compacted, offsets are missing: that is noted first, for as much as it can
-    /// be, or they would be taken for lost once the topic is compacted no more. False when the disk failed.
+    /// Records in a checkpoint file that this log has offset gaps, before batches of a compacted log are
+    /// appended. Otherwise the gaps would look like data loss after compaction is turned off. The entry
+    /// extends to the leader's high watermark, to cover gaps not fetched yet. Returns false on a disk error.
     /// </summary>
     private async EngineTask<bool> ExpectGaps(ReadOnlyMemory<byte> records, Offset committed)
     {
@@ -189,7 +213,9 @@ internal sealed class FollowedPartition(
             || await Log.Place.CopiedGaps.Keep(partition.Name, Offset.Max(end, committed));
     }
 
-    /// <summary>The offset behind the last gap in what is to be appended; zero when it has none.</summary>
+    /// <summary>
+    /// Returns the first offset above the last gap in the fetched batches, or zero without a gap.
+    /// </summary>
     private Offset LastGapEnd(ReadOnlySpan<byte> records)
     {
         var (next, end) = (Log.EndOffset.Value, 0L);
@@ -204,9 +230,9 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// The leader's log may begin within a batch, from which records were deleted. Who has nothing yet
-    /// takes the batch whole: then its log has to begin where the batch does. Null where nothing has to
-    /// be done.
+    /// Returns the base offset of the first fetched batch if the local log is empty and starts above it,
+    /// otherwise null. After DeleteRecords the leader's log may start inside a batch. The follower copies
+    /// that whole batch, so its log must start at the batch's base offset.
     /// </summary>
     private Offset? BeginsEarlier(ReadOnlySpan<byte> records)
     {
@@ -220,8 +246,9 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// Whole batches, as far as they are sound. A batch that is cut off is fetched again. One of a later
-    /// epoch is not this leader's: it was deposed, and its log written anew, while it answered (KAFKA-18723).
+    /// Appends complete batches, and returns false at the first invalid one. A partial batch at the end is
+    /// fetched again. A batch of a later epoch is invalid: the sender lost leadership, and its log was
+    /// rewritten while it sent the response (KAFKA-18723).
     /// </summary>
     private bool Append(Memory<byte> bytes)
     {

@@ -3,10 +3,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Followers;
 
-/// <summary>The controller has refused the ISR that a leader asked for.</summary>
-/// <param name="Partition">By name.</param>
-/// <param name="Epoch">Of the leader.</param>
-/// <param name="Error">The controller's reason.</param>
+/// <summary>Trace event: the controller has rejected an ISR change that a leader requested.</summary>
+/// <param name="Partition">The topic name and partition index.</param>
+/// <param name="Epoch">The leader epoch of the request.</param>
+/// <param name="Error">The error in the controller's response.</param>
 public readonly record struct IsrChangeRefused(
     TopicPartition Partition, LeaderEpoch Epoch, ErrorCode Error) : ITraceEvent
 {

@@ -3,12 +3,12 @@ using Testbed.Foundation;
 namespace Testbed.Node.Followers;
 
 /// <summary>
-/// The leader of a partition asks the controller for another ISR. The controller's decision is a <see
-/// cref="Metadata.PartitionChanged"/>.
+/// Trace event: a partition leader asks the controller to change the ISR. An accepted change is traced as
+/// <see cref="Metadata.PartitionChanged"/>.
 /// </summary>
-/// <param name="Partition">By name.</param>
-/// <param name="Epoch">Of the leader.</param>
-/// <param name="Isr">Node ids, separated by commas.</param>
+/// <param name="Partition">The topic name and partition index.</param>
+/// <param name="Epoch">The leader epoch of the request.</param>
+/// <param name="Isr">The node ids of the proposed ISR, separated by commas.</param>
 public readonly record struct IsrChangeRequested(
     TopicPartition Partition, LeaderEpoch Epoch, string Isr) : ITraceEvent
 {

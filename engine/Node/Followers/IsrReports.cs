@@ -10,9 +10,10 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Followers;
 
 /// <summary>
-/// Asks the controllers for the ISR that leaders here want (AlterPartition, KIP-497): for all partitions at
-/// once, one request after another. Looks at all of them now and then, as nobody tells of a replica that has
-/// stopped fetching, and when brokers come or go, as leaders wait for some that are not in sync yet.
+/// Sends ISR changes of the partitions that this broker leads to the controller (AlterPartition, KIP-497).
+/// Changes are batched, with one request in flight. A timer checks all partitions, because a follower that
+/// stops fetching causes no event. High watermarks are also recomputed when the active brokers change,
+/// because a leader may be waiting for a replica that is about to join the ISR.
 /// </summary>
 public sealed class IsrReports(NodeContext node, ControllerLink controller)
     : IIsrKeeper, IMetadataWatcher, IWork
@@ -51,7 +52,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         }
     }
 
-    /// <summary>Time to look for replicas that lag.</summary>
+    /// <summary>Checks for lagging followers. Runs twice per replica.lag.time.max.ms.</summary>
     void IWork.Run(long token)
     {
         foreach (var partition in node.Partitions.All.Where(static partition => partition.IsLeader))
@@ -84,7 +85,8 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
             {
                 var request = Write(wishes);
                 var response = await controller.Ask<AlterPartitionResponse>(request, TimeoutMs);
-                // Without an answer it may have been done: the same is asked again, until the metadata tells.
+                // A change without a response may still have been applied. Retry the same change until a
+                // response or the metadata shows the result.
                 wishes = [.. wishes.Where(wish => !IsSettled(wish, AnswerTo(wish, response)))];
                 if (wishes.Count > 0)
                 {
@@ -154,7 +156,9 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
             .Find(topic => topic.TopicId == wish.Partition.TopicId)?.Partitions
             .Find(one => one.PartitionIndex == wish.Partition.Name.Partition);
 
-    /// <summary>Whether there is nothing more to ask for a partition.</summary>
+    /// <summary>
+    /// Applies the controller's response for one partition. Returns false if a retry is needed.
+    /// </summary>
     private bool IsSettled(IsrWish wish, AlterPartitionResponsePartitionData? answer)
     {
         if (answer is { ErrorCode: not ErrorCode.None })
@@ -171,7 +175,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
             case null or ErrorCode.NotController:
                 return false;
             case ErrorCode.None when answer.LeaderEpoch != wish.From.LeaderEpoch.Value:
-                return true;    // it has ended a reassignment: the metadata will tell of the new epoch
+                return true;    // the change completed a reassignment; metadata brings the new epoch
             case ErrorCode.None when answer.PartitionEpoch > wish.From.PartitionEpoch:
                 wish.Partition.Lead(
                     wish.From with { PartitionEpoch = answer.PartitionEpoch, Isr = answer.Isr });
@@ -183,7 +187,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
                 wish.Leading.Withdraw();
                 return true;
             default:
-                return true;    // the metadata has moved on, and will tell what counts
+                return true;    // this leader's state is stale; a metadata update will correct it
         }
     }
 }

@@ -9,16 +9,16 @@ using ProducerSnapshot = Testbed.Log.ProducerSnapshot;
 
 namespace Testbed.Node.Followers;
 
-/// <summary>What the leader of a partition has of it: from an offset up to another.</summary>
-/// <param name="Start">Of the first record.</param>
-/// <param name="End">Of the next one.</param>
+/// <summary>The offset range of the leader's log. A follower requests it after OFFSET_OUT_OF_RANGE.</summary>
+/// <param name="Start">The leader's log start offset.</param>
+/// <param name="End">The leader's log end offset (exclusive).</param>
 /// <param name="Producers">
-/// Those who have appended below the start. Without them a replica that begins there and leads one day would
-/// append once more what one of them repeats.
+/// The producer state below the start offset. Without it, a replica that starts there and later becomes
+/// leader would append a retried batch a second time.
 /// </param>
 internal sealed record LeaderRange(Offset Start, Offset End, ProducerStates Producers)
 {
-    /// <summary>Null when the leader does not say.</summary>
+    /// <summary>Queries the leader with ListOffsets. Returns null without two valid responses.</summary>
     public static async EngineTask<LeaderRange?> Of(
         FollowedPartition part, NodeContext node, BrokerConnection leader)
     {

@@ -9,23 +9,26 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Followers;
 
-/// <summary>Copies partitions from one broker that leads them: one fetch after another.</summary>
+/// <summary>Replicates partitions from one leader broker, with one fetch request in flight.</summary>
 internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
 {
     private const short FirstVersionWithTopicIds = 13;
     private const long RetryMs = 10;
-    private const long WishesMaxMs = 5_000;    // then what was compacted or deleted here is told as well
+
+    // The longest time for which the partition list of a fetch is reused. A rebuilt list tells the leader
+    // about local compaction and deletion.
+    private const long WishesMaxMs = 5_000;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
     private readonly FetchSession _session = new();
     private readonly DoublingPause _pause = NewPause(node);
-    private readonly WaitList _news = new(node.Shard);    // partitions that were not asked for before
+    private readonly WaitList _news = new(node.Shard);    // woken by a new partition or Close
     private readonly WaitList _ended = new(node.Shard);
     private BrokerConnection _connection = Connect(node, leader);
-    private List<FetchWish>? _wishes;    // null when they are to be made anew
+    private List<FetchWish>? _wishes;    // the partitions to fetch; null forces a rebuild
     private Instant _wishedAt;
-    private bool _isPartial;    // some partitions were not asked for, and soon have to be
-    private bool _isWaiting;    // for an answer that may take replica.fetch.wait.max.ms
+    private bool _isPartial;    // the list omits partitions that must be fetched soon
+    private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
     private bool _isRunning;
     private bool _isClosed;
 
@@ -61,7 +64,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         }
     }
 
-    /// <summary>Fetches no more; what has come is still taken over.</summary>
+    /// <summary>Stops fetching. A response that has already arrived is still applied.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -69,7 +72,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         _news.WakeAll();
     }
 
-    /// <summary>Completes when nothing is taken over any more.</summary>
+    /// <summary>Closes the fetcher and waits until the last response has been applied.</summary>
     public async EngineTask End()
     {
         Close();
@@ -79,7 +82,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         }
     }
 
-    /// <summary>Brief at first: a leader that was just elected may not know of it yet.</summary>
+    /// <summary>
+    /// Creates a backoff that starts short, because a new leader may not know of its election yet.
+    /// </summary>
     private static DoublingPause NewPause(NodeContext node) =>
         new(RetryMs, node.Settings.Values.Period("replica.fetch.backoff.ms"));
 
@@ -87,8 +92,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         new(node.Shard, leader, new ConnectionOptions { ClientId = $"replica-{node.Settings.NodeId}" });
 
     /// <summary>
-    /// There is more to ask for, and nothing would be committed until it is: the fetch that waits at the
-    /// leader is given up with its connection.
+    /// Cancels the fetch that waits at the leader, by closing the connection. A newly added partition cannot
+    /// commit records until a fetch includes it.
     /// </summary>
     private void Interrupt()
     {
@@ -117,7 +122,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         _ended.WakeAll();
     }
 
-    /// <summary>Earlier than otherwise when a partition left alone is about to be asked for.</summary>
+    /// <summary>
+    /// Returns the time after <paramref name="otherwiseMs"/>, or the end of a partition's backoff if that is
+    /// earlier.
+    /// </summary>
     private Instant RetryAt(long otherwiseMs)
     {
         var retryAt = node.Shard.Now.PlusMs(otherwiseMs);
@@ -131,7 +139,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         return retryAt;
     }
 
-    /// <summary>False when it is better to wait before the next.</summary>
+    /// <summary>
+    /// Sends one fetch and applies the response. Returns false if the caller should back off.
+    /// </summary>
     private async EngineTask<bool> FetchOnce()
     {
         var values = node.Settings.Values;
@@ -180,8 +190,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     }
 
     /// <summary>
-    /// What came from an earlier leader may still be on its way to the disk, and a fetch says that all before
-    /// its offset is there.
+    /// Waits for pending writes, such as those of records from the previous leader. A fetch tells the leader
+    /// that all records below its offset are written.
     /// </summary>
     private async EngineTask FinishOthersWork()
     {
@@ -252,7 +262,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         }
         if (!isAllTaken)
         {
-            _session.OnAnswered(null);    // what the leader takes for known it would not tell again
+            // Reset the fetch session, because an incremental response would not repeat the skipped data.
+            _session.OnAnswered(null);
         }
     }
 }

@@ -6,20 +6,20 @@ using Testbed.Node.Requests;
 
 namespace Testbed.Node.Followers;
 
-/// <summary>One fetcher for each broker that leads something this node has a copy of.</summary>
+/// <summary>Keeps one fetcher for each broker that leads a partition which this node follows.</summary>
 public sealed class ReplicaFetchers(NodeContext node)
 {
     private readonly SortedDictionary<int, ReplicaFetcher> _byLeader = [];
-    private readonly List<ReplicaFetcher> _closed = [];    // may still take over what has come
+    private readonly List<ReplicaFetcher> _closed = [];    // may still be applying a response
     private bool _isStopped;
 
-    /// <summary>Copies a partition from its leader of this epoch, and from nobody else.</summary>
+    /// <summary>Moves a partition to the fetcher for its leader in the given epoch.</summary>
     public void Follow(Partition partition, NodeId leader, LeaderEpoch epoch)
     {
         LeaveAlone(partition, but: leader.Value);
         if (_isStopped || AddressOf(leader) is not { } address)
         {
-            return;    // the metadata will say more
+            return;    // a later metadata update supplies a missing address
         }
         if (_byLeader.TryGetValue(leader.Value, out var fetcher) && fetcher.Leader != address)
         {
@@ -34,10 +34,12 @@ public sealed class ReplicaFetchers(NodeContext node)
         fetcher.Put(partition, epoch);
     }
 
-    /// <summary>The partition is led here, by nobody, or gone.</summary>
+    /// <summary>
+    /// Stops fetching a partition because this node leads it, it has no leader, or it was removed.
+    /// </summary>
     public void LeaveAlone(Partition partition) => LeaveAlone(partition, but: -1);
 
-    /// <summary>Copies nothing from now on; completes when all that has come is written.</summary>
+    /// <summary>Stops all fetchers. Completes when all received records are written.</summary>
     public async EngineTask Stop()
     {
         _isStopped = true;

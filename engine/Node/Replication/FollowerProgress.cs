@@ -2,41 +2,43 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>What a leader knows of a follower's copy, in its epoch.</summary>
+/// <summary>The leader's view of one follower's log during one leader epoch.</summary>
 /// <param name="broker">The follower's node id.</param>
 public sealed class FollowerProgress(int broker)
 {
     public int Broker => broker;
 
-    /// <summary>Of the life of the broker that fetched last; -1 where it does not say.</summary>
+    /// <summary>The broker epoch in the follower's last fetch, or -1 if the fetch had none.</summary>
     public long BrokerEpoch { get; private set; } = -1;
 
     /// <summary>
-    /// Its log agrees with the leader's below; None while it has not fetched in this epoch.
+    /// The follower's log matches the leader's below this offset. None before its first fetch in this epoch.
     /// </summary>
     public Offset End { get; private set; } = Offset.None;
 
-    /// <summary>Where its log begins; None while it has not fetched.</summary>
+    /// <summary>The follower's log start offset, or None before its first fetch.</summary>
     public Offset LogStart { get; private set; } = Offset.None;
 
-    /// <summary>How far it has compacted its log, as far as it has said.</summary>
+    /// <summary>The offset up to which the follower last reported its log as compacted.</summary>
     public Offset CompactedEnd { get; set; } = Offset.Zero;
 
-    /// <summary>When it last had all that there was; null when it never had.</summary>
+    /// <summary>
+    /// The last time at which the follower had the leader's whole log, or null if it never had.
+    /// </summary>
     public Instant? CaughtUpAt { get; set; }
 
     private Instant _askedAt;
-    private Offset _leaderEnd = Offset.None;    // when it asked last
+    private Offset _leaderEnd = Offset.None;    // the leader's log end at the last fetch
 
     /// <summary>
-    /// It asks for what follows <paramref name="from"/>. Who has now what there was when it last asked had
-    /// caught up then (KIP-16).
+    /// Records a fetch at offset <paramref name="from"/>. A follower that has reached the leader's log end as
+    /// of its previous fetch counts as caught up at the time of that fetch (KIP-16).
     /// </summary>
     public void OnFetched(long brokerEpoch, Offset from, Offset logStart, Offset leaderEnd, Instant now)
     {
         if (brokerEpoch >= 0 && brokerEpoch < BrokerEpoch)
         {
-            return;    // a late one, of a life that is over
+            return;    // a delayed fetch from an earlier incarnation of the broker
         }
         if (from >= leaderEnd)
         {
@@ -51,11 +53,14 @@ public sealed class FollowerProgress(int broker)
     }
 
     /// <summary>
-    /// It is out of sync, or in another life: what it once had is no reason to wait for it.
+    /// Forgets when the follower was caught up, because it is outside the ISR or has restarted. Its earlier
+    /// progress must not make the high watermark wait for it.
     /// </summary>
     public void BeginAnew() => (CaughtUpAt, _leaderEnd) = (null, Offset.None);
 
-    /// <summary>Whether it has had everything within the last <paramref name="lagMaxMs"/>.</summary>
+    /// <summary>
+    /// Whether the follower has had the leader's whole log within the last <paramref name="lagMaxMs"/>.
+    /// </summary>
     public bool IsCaughtUp(Offset leaderEnd, Instant now, long lagMaxMs) =>
         End >= leaderEnd || (CaughtUpAt is { } at && now.MsSince(at) <= lagMaxMs);
 }

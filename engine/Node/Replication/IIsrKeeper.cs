@@ -1,8 +1,10 @@
 namespace Testbed.Node.Replication;
 
-/// <summary>Has the controllers decide who is in sync with the partitions that are led here.</summary>
+/// <summary>Requests ISR changes from the controller for the partitions that this node leads.</summary>
 public interface IIsrKeeper
 {
-    /// <summary>A replica that is not in sync has fetched: it may be now.</summary>
+    /// <summary>
+    /// Called by a partition when a replica outside the ISR fetches, to check whether the replica can join.
+    /// </summary>
     void OnFetchedFromOutside(Partition partition);
 }

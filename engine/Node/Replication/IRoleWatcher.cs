@@ -1,8 +1,10 @@
 namespace Testbed.Node.Replication;
 
-/// <summary>Hears which partitions this node leads.</summary>
+/// <summary>Is notified when this node gains or loses the leadership of a partition.</summary>
 public interface IRoleWatcher
 {
-    /// <summary>This node leads the partition in another epoch, or not any more.</summary>
+    /// <summary>
+    /// Called by a partition when this node leads it in a new epoch, stops leading it, or removes it.
+    /// </summary>
     void OnRoleChanged(Partition partition);
 }

@@ -6,28 +6,29 @@ using Testbed.Foundation;
 namespace Testbed.Node.Replication;
 
 /// <summary>
-/// What the leader of a partition decides in one epoch: who is in sync with it, and what is committed because
-/// of that. Pure: what has happened goes in, with the time.
+/// Computes the ISR and the high watermark for the leader of a partition during one leader epoch. It does no
+/// I/O and reads no clock: callers pass in events and the time.
 /// </summary>
 /// <remarks>
-/// An ISR that the leader has proposed counts at once, and the one before until the controllers have agreed:
-/// the high watermark passes only what all members of both have (KIP-497). It stands still while fewer than
-/// min.insync.replicas are in sync (KIP-966).
+/// While an ISR change is pending, the high watermark waits for the members of both the current and the
+/// proposed ISR (KIP-497). It does not advance while the ISR is smaller than min.insync.replicas (KIP-966).
 /// </remarks>
 public sealed class LeaderCore
 {
     private readonly int _self;
     private readonly Func<int, long, bool> _isActive;
     private List<FollowerProgress> _followers = [];
-    private Offset _end;    // written here
+    private Offset _end;    // the leader's log is written below this offset
 
-    /// <param name="self">Node id of the leader.</param>
-    /// <param name="assignment">With the epoch that it leads.</param>
-    /// <param name="epochStart">Where the epoch's first record is or will be.</param>
-    /// <param name="writtenEnd">How far its log is written.</param>
-    /// <param name="highWatermark">As it was before.</param>
-    /// <param name="isActive">Whether a broker takes part, in the life with this epoch.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="self">The leader's node id.</param>
+    /// <param name="assignment">The partition state, including the new leader epoch.</param>
+    /// <param name="epochStart">The offset of the epoch's first record, which may not exist yet.</param>
+    /// <param name="writtenEnd">The offset below which the leader's log is written.</param>
+    /// <param name="highWatermark">The high watermark that this replica knew before the epoch began.</param>
+    /// <param name="isActive">
+    /// Tells whether a broker is registered with the given broker epoch, unfenced and not shutting down.
+    /// </param>
+    /// <param name="now">The current time.</param>
     public LeaderCore(
         int self,
         Assignment assignment,
@@ -50,22 +51,22 @@ public sealed class LeaderCore
 
     public Offset EpochStart { get; }
 
-    /// <summary>Everything below is committed. Never falls.</summary>
+    /// <summary>All records below this offset are committed. It never decreases.</summary>
     public Offset HighWatermark { get; private set; }
 
-    /// <summary>The ISR that the controllers are asked for; null while none is.</summary>
+    /// <summary>The ISR proposed to the controller, or null when no change is pending.</summary>
     public IReadOnlyList<int>? Proposed { get; private set; }
 
     public IReadOnlyList<FollowerProgress> Followers => _followers;
 
     /// <summary>
-    /// Whether appended records can be committed; min.insync.replicas counts no more than there are.
+    /// Whether the ISR is large enough to commit records. min.insync.replicas is capped at the replica count.
     /// </summary>
     public bool HasEnoughInSync(in LeaderTerms terms) =>
         Assignment.Isr.Count >= Math.Min(terms.MinInSync, Assignment.Replicas.Count);
 
     /// <summary>
-    /// The controllers have decided anew, in the same epoch. What was proposed is decided too.
+    /// Applies a partition state of the same leader epoch. A newer state also ends the pending proposal.
     /// </summary>
     public void OnAssigned(Assignment next, Instant now)
     {
@@ -77,13 +78,13 @@ public sealed class LeaderCore
         }
     }
 
-    /// <summary>The leader's own log is written up to here.</summary>
+    /// <summary>Records that the leader's own log is written below <paramref name="end"/>.</summary>
     public void OnWritten(Offset end) => _end = end;
 
     /// <summary>
-    /// A follower asks for what follows <paramref name="from"/>, having everything from
-    /// <paramref name="logStart"/> to there. Others than replicas are not heard. True when that is more or
-    /// less than before.
+    /// Records a fetch by a follower that has the records from <paramref name="logStart"/> up to
+    /// <paramref name="from"/>. Ignores brokers that are not replicas. Returns true if the follower's log end
+    /// has changed.
     /// </summary>
     public bool OnFetched(int broker, long brokerEpoch, Offset from, Offset logStart, Instant now)
     {
@@ -97,7 +98,7 @@ public sealed class LeaderCore
         return follower?.End != before;
     }
 
-    /// <summary>A follower has compacted its log up to here.</summary>
+    /// <summary>Records that a follower has compacted its log below <paramref name="end"/>.</summary>
     public void OnCompacted(int broker, Offset end)
     {
         if (Find(broker) is { } follower)
@@ -107,8 +108,9 @@ public sealed class LeaderCore
     }
 
     /// <summary>
-    /// What every replica has compacted, dead or alive, where this one has up to <paramref name="own"/>. A
-    /// tombstone below hides nothing any more: nobody has an older record of its key.
+    /// Returns the lowest compacted offset of all replicas, including offline ones and the leader's
+    /// (<paramref name="own"/>). Tombstones below it can be removed, because no replica still has an older
+    /// record with the same key.
     /// </summary>
     public Offset CompactedByAll(Offset own)
     {
@@ -119,7 +121,10 @@ public sealed class LeaderCore
         return own;
     }
 
-    /// <summary>Nobody who takes part has records below, where the leader's own log begins here.</summary>
+    /// <summary>
+    /// Returns the lowest log start offset of the leader (<paramref name="logStart"/>) and of all followers
+    /// that are in the ISR or on an active broker.
+    /// </summary>
     public Offset LowWatermark(Offset logStart)
     {
         foreach (var follower in _followers)
@@ -132,7 +137,7 @@ public sealed class LeaderCore
         return logStart;
     }
 
-    /// <summary>Moves the high watermark as far as it may go. True when it has moved.</summary>
+    /// <summary>Advances the high watermark as far as possible. Returns true if it moved.</summary>
     public bool Commit(in LeaderTerms terms, Instant now)
     {
         if (!HasEnoughInSync(terms))
@@ -142,7 +147,8 @@ public sealed class LeaderCore
         var committed = _end;
         foreach (var follower in _followers)
         {
-            // Who is about to come in is waited for too: it could never get there otherwise.
+            // Also wait for caught-up replicas that are not in the ISR yet. A replica can join only after it
+            // reaches the high watermark, so the high watermark must not run ahead of it.
             if (IsMember(follower.Broker)
                 || (follower.IsCaughtUp(_end, now, terms.LagMaxMs) && IsActive(follower)))
             {
@@ -158,8 +164,8 @@ public sealed class LeaderCore
     }
 
     /// <summary>
-    /// The ISR as it should be, in the order of the old one with newcomers behind; null when that is what it
-    /// is, or while another is proposed.
+    /// Proposes and returns a new ISR: the remaining members in their old order, then the new members.
+    /// Returns null if no change is needed or another proposal is pending.
     /// </summary>
     public IReadOnlyList<int>? Propose(in LeaderTerms terms, Instant now)
     {
@@ -176,7 +182,8 @@ public sealed class LeaderCore
         bool StaysInSync(int broker) =>
             broker == _self || (Find(broker)?.IsCaughtUp(_end, now, lagMaxMs) ?? false);
 
-        // It has the epoch's beginning, so that its log is known to agree, and all that was committed.
+        // To join, a follower needs all committed records. It must also have reached the start of this epoch,
+        // so that its log is known to match the leader's.
         bool ComesIn(FollowerProgress follower) => !Assignment.Isr.Contains(follower.Broker)
             && follower.End != Offset.None
             && follower.End >= HighWatermark
@@ -184,10 +191,10 @@ public sealed class LeaderCore
             && IsActive(follower);
     }
 
-    /// <summary>The controllers have refused what was proposed, and nothing came of it.</summary>
+    /// <summary>Drops the pending proposal after the controller has responded without applying it.</summary>
     public void Withdraw() => Proposed = null;
 
-    /// <summary>The life of a follower that fetched last; null when it has not told.</summary>
+    /// <summary>Returns the broker epoch in a follower's last fetch, or null if it is unknown.</summary>
     public long? EpochOf(int broker) =>
         Find(broker) is { BrokerEpoch: >= 0 } known ? known.BrokerEpoch : null;
 
@@ -209,7 +216,8 @@ public sealed class LeaderCore
     }
 
     /// <summary>
-    /// Whoever is in sync is given the time to fetch for the first time; nobody waits for who has left.
+    /// Rebuilds the follower list from the assignment. ISR members start as caught up, which gives them time
+    /// for their first fetch. Other replicas are reset, so that the high watermark does not wait for them.
     /// </summary>
     private void TakeFollowers(Instant now)
     {

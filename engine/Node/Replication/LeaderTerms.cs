@@ -1,8 +1,6 @@
 namespace Testbed.Node.Replication;
 
-/// <summary>The settings that a leader goes by.</summary>
-/// <param name="LagMaxMs">
-/// replica.lag.time.max.ms: who has not had everything for longer is not in sync.
-/// </param>
-/// <param name="MinInSync">min.insync.replicas: with fewer in sync nothing is committed.</param>
+/// <summary>The settings that control a leader's ISR and high watermark.</summary>
+/// <param name="LagMaxMs">replica.lag.time.max.ms: a follower that lags for longer leaves the ISR.</param>
+/// <param name="MinInSync">min.insync.replicas: no record is committed while the ISR is smaller.</param>
 public readonly record struct LeaderTerms(long LagMaxMs, int MinInSync);

@@ -9,16 +9,16 @@ using Testbed.Wire;
 namespace Testbed.Node.Replication;
 
 /// <summary>
-/// One partition that this node has a copy of: its log, who leads it, how far it is committed, and who waits
-/// for more. What a leader decides is <see cref="LeaderCore"/>'s.
+/// This node's replica of a partition: its log, its role, its high watermark and the requests that wait for
+/// it. While this node leads, <see cref="LeaderCore"/> computes the ISR and the high watermark.
 /// </summary>
 public sealed class Partition : ILogListener
 {
     private readonly ReplicaIdentity _self;
-    private Offset _highWatermark;    // while another leads
-    private Offset _compactedByAll;   // known before, or told by a leader; not beyond the log's end
-    private Assignment? _next;        // to be led once the log is as it should be
-    private IKeptNumber? _end;        // of the log, for the next process
+    private Offset _highWatermark;    // used only while this node is not the leader
+    private Offset _compactedByAll;   // all replicas are compacted below; at most the log end
+    private Assignment? _next;        // a leadership that begins when the log is unlocked
+    private IKeptNumber? _end;        // the log end, saved to detect lost records after a restart
 
     public Partition(
         TopicPartition name, Uuid topicId, PartitionLog log, TopicSettings settings, ReplicaIdentity self)
@@ -36,7 +36,8 @@ public sealed class Partition : ILogListener
             _end = log.Disk.Keep(KeptName);
             LacksRecords = log.LacksRecords || _end.Before > log.EndOffset.Value;
             KeepEnd();
-            // What may come where records were lost is not committed because they were.
+            // Cap the saved high watermark at the log end. If a crash lost committed records, new records at
+            // the same offsets are not committed yet.
             MoveHighWatermark(Offset.Min(log.Place.HighWatermarks.Of(name), log.EndOffset));
         }
     }
@@ -45,59 +46,61 @@ public sealed class Partition : ILogListener
 
     public Uuid TopicId { get; }
 
-    /// <summary>Another one once the replica has moved to another log directory.</summary>
+    /// <summary>The replica's log. It is replaced when the replica moves to another log directory.</summary>
     public PartitionLog Log { get; private set; }
 
-    /// <summary>Who waits for something to happen to it.</summary>
+    /// <summary>The requests that wait for this partition.</summary>
     public PartitionWaits Waits { get; }
 
-    /// <summary>The newest that this node knows of, whoever leads in it.</summary>
+    /// <summary>The latest leader epoch that this node knows, whether as leader or as follower.</summary>
     public LeaderEpoch Epoch { get; private set; } = LeaderEpoch.None;
 
-    /// <summary>What this node decides as leader; null while another node leads, or nobody does.</summary>
+    /// <summary>The leader state, or null while this node is not the leader.</summary>
     public LeaderCore? Leading { get; private set; }
 
     public bool IsLeader => Leading is not null;
 
     /// <summary>
-    /// The log is changed as a whole: cut to agree with the leader's, or moved to another log directory.
-    /// Nothing is appended meanwhile.
+    /// True while the log is locked for a truncation or a move to another log directory. Nothing is appended
+    /// during that time.
     /// </summary>
     public bool IsHeld { get; private set; }
 
     public TopicSettings Settings { get; private set; }
 
-    /// <summary>Committed records lie below; consumers read up to here.</summary>
+    /// <summary>Records below this offset are committed, and consumers may read them.</summary>
     public Offset HighWatermark =>
         Leading?.HighWatermark ?? Offset.Max(Log.StartOffset, Offset.Min(_highWatermark, Log.WrittenEnd));
 
     /// <summary>
-    /// Readers of committed records read up to here: every transaction below is decided (KIP-98).
+    /// The limit for read_committed consumers. Every transaction below it is committed or aborted (KIP-98).
     /// </summary>
     public Offset LastStableOffset => Log.Producers.LastStableOffset(HighWatermark);
 
-    /// <summary>How far this replica has compacted its log.</summary>
+    /// <summary>The offset below which this replica has compacted its log.</summary>
     public Offset CompactedEnd => Log.Place.CleanerPoints.Find(Name) ?? Offset.Zero;
 
     /// <summary>
-    /// True once the topic is deleted, or the partition left to others: nothing may be asked of it any more.
+    /// True once the topic is deleted or the replica is reassigned away. The object must no longer be used.
     /// </summary>
     public bool IsGone { get; private set; }
 
     /// <summary>
-    /// The log ended later when the process before wrote to it: files were deleted since, or older ones put
-    /// back. The controllers are to be told.
+    /// True if the log is shorter than before the restart, because files were deleted or replaced by older
+    /// copies. It stays true until the loss is reported to the controller.
     /// </summary>
     public bool LacksRecords { get; private set; }
 
     private string KeptName => $"{Name} {TopicId}";
 
-    /// <summary>Whether what is appended can be committed: enough replicas are in sync.</summary>
+    /// <summary>True when this node leads and the ISR is large enough to commit records.</summary>
     public bool HasEnoughInSync => Leading?.HasEnoughInSync(Terms) ?? false;
 
     private LeaderTerms Terms => new(_self.LagMaxMs, Settings.MinInSyncReplicas);
 
-    /// <summary>This node leads, by a new election or as before with another ISR.</summary>
+    /// <summary>
+    /// Makes this node the leader, or updates the replicas and the ISR if it already leads in this epoch.
+    /// </summary>
     public void Lead(Assignment assignment)
     {
         if (IsHeld && !IsLeader)
@@ -115,7 +118,10 @@ public sealed class Partition : ILogListener
         }
     }
 
-    /// <summary>Another node leads, or nobody does: whoever waits asks there.</summary>
+    /// <summary>
+    /// Makes this node a follower; the partition may have no leader. If this node was the leader, waiting
+    /// requests fail with NOT_LEADER_OR_FOLLOWER.
+    /// </summary>
     public void Follow(LeaderEpoch epoch)
     {
         _next = null;
@@ -139,10 +145,10 @@ public sealed class Partition : ILogListener
         Log.Apply(settings.Log);
     }
 
-    /// <summary>Appends a batch that has passed all checks; the lease keeps its bytes alive.</summary>
+    /// <summary>Appends a validated batch. The lease retains the buffer that contains the batch.</summary>
     public AppendedBatch Append(Memory<byte> batch, Lease? owner) => Log.Append(batch, owner, Epoch);
 
-    /// <summary>A follower has everything below <paramref name="from"/>, and asks for more.</summary>
+    /// <summary>Records a fetch by a follower that has all records below <paramref name="from"/>.</summary>
     public void OnFetched(int broker, long brokerEpoch, Offset from, Offset logStart)
     {
         if (Leading is { } leading)
@@ -160,7 +166,8 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>
-    /// Another set of replicas may count, or they have more: what waited for them may be done.
+    /// Rechecks the high watermark and waiting requests after a change of the ISR, the active brokers or a
+    /// follower's progress.
     /// </summary>
     public void OnReplicasChanged()
     {
@@ -171,29 +178,28 @@ public sealed class Partition : ILogListener
         }
     }
 
-    /// <summary>A follower has compacted its log up to here.</summary>
+    /// <summary>Records that a follower has compacted its log below <paramref name="end"/>.</summary>
     public void OnCompacted(int broker, Offset end) => Leading?.OnCompacted(broker, end);
 
     /// <summary>
-    /// Every replica has compacted its log up to here, at least: tombstones and markers below may go. They
-    /// would come back to life, or records that they hide, if one replica still had those.
+    /// Updates and returns the offset below which every replica has compacted its log. Only tombstones and
+    /// transaction markers below it may be removed. Otherwise deleted or aborted records could reappear from
+    /// a replica that still has them.
     /// </summary>
     public Offset AdvanceCompactedByAll() => _compactedByAll = Offset.Max(
         _compactedByAll, Leading?.CompactedByAll(CompactedEnd) ?? Offset.Zero);
 
     /// <summary>
-    /// The leader says what all replicas have compacted. Should this one lead before it has all of that,
-    /// other records will be there.
+    /// Stores the leader's value of the offset below which all replicas have compacted. The value is capped
+    /// at the local log end, because this replica would write new records above it if it became leader.
     /// </summary>
     public void OnCompactedByAll(Offset end) =>
         _compactedByAll = Offset.Max(_compactedByAll, Offset.Min(end, Log.EndOffset));
 
-    /// <summary>
-    /// The ISR that the controllers are to be asked for; null when there is nothing to ask.
-    /// </summary>
+    /// <summary>Returns a new ISR to request from the controller, or null if there is none.</summary>
     public IReadOnlyList<int>? ProposeIsr() => Leading?.Propose(Terms, _self.Now);
 
-    /// <summary>The leader has told how far the partition is committed.</summary>
+    /// <summary>Advances a follower's high watermark to the value from the leader's fetch response.</summary>
     public void OnLeaderHighWatermark(Offset committed)
     {
         if (!IsLeader && committed > _highWatermark)
@@ -204,7 +210,7 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>
-    /// Nothing is appended until <see cref="Release"/>. False while somebody else changes the log.
+    /// Locks the log against appends until <see cref="Release"/>. Returns false if it is already locked.
     /// </summary>
     public bool TryHold()
     {
@@ -214,8 +220,8 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>
-    /// What lies above is about to be cut off, and is not to be read any more. Nobody has compacted what will
-    /// be there instead.
+    /// Called before the log is truncated. Lowers the high watermark, so that the removed records are no
+    /// longer read. Also lowers the compacted offset, because their replacements are not compacted.
     /// </summary>
     public void OnCutting(Offset to)
     {
@@ -227,7 +233,9 @@ public sealed class Partition : ILogListener
         }
     }
 
-    /// <summary>The log is as it should be.</summary>
+    /// <summary>
+    /// Unlocks the log, and begins a leadership that was deferred while the log was locked.
+    /// </summary>
     public void Release()
     {
         IsHeld = false;
@@ -240,7 +248,7 @@ public sealed class Partition : ILogListener
         }
     }
 
-    /// <summary>What follows is appended to a copy of the log. It is still held.</summary>
+    /// <summary>Switches to the copy of the log in another log directory. The log stays locked.</summary>
     public void GoOnIn(PartitionLog log)
     {
         Invariant.Assert(IsHeld && log.EndOffset == Log.EndOffset);
@@ -258,7 +266,7 @@ public sealed class Partition : ILogListener
         log.Producers.OnHighWatermark(HighWatermark);
     }
 
-    /// <summary>The controllers know that this replica may lack records.</summary>
+    /// <summary>Called once the controller knows that this replica may have lost records.</summary>
     public void OnLossTold()
     {
         LacksRecords = false;
@@ -284,7 +292,7 @@ public sealed class Partition : ILogListener
         }
     }
 
-    /// <summary>Whoever waits is told why.</summary>
+    /// <summary>Marks the replica as removed and fails waiting requests with the given error.</summary>
     public void BecomeGone(ErrorCode reason)
     {
         IsGone = true;
@@ -294,7 +302,10 @@ public sealed class Partition : ILogListener
         _self.RoleWatcher?.OnRoleChanged(this);
     }
 
-    /// <summary>A loss stays visible until it is told, also for a process that follows early.</summary>
+    /// <summary>
+    /// Saves the log end. While a loss is unreported the old value stays, so that the loss is detected again
+    /// after another restart.
+    /// </summary>
     private void KeepEnd()
     {
         if (!LacksRecords)
@@ -323,7 +334,7 @@ public sealed class Partition : ILogListener
         _self.RoleWatcher?.OnRoleChanged(this);
     }
 
-    /// <summary>Moves the high watermark as far as it may go, and tells who waited for it.</summary>
+    /// <summary>Advances the high watermark as far as possible and notifies waiting requests.</summary>
     private void Commit()
     {
         if (!Log.IsOffline && Leading!.Commit(Terms, _self.Now))

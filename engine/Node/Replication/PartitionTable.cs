@@ -5,13 +5,13 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>The partitions that this node serves, by topic name and by topic id.</summary>
+/// <summary>The replicas on this node, indexed by topic name and by topic id.</summary>
 public sealed class PartitionTable
 {
     private readonly SortedDictionary<string, List<Partition?>> _byName = new(StringComparer.Ordinal);
     private readonly SortedDictionary<Uuid, List<Partition?>> _byId = [];
 
-    /// <summary>Every partition, by topic name and index.</summary>
+    /// <summary>All partitions, ordered by topic name and partition index.</summary>
     public IEnumerable<Partition> All
     {
         get
@@ -29,14 +29,14 @@ public sealed class PartitionTable
         }
     }
 
-    /// <summary>Topics with a partition here.</summary>
+    /// <summary>The ids of the topics that have a replica on this node.</summary>
     public IEnumerable<Uuid> TopicIds => _byId.Keys;
 
     public bool HasTopic(Uuid id) => _byId.ContainsKey(id);
 
     public bool HasTopic(string name) => _byName.ContainsKey(name);
 
-    /// <summary>The partition, or null when this node does not serve it.</summary>
+    /// <summary>Returns the partition, or null if this node has no replica of it.</summary>
     public Partition? Find(string topic, int index) =>
         _byName.TryGetValue(topic, out var partitions) ? At(partitions, index) : null;
 
@@ -59,7 +59,9 @@ public sealed class PartitionTable
         partitions[partition.Name.Partition] = partition;
     }
 
-    /// <summary>Takes a topic's partitions out and returns them; none when it has none here.</summary>
+    /// <summary>
+    /// Removes and returns all partitions of a topic. The list is empty for an unknown topic.
+    /// </summary>
     public IReadOnlyList<Partition> Remove(Uuid topicId)
     {
         if (!_byId.Remove(topicId, out var partitions))
@@ -71,7 +73,7 @@ public sealed class PartitionTable
         return found!;
     }
 
-    /// <summary>Takes one partition out and returns it; null when it is not here.</summary>
+    /// <summary>Removes and returns one partition. Returns null if it is not in the table.</summary>
     public Partition? Remove(Uuid topicId, int index)
     {
         if (Find(topicId, index) is not { } found)
@@ -92,7 +94,9 @@ public sealed class PartitionTable
         index >= 0 && index < partitions.Count ? partitions[index] : null;
 }
 
-/// <summary>Whether this node may answer for a partition.</summary>
+/// <summary>
+/// Checks whether this node may serve a request for a partition, and returns the error if not.
+/// </summary>
 public static class PartitionChecks
 {
     /// <summary>Checks a request for the leader. A client that knows no epoch sends -1 (KIP-320).</summary>

@@ -6,8 +6,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Replication;
 
 /// <summary>
-/// Who waits for something to happen to a partition: producers for their records, readers and followers for
-/// more, and those that delete for every replica to have deleted too.
+/// The requests that wait for one partition, like Kafka's purgatories. Produce waits for its records to be
+/// written or committed, Fetch for new records, and DeleteRecords for the followers to delete too.
 /// </summary>
 public sealed class PartitionWaits(Partition partition, IShard shard)
 {
@@ -16,11 +16,12 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     private readonly WaitList _deletions = new(shard);
     private readonly List<IPartitionWatcher> _readers = [];
     private readonly List<IPartitionWatcher> _followers = [];
-    private long _uncommittedBytes;    // written since everything was committed last
+    private long _uncommittedBytes;    // bytes written since the log was last fully committed
 
     /// <summary>
-    /// Tells the waiter, now or later, when everything below <paramref name="end"/> is committed, or only
-    /// written here.
+    /// Notifies the waiter, now or later, when all records below <paramref name="end"/> are committed. If
+    /// <paramref name="isCommitted"/> is false, the local write is enough. The tag is passed back to the
+    /// waiter.
     /// </summary>
     public void For(Offset end, bool isCommitted, IAppendWaiter waiter, int tag)
     {
@@ -38,13 +39,13 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     }
 
     /// <summary>
-    /// Completes when no replica has records below <paramref name="start"/> any more: then they stay away
-    /// whoever leads. Tells where the oldest record of any replica is; null when that is too early at the
-    /// deadline, or another leads.
+    /// Waits until no live replica has records below <paramref name="start"/>, so that a leader change cannot
+    /// bring them back. Returns the low watermark, or null if the deadline passes or this node loses
+    /// leadership.
     /// </summary>
     public async EngineTask<Offset?> ForDeletion(Offset start, Instant deadline)
     {
-        Wake(_followers);    // they hear at once that the log begins later
+        Wake(_followers);    // followers learn the new log start offset immediately
         while (partition.Leading?.LowWatermark(partition.Log.StartOffset) is { } lowWatermark)
         {
             if (lowWatermark >= start)
@@ -59,7 +60,9 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         return null;
     }
 
-    /// <summary>A follower watches what is written, everybody else what is committed.</summary>
+    /// <summary>
+    /// Registers a waiting fetch. Followers are notified of written records, other readers of committed ones.
+    /// </summary>
     public void Watch(IPartitionWatcher watcher, bool isFollower) => Watchers(isFollower).Add(watcher);
 
     public void Unwatch(IPartitionWatcher watcher, bool isFollower) => Watchers(isFollower).Remove(watcher);
@@ -71,11 +74,14 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         Tell(_followers, addedBytes);
     }
 
-    /// <summary>Returns how much producers were told to be committed; None when nobody waited.</summary>
+    /// <summary>
+    /// Notifies waiters of a new high watermark. Returns the end offset of the last append that this call
+    /// acknowledged, or None if there was none.
+    /// </summary>
     internal Offset OnCommitted(Offset highWatermark, bool isAll)
     {
         var acknowledged = _committed.Reach(highWatermark);
-        var addedBytes = _uncommittedBytes;    // or less: nobody waits too long for it
+        var addedBytes = _uncommittedBytes;    // an upper bound, so a fetch may wake early but never late
         _uncommittedBytes = isAll ? 0 : _uncommittedBytes;
         Tell(_readers, addedBytes);
         return acknowledged;
@@ -83,7 +89,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
 
     internal void OnReplicasChanged() => _deletions.WakeAll();
 
-    /// <summary>Nothing more can be waited for here.</summary>
+    /// <summary>Fails all waiting appends and wakes all other waiters.</summary>
     internal void Fail(ErrorCode error)
     {
         _written.Fail(error);
@@ -114,7 +120,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         }
     }
 
-    /// <summary>Who waits until the log has come to an offset, in the order of the offsets.</summary>
+    /// <summary>The appends that wait for the log to reach an offset, in offset order.</summary>
     private sealed class AppendWaits(bool isCommitted)
     {
         private readonly Queue<(Offset End, IAppendWaiter Waiter, int Tag)> _rows = new();
@@ -122,7 +128,8 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         public void Add(Offset end, IAppendWaiter waiter, int tag) => _rows.Enqueue((end, waiter, tag));
 
         /// <summary>
-        /// Tells all who waited for less, and returns what the last of them waited for; None for nobody.
+        /// Completes all waits up to <paramref name="end"/>. Returns the last one's offset, or None if no
+        /// wait completed.
         /// </summary>
         public Offset Reach(Offset end)
         {
@@ -158,7 +165,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
     }
 }
 
-/// <summary>Waits until appended records are committed.</summary>
+/// <summary>Is notified by a partition when appended records are written or committed.</summary>
 public interface IAppendWaiter
 {
     /// <summary>Called once for each wait for the local write, with None or the error that ended it.</summary>
@@ -167,13 +174,13 @@ public interface IAppendWaiter
     }
 
     /// <summary>
-    /// The append under <paramref name="tag"/> is committed (None), or will never be known to be. Called once
-    /// a tag.
+    /// Called once for each wait for a commit. None means that the append identified by
+    /// <paramref name="tag"/> is committed. After an error its outcome is unknown.
     /// </summary>
     void OnCommitted(int tag, ErrorCode error);
 }
 
-/// <summary>Waits for something to happen to a partition.</summary>
+/// <summary>Is notified by a partition of new records and state changes, as a waiting fetch needs.</summary>
 public interface IPartitionWatcher
 {
     /// <summary>Called when more bytes can be read. The watcher stays registered.</summary>

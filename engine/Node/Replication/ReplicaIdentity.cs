@@ -3,11 +3,14 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>What partitions know of the node that keeps them, and of the others.</summary>
-/// <param name="shard">Of the node.</param>
-/// <param name="node">Its id.</param>
-/// <param name="lagMaxMs">replica.lag.time.max.ms.</param>
-/// <param name="isActive">Whether a broker takes part, in the life with this epoch; -1 is any.</param>
+/// <summary>The node-wide values and callbacks that all partitions of a node share.</summary>
+/// <param name="shard">The node's event loop, with its clock and trace.</param>
+/// <param name="node">The node's id.</param>
+/// <param name="lagMaxMs">The value of replica.lag.time.max.ms.</param>
+/// <param name="isActive">
+/// Tells whether a broker is registered with the given broker epoch, unfenced and not shutting down. Epoch -1
+/// matches any registration.
+/// </param>
 public sealed class ReplicaIdentity(
     IShard shard, NodeId node, long lagMaxMs, Func<int, long, bool> isActive)
 {
@@ -19,10 +22,10 @@ public sealed class ReplicaIdentity(
 
     public Instant Now => shard.Now;
 
-    /// <summary>Hears when the ISR of a partition may have to change; set once the node serves.</summary>
+    /// <summary>Is notified when an ISR may have to change. Null until the broker starts serving.</summary>
     public IIsrKeeper? IsrKeeper { get; set; }
 
-    /// <summary>Set once the node serves.</summary>
+    /// <summary>Is notified of leadership changes. Null until the broker starts serving.</summary>
     public IRoleWatcher? RoleWatcher { get; set; }
 
     public bool IsActive(int broker, long brokerEpoch) => isActive(broker, brokerEpoch);

@@ -4,8 +4,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// A request that is answered at once from what this node knows, whoever asks. Few answers depend on the
-/// version.
+/// A handler that responds immediately with the result of a function of the request and, optionally, its
+/// version. It suits APIs that need only local state and nothing from the connection.
 /// </summary>
 public sealed class AnswerHandler<TRequest>(Func<TRequest, short, IResponse> answer)
     : RequestHandler<TRequest>

@@ -4,9 +4,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// One request and the answer it is owed. Answered exactly once, now or later, with a response, with nothing
-/// (acks=0) or by closing the connection; answers leave in the order of the requests. The request's bytes
-/// stay valid until it is answered or they are given up.
+/// One request and its pending response. The handler completes it exactly once, now or later: with a
+/// response, with no response (acks=0) or by closing the connection. Responses are sent in request order. The
+/// request's bytes stay valid until completion or <see cref="ForgetRequest"/>.
 /// </summary>
 public sealed class Exchange
 {
@@ -24,40 +24,40 @@ public sealed class Exchange
         Head = head;
     }
 
-    /// <summary>Who asked for what, in which version.</summary>
+    /// <summary>The request header.</summary>
     public RequestHead Head { get; }
 
     public short Version => Head.Version;
 
-    /// <summary>The listener the request came through.</summary>
+    /// <summary>The index of the listener that received the request.</summary>
     public int ListenerIndex => _connection.ListenerIndex;
 
     /// <summary>The buffer that holds the request's bytes.</summary>
     public Lease RequestBuffer => _frame.Buffer;
 
-    /// <summary>True once answered; the answer may still wait for those before it.</summary>
+    /// <summary>True once completed. The response may still wait for earlier responses.</summary>
     internal bool IsAnswered { get; private set; }
 
-    /// <summary>True once the connection is gone: an answer has nowhere to go, but is still owed.</summary>
+    /// <summary>True once the connection is closed. The handler must still complete the exchange.</summary>
     public bool IsAbandoned { get; private set; }
 
-    /// <summary>Where the request came from.</summary>
+    /// <summary>The client's address.</summary>
     public NetworkAddress Remote => _connection.Remote;
 
     internal RequestServer Server => _connection.Server;
 
     internal WireWriter Writer => _writer;
 
-    /// <summary>Bytes of the request, header included.</summary>
+    /// <summary>The size of the request, including its header.</summary>
     internal int RequestBytes => _frame.SizeBytes;
 
-    /// <summary>The body's bytes.</summary>
+    /// <summary>The request's bytes after the header.</summary>
     internal System.ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
 
-    /// <summary>Whom to tell when the connection goes away before the answer.</summary>
+    /// <summary>Sets the object to notify if the connection closes before the response.</summary>
     public void WaitBy(IAbandonable waiter) => _waiter = waiter;
 
-    /// <summary>The request's bytes are of no more use, however long the answer takes.</summary>
+    /// <summary>Releases the request's buffer without waiting for the response.</summary>
     public void ForgetRequest()
     {
         if (!_isForgotten)
@@ -70,7 +70,7 @@ public sealed class Exchange
     public void Respond(IResponse response) => RespondAs(response, Version);
 
     /// <summary>
-    /// Answers in another version than was asked for: ApiVersions does, for clients that are too new.
+    /// Responds in the given version. ApiVersions uses this when the request's version is too new.
     /// </summary>
     public void RespondAs(IResponse response, short version)
     {
@@ -81,11 +81,12 @@ public sealed class Exchange
         Finish();
     }
 
-    /// <summary>The request has no answer (Produce with acks=0).</summary>
+    /// <summary>Completes without a response, for Produce with acks=0 or a closed connection.</summary>
     public void RespondNothing() => Finish();
 
     /// <summary>
-    /// The only honest answer is to close: an acks=0 produce that failed, a version nobody can answer.
+    /// Completes by closing the connection, when no response can report the error. An example is a failed
+    /// Produce with acks=0.
     /// </summary>
     public void Disconnect()
     {
@@ -100,7 +101,7 @@ public sealed class Exchange
         _waiter = null;
     }
 
-    /// <summary>The body was no message: nobody will answer.</summary>
+    /// <summary>Completes without a response, because the request body was malformed.</summary>
     internal void Discard() => Finish();
 
     private void Finish()
@@ -113,9 +114,11 @@ public sealed class Exchange
     }
 }
 
-/// <summary>Something that waits on behalf of a request.</summary>
+/// <summary>A delayed operation that must stop when the connection of its request closes.</summary>
 public interface IAbandonable
 {
-    /// <summary>The connection is gone: stop waiting and finish the exchange.</summary>
+    /// <summary>
+    /// Called by the exchange when its connection closes. Must stop waiting and complete the exchange.
+    /// </summary>
     void OnAbandoned();
 }

@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
 
-/// <summary>A client sent bytes that are no request; its connection is closed.</summary>
+/// <summary>Trace event: a client sent a malformed request, and its connection is closed.</summary>
 public readonly record struct MalformedRequestReceived(NetworkAddress From, MalformedReason Reason)
     : ITraceEvent
 {

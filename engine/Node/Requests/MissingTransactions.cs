@@ -4,9 +4,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// Refuses transactional clients while the broker has no transactions. Clients retry
-/// COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR until their time is up, Kafka Streams without an end.
-/// TRANSACTIONAL_ID_AUTHORIZATION_FAILED is fatal to all of them.
+/// Rejects transactional clients, because transactions are not supported yet. It uses
+/// TRANSACTIONAL_ID_AUTHORIZATION_FAILED, which all clients treat as fatal. Clients would retry
+/// COORDINATOR_NOT_AVAILABLE and NOT_COORDINATOR until they time out, and Kafka Streams forever.
 /// </summary>
 internal sealed class MissingTransactions(IShard shard)
 {
@@ -16,12 +16,12 @@ internal sealed class MissingTransactions(IShard shard)
         "Testbed has no transactions yet: use a producer without transactional.id, "
         + "and Kafka Streams with processing.guarantee=at_least_once";
 
-    /// <summary>Bounds the log where an application starts its producers again and again.</summary>
+    /// <summary>Limits log output when an application keeps restarting its producers.</summary>
     private const long ReportIntervalMs = 10_000;
 
     private Instant? _reported;
 
-    /// <summary>Reports the client to the log of the broker, at most once in ten seconds.</summary>
+    /// <summary>Logs the rejected client, at most once in ten seconds.</summary>
     public void Report(Exchange exchange, string transactionalId)
     {
         if (_reported is { } last && shard.Now.MsSince(last) < ReportIntervalMs)

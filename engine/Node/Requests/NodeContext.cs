@@ -12,12 +12,12 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
 
-/// <summary>What the handlers of one node share.</summary>
+/// <summary>The state that all request handlers of a node share: settings, metadata and partitions.</summary>
 public sealed class NodeContext
 {
     private readonly SortedDictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
     private BrokerValues? _values;
-    private IReadOnlyDictionary<string, string>? _own;      // what _values is made of
+    private IReadOnlyDictionary<string, string>? _own;      // _values was built from _own and _ofAll
     private IReadOnlyDictionary<string, string>? _ofAll;
 
     internal NodeContext(IShard shard, NodeSettings settings)
@@ -39,18 +39,18 @@ public sealed class NodeContext
 
     public MetadataImage Image => Metadata.Image;
 
-    /// <summary>kraft.version as this node knows it; 0 before it has booted.</summary>
+    /// <summary>The kraft.version that this node knows, or 0 before it has booted.</summary>
     public short KRaftVersion => Quorum?.KRaftVersion ?? 0;
 
     internal MetadataQuorum? Quorum { get; set; }
 
-    /// <summary>This node, as its partitions know it.</summary>
+    /// <summary>The node-wide values and callbacks that the partitions use.</summary>
     public ReplicaIdentity Self { get; }
 
-    /// <summary>Bounds what others copy from here.</summary>
+    /// <summary>Limits the replication traffic that this broker sends as a leader.</summary>
     public ReplicationThrottle LeaderThrottle { get; }
 
-    /// <summary>Bounds what is copied to here.</summary>
+    /// <summary>Limits the replication traffic that this broker fetches as a follower.</summary>
     public ReplicationThrottle FollowerThrottle { get; }
 
     public TopicVisibility Visibility { get; } = new();
@@ -63,7 +63,9 @@ public sealed class NodeContext
     /// <summary>Ids of the log directories that were closed cleanly when the node stopped last.</summary>
     public IReadOnlySet<Uuid> CleanDirectories { get; internal set; } = new SortedSet<Uuid>();
 
-    /// <summary>The settings of this broker in force, with what it was given since it was started.</summary>
+    /// <summary>
+    /// The broker's effective settings, including dynamic per-broker and cluster-wide configs.
+    /// </summary>
     public BrokerValues Values
     {
         get
@@ -79,7 +81,7 @@ public sealed class NodeContext
         }
     }
 
-    /// <summary>A topic's settings in force, read anew after they have changed.</summary>
+    /// <summary>Returns a topic's effective settings, which are cached until they change.</summary>
     public TopicSettings SettingsOf(string topic)
     {
         if (!_topicSettings.TryGetValue(topic, out var settings))
@@ -91,7 +93,10 @@ public sealed class NodeContext
         return settings;
     }
 
-    /// <summary>The topic as clients are told of it; null for one that is not there, or not yet.</summary>
+    /// <summary>
+    /// Returns the topic, or null if it does not exist or is not visible to clients yet. A new topic becomes
+    /// visible when its logs are open.
+    /// </summary>
     public TopicImage? VisibleTopic(string name) =>
         Image.Topic(name) is { } topic && Visibility.IsVisible(topic) ? topic : null;
 
@@ -100,8 +105,8 @@ public sealed class NodeContext
         Image.Topic(id) is { } topic && Visibility.IsVisible(topic) ? topic : null;
 
     /// <summary>
-    /// A partition of the topic that has this name now; null when it is not here. One that is deleted, and
-    /// not yet taken away, may have had the name before.
+    /// Returns the local replica, or null. The name is resolved through the metadata image, because the table
+    /// may still contain replicas of a deleted topic with the same name.
     /// </summary>
     public Partition? Find(string topic, int index) =>
         Image.Topic(topic) is { } known ? Partitions.Find(known.Id, index) : null;
@@ -120,7 +125,7 @@ public sealed class NodeContext
         return partition;
     }
 
-    /// <summary>What to say of a partition that this node does not have.</summary>
+    /// <summary>Returns the error for a partition that has no replica on this node.</summary>
     public static ErrorCode ErrorOfMissing(TopicImage? topic, int index) =>
         topic?.Has(index) == true
             ? ErrorCode.NotLeaderOrFollower
@@ -133,8 +138,8 @@ public sealed class NodeContext
 }
 
 /// <summary>
-/// Tells a client that has come to the wrong broker who leads, and where that one is, so that it need not ask
-/// for metadata (KIP-951).
+/// Collects the current leaders and their endpoints for one response. A client that contacted the wrong
+/// broker then needs no Metadata request (KIP-951).
 /// </summary>
 internal sealed class LeaderHints(NodeContext node, int listenerIndex)
 {
@@ -143,11 +148,11 @@ internal sealed class LeaderHints(NodeContext node, int listenerIndex)
     public static bool AreWanted(ErrorCode error) =>
         error is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch;
 
-    /// <summary>Leaders that were told, with the addresses of the client's listener.</summary>
+    /// <summary>The leaders returned so far, with their addresses on the client's listener.</summary>
     public IEnumerable<(BrokerImage Broker, NetworkAddress Address)> Named =>
         BrokerAddresses.For(node, listenerIndex).Where(one => _named.Contains(one.Broker.Id.Value));
 
-    /// <summary>The leader's node id and its epoch; -1 twice where this node knows of none.</summary>
+    /// <summary>Returns the leader's node id and epoch, or (-1, -1) if no leader is known.</summary>
     public (int Leader, int Epoch) Of(Uuid topicId, string topicName, int partition)
     {
         var topic = topicId.IsZero ? node.Image.Topic(topicName) : node.Image.Topic(topicId);

@@ -3,25 +3,25 @@ using Testbed.Foundation;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// Bounds what replicas that are not in sync copy, at their leader or at themselves (KIP-73), so that a
-/// reassignment leaves others room. Replicas in sync are never held up.
+/// Limits the replication rate of replicas outside the ISR, on the leader or on the follower (KIP-73). This
+/// leaves bandwidth for other traffic during a reassignment. In-sync replicas are never throttled.
 /// </summary>
-/// <param name="node">Which broker's bound it is.</param>
-/// <param name="setting">Bytes a second; may be changed at any time.</param>
+/// <param name="node">The broker that the limit applies to.</param>
+/// <param name="setting">The name of the dynamic config that gives the rate in bytes per second.</param>
 public sealed class ReplicationThrottle(NodeContext node, string setting)
 {
     /// <summary>
-    /// So much may be copied ahead of its time: a fetch that finds nothing waits about as long.
+    /// How far replication may run ahead of the rate. A fetch that gets no records waits about this long.
     /// </summary>
     private const long AheadMs = 500;
 
     private long _bytesPerSecond = long.MaxValue;
-    private BytePace? _pace;    // null without a bound
+    private BytePace? _pace;    // null when the rate is unlimited
 
-    /// <summary>Nothing more may be copied for the moment.</summary>
+    /// <summary>True while throttled replication must pause.</summary>
     public bool IsExceeded => Pace()?.PauseMs(node.Shard.Now) > AheadMs;
 
-    /// <summary>So many bytes were copied.</summary>
+    /// <summary>Counts replicated bytes against the rate.</summary>
     public void Spend(int bytes) => Pace()?.Spend(bytes);
 
     private BytePace? Pace()
@@ -30,7 +30,7 @@ public sealed class ReplicationThrottle(NodeContext node, string setting)
         if (bytesPerSecond != _bytesPerSecond)
         {
             _bytesPerSecond = bytesPerSecond;
-            // Kafka takes 0, and copies nothing then.
+            // Kafka accepts a rate of 0 and then replicates nothing. Here 0 means one byte per second.
             _pace = bytesPerSecond == long.MaxValue
                 ? null
                 : new BytePace(long.Max(1, bytesPerSecond), node.Shard.Now);

@@ -6,22 +6,25 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// All clients' connections of a node: takes them from the listeners, closes the idle ones, and keeps what
-/// they share. Requests wait until the node is ready.
+/// Owns the incoming connections of a broker or controller. Accepts them from the listeners, closes idle ones
+/// and keeps their shared state. Requests wait until the node is ready.
 /// </summary>
 /// <remarks>
-/// The backlog is the size of all Produce requests with unwritten batches, answered or not. While it is full,
-/// no Produce starts. When half of it is written, the connections continue, the longest waiting first.
+/// The backlog is the size of all Produce requests with unwritten batches, even those that already have a
+/// response. Once it exceeds its limit, no Produce starts. When it falls to half the limit, the blocked
+/// connections resume, the longest waiting first.
 /// </remarks>
 public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
 {
     private const int WritersKept = 256;
-    private const int ProduceOverheadBytes = 4096;    // response rows and the unused part of a buffer
+    private const int ProduceOverheadBytes = 4096;    // response entries and unused buffer space
 
     private readonly Stack<WireWriter> _writers = new();
     private readonly Queue<ServerConnection> _toStart = new();
     private readonly SortedDictionary<long, ServerConnection> _connections = [];
-    private readonly SortedDictionary<long, ServerConnection> _heldBack = [];    // by produce turn
+
+    // The connections blocked by the full backlog, keyed by their position in the queue.
+    private readonly SortedDictionary<long, ServerConnection> _heldBack = [];
     private readonly DeadlineQueue<ServerConnection> _idle;
     private readonly long _idleMaxMs;
     private long _accepted;
@@ -50,10 +53,10 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
 
     internal int RequestMaxBytes { get; }
 
-    /// <summary>Takes connections of one listener.</summary>
+    /// <summary>Returns the object that accepts the connections of one listener.</summary>
     public IConnectionHost Host(int listenerIndex) => new ListenerHost(this, listenerIndex);
 
-    /// <summary>From now on requests are answered, those that have been waiting first.</summary>
+    /// <summary>Starts serving requests, beginning with those that have been waiting.</summary>
     public void BecomeReady()
     {
         IsReady = true;
@@ -64,8 +67,8 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
     }
 
     /// <summary>
-    /// No more requests are begun; those that have been are answered. Whoever waits for nothing hears at once
-    /// that it has to go elsewhere.
+    /// Starts no new requests and lets the running ones complete. Closes idle connections immediately, so
+    /// that their clients connect to another broker.
     /// </summary>
     public void Stop()
     {
@@ -123,7 +126,9 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
         return accepted;
     }
 
-    /// <summary>Starts what waits on a connection, and reads on there, in a unit of work to come.</summary>
+    /// <summary>
+    /// Schedules a connection to start its queued requests and resume reading in a later event loop turn.
+    /// </summary>
     internal void StartLater(ServerConnection connection)
     {
         if (connection.IsStartNoted)
@@ -139,7 +144,9 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
         }
     }
 
-    /// <summary>Returns false while the backlog is full, and starts the connection again later.</summary>
+    /// <summary>
+    /// Whether a Produce may start. While the backlog is full, queues the connection and returns false.
+    /// </summary>
     internal bool TryAdmitProduce(ServerConnection connection)
     {
         if (!_isBacklogFull)

@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// The APIs of this listener and who answers them. A key that is not here is not advertised, and using it
-/// closes the connection.
+/// Maps the API keys of a listener to their handlers. A key without a handler is not advertised, and a
+/// request with that key closes the connection.
 /// </summary>
 public sealed class ServedApis
 {
@@ -15,7 +15,7 @@ public sealed class ServedApis
     private readonly IRequestHandler?[] _handlers = new IRequestHandler?[128];
     private readonly List<ApiEntry> _entries = [];
 
-    /// <summary>What is served, by ascending key.</summary>
+    /// <summary>The served APIs, in ascending key order.</summary>
     public IReadOnlyList<ApiEntry> Entries => _entries;
 
     public void Add(IRequestHandler handler)
@@ -28,10 +28,10 @@ public sealed class ServedApis
     internal IRequestHandler HandlerOf(ApiKey key) => _handlers[(int)key]!;
 
     /// <summary>
-    /// Reads a header. Throws <see cref="MalformedMessageException"/> for a key that is not served, a version
-    /// it does not have or does not advertise, or bytes that are no header: Kafka closes the connection on
-    /// all of them. An ApiVersions request of an unknown version is let through without its header's tags,
-    /// which we could not find: its body is not read.
+    /// Reads a request header. Throws <see cref="MalformedMessageException"/> for an API that is not served,
+    /// an unsupported or unstable version, or malformed bytes. Kafka closes the connection in all these
+    /// cases. ApiVersions is accepted in any version. If that version is unknown, so is the layout, and
+    /// nothing after the correlation id is read.
     /// </summary>
     internal RequestHead ReadHead(ReadOnlyMemory<byte> frame)
     {
@@ -68,32 +68,34 @@ public sealed class ServedApis
 }
 
 /// <summary>
-/// The header of a request.
-///
-///     api key int16 | version int16 | correlation id int32 | client id int16 + bytes | tags (flexible
-/// versions)
+/// The header of a request. Only flexible versions have tagged fields.
+/// <code>
+/// api key int16 | version int16 | correlation id int32 | client id int16 + bytes | tagged fields
+/// </code>
 /// </summary>
-/// <param name="Api">What the key stands for.</param>
-/// <param name="Version">Version of the body; it may be one we do not have, but only of ApiVersions.</param>
-/// <param name="CorrelationId">Comes back in the answer.</param>
-/// <param name="ClientId">What the client calls itself; null when it does not.</param>
-/// <param name="SizeBytes">Bytes of the header.</param>
+/// <param name="Api">The API that the key identifies.</param>
+/// <param name="Version">The API version. It can be an unsupported one only for ApiVersions.</param>
+/// <param name="CorrelationId">The id that the response repeats.</param>
+/// <param name="ClientId">The client.id, or null if the client sent none.</param>
+/// <param name="SizeBytes">The size of the header.</param>
 public readonly record struct RequestHead(
     ApiEntry Api, short Version, int CorrelationId, string? ClientId, int SizeBytes);
 
-/// <summary>Answers the requests of one API.</summary>
+/// <summary>Handles the requests of one API.</summary>
 public interface IRequestHandler
 {
     ApiKey Api { get; }
 
     /// <summary>
-    /// Reads the body and answers the exchange, at once or later. A body that is no message throws
-    /// <see cref="MalformedMessageException"/> before anything has changed.
+    /// Called by the connection for each request. Parses the body and completes the exchange, now or later.
+    /// For a malformed body it throws <see cref="MalformedMessageException"/> before any state changes.
     /// </summary>
     void Handle(Exchange exchange);
 }
 
-/// <summary>A handler of one kind of request. Bytes behind the body are ignored, as Kafka does.</summary>
+/// <summary>
+/// The base class of handlers that take a parsed request. Bytes after the body are ignored, as in Kafka.
+/// </summary>
 public abstract class RequestHandler<TRequest> : IRequestHandler
     where TRequest : class, IRequest<TRequest>
 {

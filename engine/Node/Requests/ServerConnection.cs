@@ -6,25 +6,25 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests;
 
 /// <summary>
-/// One client's connection. Cuts frames, starts requests, sends answers in the order of the requests, and
-/// holds the client back while too much of its work is unfinished. Bytes that are no message close this
-/// connection and touch no other.
+/// One client's connection. Splits the received bytes into frames, starts requests and sends responses in
+/// request order. Pauses reading while the client has too much unfinished work. A malformed request closes
+/// only this connection.
 /// </summary>
 /// <remarks>
-/// A request starts when all before it are answered, as with Kafka, where a connection has one request at a
-/// time; only a Produce may start behind Produces that still wait for their acknowledgement. So a client sees
-/// its own effects in order, and pipelined appends share their waiting.
+/// As in Kafka, a request starts only after all earlier ones on the connection have completed, so a client
+/// sees its own changes in order. The exception is a Produce that follows only pending Produce requests. It
+/// starts immediately, so that pipelined appends wait concurrently.
 /// </remarks>
 public sealed class ServerConnection : IConnectionSink
 {
     private readonly RequestServer _server;
     private readonly IConnection _connection;
     private readonly FrameAssembler _frames;
-    private readonly Queue<Frame> _waiting = new();         // read, not started
-    private readonly Queue<Exchange> _started = new();      // not sent; in order of arrival
+    private readonly Queue<Frame> _waiting = new();         // requests received but not started
+    private readonly Queue<Exchange> _started = new();      // response not sent yet; in request order
     private long _waitingBytes;
     private bool _isReadingPaused;
-    private bool _waitsForDrain;    // the next request starts when all answers have left
+    private bool _waitsForDrain;    // the next request waits until the send buffer has drained
     private bool _isClosed;
     private bool _isStarting;
 
@@ -41,26 +41,26 @@ public sealed class ServerConnection : IConnectionSink
 
     internal NetworkAddress Remote => _connection.Remote;
 
-    /// <summary>When bytes last came; for closing idle connections.</summary>
+    /// <summary>The time when bytes last arrived, used to close idle connections.</summary>
     internal Instant LastActive { get; private set; }
 
     internal HeapHandle IdleDeadline { get; set; }
 
-    /// <summary>Counts the connections of the node; gives them an order.</summary>
+    /// <summary>The connection's sequence number, in the order in which the server accepted them.</summary>
     internal long Number { get; init; }
 
-    /// <summary>True while the client owes the next move: to ask, or to read the answers.</summary>
+    /// <summary>True while the server waits for the client to send a request or to read responses.</summary>
     internal bool IsIdle => _started.Count == 0 && (_waiting.Count == 0 || _waitsForDrain);
 
-    /// <summary>The client has asked for nothing, and has had all answers.</summary>
+    /// <summary>True when no request is pending and all responses have been sent.</summary>
     internal bool HasNothingToSend => IsIdle && _waiting.Count == 0 && _connection.UnsentBytes == 0;
 
-    /// <summary>True while the server has noted that it starts waiting requests in a later turn.</summary>
+    /// <summary>True while the server has scheduled a call of <see cref="StartWaiting"/>.</summary>
     internal bool IsStartNoted { get; set; }
 
     /// <summary>
-    /// When its turn is among the connections whose produces are held back; 0 for none. Kept until one
-    /// starts.
+    /// The position in the queue of connections that the server's full Produce backlog has blocked, or 0. The
+    /// connection keeps its position until one of its Produce requests starts.
     /// </summary>
     internal long ProduceTurn { get; set; }
 
@@ -102,8 +102,8 @@ public sealed class ServerConnection : IConnectionSink
     public void OnClosed(CloseReason reason) => Drop();
 
     /// <summary>
-    /// Starts what may start now, up to a limit a turn; called when something has come, when the server has
-    /// become ready, when an answer was given and when what held requests back has gone.
+    /// Starts the queued requests that may run now, up to a limit per event loop turn. Called when bytes
+    /// arrive, the server becomes ready, a request completes or backpressure ends.
     /// </summary>
     internal void StartWaiting()
     {
@@ -138,7 +138,9 @@ public sealed class ServerConnection : IConnectionSink
         }
     }
 
-    /// <summary>An exchange was answered: sends all answers whose turn has come.</summary>
+    /// <summary>
+    /// Called when a request completes. Sends the responses up to the first incomplete request.
+    /// </summary>
     internal void OnAnswered()
     {
         while (_started.TryPeek(out var exchange) && exchange.IsAnswered)
@@ -171,7 +173,7 @@ public sealed class ServerConnection : IConnectionSink
         Close(CloseReason.Malformed);
     }
 
-    /// <summary>Reads on once there is room again.</summary>
+    /// <summary>Pauses reading while the connection exceeds a limit, and resumes it afterwards.</summary>
     internal void Throttle()
     {
         if (_isClosed)
@@ -201,7 +203,8 @@ public sealed class ServerConnection : IConnectionSink
         {
             return false;
         }
-        // Behind a Produce only Produces have started: the first tells of all.
+        // Checking the first running request is enough, because only a Produce can start after a running
+        // Produce.
         if (_started.TryPeek(out var first)
             && (next != ApiKey.Produce || first.Head.Api.Key != ApiKey.Produce))
         {
@@ -225,7 +228,7 @@ public sealed class ServerConnection : IConnectionSink
         }
     }
 
-    /// <summary>The connection is gone: what waits for it is told, what was read is forgotten.</summary>
+    /// <summary>Cleans up after a close: discards queued requests and notifies the running ones.</summary>
     private void Drop()
     {
         if (_isClosed)

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Requests;
 
-/// <summary>A client asked for transactions, which this broker does not have.</summary>
+/// <summary>Trace event: a client tried to use transactions, which this broker does not support.</summary>
 /// <param name="From">The client's address.</param>
 /// <param name="ClientId">The client.id of the client; empty without one.</param>
 /// <param name="TransactionalId">The transactional.id that the client wants to use.</param>

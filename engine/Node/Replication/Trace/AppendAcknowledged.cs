@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>A producer is told that its records are committed.</summary>
+/// <summary>Trace event: the leader acknowledges to a producer that its records are committed.</summary>
 public readonly record struct AppendAcknowledged(
     TopicPartition Partition, LeaderEpoch Epoch, Offset End) : ITraceEvent
 {

@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>A leader has learnt that a follower has what it has, up to a place.</summary>
+/// <summary>Trace event: a fetch shows that a follower's log matches the leader's below an offset.</summary>
 public readonly record struct FollowerFetched(
     TopicPartition Partition, LeaderEpoch Epoch, NodeId Follower, Offset End) : ITraceEvent
 {

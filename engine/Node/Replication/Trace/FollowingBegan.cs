@@ -2,7 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>Another node leads a partition from this epoch on, or nobody does.</summary>
+/// <summary>
+/// Trace event: this node is a follower from this epoch on. The partition may have no leader.
+/// </summary>
 public readonly record struct FollowingBegan(
     TopicPartition Partition, Uuid Topic, LeaderEpoch Epoch) : ITraceEvent
 {

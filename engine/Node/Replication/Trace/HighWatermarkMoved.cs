@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>A node knows more of a partition to be committed.</summary>
+/// <summary>Trace event: the high watermark of a leader or follower has advanced.</summary>
 public readonly record struct HighWatermarkMoved(
     TopicPartition Partition, LeaderEpoch Epoch, bool IsLeader, Offset HighWatermark) : ITraceEvent
 {

@@ -2,12 +2,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>This node leads a partition in a new epoch.</summary>
-/// <param name="Partition">By name.</param>
-/// <param name="Topic">A topic that is made again has another id.</param>
-/// <param name="Epoch">Of the election.</param>
-/// <param name="Start">Where the epoch's first record will be.</param>
-/// <param name="HighWatermark">What the node knows to be committed.</param>
+/// <summary>Trace event: this node leads a partition in a new epoch.</summary>
+/// <param name="Partition">The topic name and partition index.</param>
+/// <param name="Topic">The topic id, which changes when a topic is recreated.</param>
+/// <param name="Epoch">The new leader epoch.</param>
+/// <param name="Start">The offset that the epoch's first record will have.</param>
+/// <param name="HighWatermark">The high watermark at the start of the epoch.</param>
 public readonly record struct LeadershipBegan(
     TopicPartition Partition, Uuid Topic, LeaderEpoch Epoch, Offset Start, Offset HighWatermark) : ITraceEvent
 {

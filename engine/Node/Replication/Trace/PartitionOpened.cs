@@ -2,11 +2,11 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
 
-/// <summary>This node has a copy of a partition now, or again, and can read it.</summary>
-/// <param name="Partition">By name.</param>
-/// <param name="Topic">A topic that is made again has another id.</param>
-/// <param name="Start">Where its log begins.</param>
-/// <param name="End">Where its log ends.</param>
+/// <summary>Trace event: this node has created or reopened a replica, and its log is readable.</summary>
+/// <param name="Partition">The topic name and partition index.</param>
+/// <param name="Topic">The topic id, which changes when a topic is recreated.</param>
+/// <param name="Start">The log start offset.</param>
+/// <param name="End">The log end offset.</param>
 public readonly record struct PartitionOpened(
     TopicPartition Partition, Uuid Topic, Offset Start, Offset End) : ITraceEvent
 {

@@ -5,11 +5,11 @@ using Testbed.Node.Placement;
 
 namespace Testbed.Node.Requests.Admin;
 
-/// <summary>What handlers work with that change the cluster.</summary>
+/// <summary>The shared dependencies of the handlers that change the cluster.</summary>
 public sealed record AdminContext(
     NodeContext Node, ControllerLink Controller, PartitionLifecycle Partitions)
 {
-    /// <summary>The log directories of this broker, in the order of the settings.</summary>
+    /// <summary>The log directories of this broker, in the order of log.dirs.</summary>
     public required IReadOnlyList<LogDirectory> Directories { get; init; }
 
     public AutoCreation AutoCreation => field ??= new AutoCreation(this);

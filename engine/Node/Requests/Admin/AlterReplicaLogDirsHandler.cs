@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// AlterReplicaLogDirs, versions 1 and 2 (KIP-113): has replicas of this broker moved to other log
-/// directories. The answer comes when that has begun; DescribeLogDirs tells how far it is.
+/// Handles AlterReplicaLogDirs, versions 1 and 2 (KIP-113), which moves replicas between this broker's log
+/// directories. It responds once the moves have started. DescribeLogDirs reports their progress.
 /// </summary>
 internal sealed class AlterReplicaLogDirsHandler(AdminContext admin)
     : RequestHandler<AlterReplicaLogDirsRequest>

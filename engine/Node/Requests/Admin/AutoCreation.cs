@@ -6,8 +6,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// Topics that are to be made because clients have asked for their metadata (auto.create.topics.enable): each
-/// name once, and a bounded number. Clients ask again until the topic is there; nobody is told of a refusal.
+/// Creates the unknown topics that Metadata requests name (auto.create.topics.enable). Each name has at most
+/// one pending creation, and their total is limited. Failures are not reported; clients repeat the Metadata
+/// request until the topic exists.
 /// </summary>
 public sealed class AutoCreation(AdminContext admin)
 {

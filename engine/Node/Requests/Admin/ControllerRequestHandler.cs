@@ -5,14 +5,15 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// A request that only the controller decides: it is asked, wherever it is. The answer leaves when this
-/// broker has done what it knows of, if the client waits so long: where it decides itself, a client may use
-/// at once what it has made.
+/// Forwards a request to the active controller. Before it responds, the broker applies the metadata it has
+/// received to its partitions, within the request's timeout. If this node is the active controller, a client
+/// can therefore use a new topic immediately.
 /// </summary>
-/// <param name="admin">The way to the controller.</param>
-/// <param name="timeoutMs">How long the client waits.</param>
+/// <param name="admin">Provides the connection to the controller.</param>
+/// <param name="timeoutMs">Returns the timeout of a request.</param>
 /// <param name="needsTime">
-/// A request whose time is over when it comes is not even tried, as with Kafka; others get a second.
+/// If true, a request with a timeout of 0 or less fails without being forwarded, as in Kafka. All other
+/// requests get at least one second.
 /// </param>
 public sealed class ControllerRequestHandler<TRequest>(
     AdminContext admin, Func<TRequest, int> timeoutMs, bool needsTime) : RequestHandler<TRequest>

@@ -9,7 +9,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
 
-/// <summary>Every request that the controller decides, and how.</summary>
+/// <summary>Registers with the controller the function that handles each controller API.</summary>
 internal sealed class ControllerRules(
     IShard shard, NodeSettings settings, ActiveController controller, QuorumAdmin quorum)
 {
@@ -81,7 +81,10 @@ internal sealed class ControllerRules(
         where TRequest : class, IRequest<TRequest> =>
         controller.Add(TRequest.Api, (_, draft, request) => rule(draft, (TRequest)request));
 
-    /// <summary>One that a client may ask what would come of it.</summary>
+    /// <summary>
+    /// Registers an API with a ValidateOnly flag. A request with that flag gets its response, but its
+    /// metadata changes are discarded.
+    /// </summary>
     private void AddTrial<TRequest>(
         Func<MetadataDraft, TRequest, IResponse> rule, Func<TRequest, bool> isTrial)
         where TRequest : class, IRequest<TRequest> =>

@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// A request that a client or another node sends to the controller itself (KIP-919). Where this node is not
-/// the active one the connection ends, and the client looks for the one that is.
+/// Handles a request that a client or another node sends directly to a controller (KIP-919). If this node is
+/// not the active controller it closes the connection, so that the client looks for the active one.
 /// </summary>
 public sealed class DecisionHandler(ApiKey api, ActiveController controller) : IRequestHandler
 {

@@ -9,8 +9,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// DeleteRecords, versions 0 to 2 (KIP-107): moves the log start up, at most to the high watermark. All
-/// partitions are cut at once, so that one whose replicas do not follow takes no time from the others.
+/// Handles DeleteRecords, versions 0 to 2 (KIP-107), which advances the log start offset at most to the high
+/// watermark. Partitions are processed concurrently, so that one with slow followers does not use up the
+/// timeout of the others.
 /// </summary>
 public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle partitions)
     : RequestHandler<DeleteRecordsRequest>
@@ -58,7 +59,7 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
         }
         var start = part.Offset == ToHighWatermark ? partition!.HighWatermark : new Offset(part.Offset);
         partition!.Log.AdvanceStart(start);
-        var kept = partition.Log.StartOffset;    // retention may move it on meanwhile
+        var kept = partition.Log.StartOffset;    // retention may advance it during the awaits
         if (!await partitions.KeepLogStart(partition))
         {
             result.ErrorCode = ErrorCode.KafkaStorageError;

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// DescribeLogDirs, versions 1 to 5 (KIP-113, KIP-827): what lies in each log directory of this broker, and
-/// what room its disk has.
+/// Handles DescribeLogDirs, versions 1 to 5 (KIP-113, KIP-827). Reports the replicas and the disk space of
+/// each log directory of this broker.
 /// </summary>
 public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<DescribeLogDirsRequest>
 {
@@ -54,7 +54,9 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
         return topics;
     }
 
-    /// <summary>The replica, or the copy that is to take its place; null when neither is there.</summary>
+    /// <summary>
+    /// Describes the current or future replica in the directory. Returns null if neither is there.
+    /// </summary>
     private DescribeLogDirsResponsePartition? Describe(Partition partition, LogDirectory directory)
     {
         if (partition.Log.Place == directory)

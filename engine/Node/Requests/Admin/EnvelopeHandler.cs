@@ -7,8 +7,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// Envelope, version 0 (KIP-590): a request for the controller that another node passes on. NOT_CONTROLLER
-/// when this one is not: then nothing was done, or nobody knows.
+/// Handles Envelope, version 0 (KIP-590), in which another node forwards a request to the controller.
+/// Responds with NOT_CONTROLLER if this node is not, or no longer, the active controller. The request may or
+/// may not have taken effect in that case.
 /// </summary>
 public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
     : RequestHandler<EnvelopeRequest>

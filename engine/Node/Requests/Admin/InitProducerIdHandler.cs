@@ -5,8 +5,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// InitProducerId, versions 0 to 5, for idempotent producers (KIP-98): every one gets a new id with epoch 0.
-/// There are no transactions yet: a transactional id gets an error that clients do not retry.
+/// Handles InitProducerId, versions 0 to 5 (KIP-98). Each idempotent producer gets a new id with epoch 0.
+/// Transactions are not supported yet, so a transactional id gets an error that clients do not retry.
 /// </summary>
 internal sealed class InitProducerIdHandler(ProducerIds ids, MissingTransactions transactions)
     : RequestHandler<InitProducerIdRequest>

@@ -5,7 +5,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
 
-/// <summary>The controller's part of CreatePartitions: each topic grows or not for itself.</summary>
+/// <summary>Handles CreatePartitions on the controller. Each topic succeeds or fails independently.</summary>
 internal static class PartitionsCreated
 {
     public static CreatePartitionsResponse Answer(MetadataDraft draft, CreatePartitionsRequest request)

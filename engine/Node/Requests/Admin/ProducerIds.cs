@@ -6,8 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// Hands out producer ids from blocks that the controller has recorded before, so that no id is given twice,
-/// whatever crashes (KIP-730). What is left of a block when the node stops is lost.
+/// Assigns producer ids from blocks that the controller has recorded, so that no id is reused after a crash
+/// (KIP-730). The rest of the current block is discarded when the node stops.
 /// </summary>
 public sealed class ProducerIds(AdminContext admin)
 {
@@ -18,7 +18,7 @@ public sealed class ProducerIds(AdminContext admin)
     private long _end;      // exclusive; _next == _end: a new block is needed
     private bool _isAsked;
 
-    /// <summary>A new id; None when there is no controller to be had.</summary>
+    /// <summary>Returns a new id, or None if no block could be obtained from the controller.</summary>
     public EngineOp<ProducerId> Next()
     {
         var answer = new EngineOp<ProducerId>(admin.Node.Shard);
@@ -44,7 +44,8 @@ public sealed class ProducerIds(AdminContext admin)
             var request = new AllocateProducerIdsRequest
             {
                 BrokerId = id.Value,
-                BrokerEpoch = admin.Node.Image.Broker(id)?.Epoch ?? -1,    // it may have been taken out
+                // -1 if the broker was unregistered.
+                BrokerEpoch = admin.Node.Image.Broker(id)?.Epoch ?? -1,
             };
             var block = await admin.Controller.Ask<AllocateProducerIdsResponse>(request, TimeoutMs);
             var isGiven = block is { ErrorCode: ErrorCode.None };

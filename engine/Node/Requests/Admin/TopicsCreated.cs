@@ -10,8 +10,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// The controller's part of CreateTopics: each topic is made or refused for itself, and tells what it is. A
-/// request for too many partitions makes none.
+/// Handles CreateTopics on the controller. Each topic succeeds or fails independently, and the response
+/// describes each created topic. A request with too many partitions in total creates no topic.
 /// </summary>
 internal sealed class TopicsCreated(Prng ids, NodeSettings node)
 {
@@ -33,7 +33,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         return response;
     }
 
-    /// <summary>What is asked for, sensible or not.</summary>
+    /// <summary>Returns the requested partition count without validating it.</summary>
     private int PartitionCount(CreateTopicsRequestCreatableTopic wish) =>
         wish.Assignments.Count > 0 ? wish.Assignments.Count
         : wish.NumPartitions == -1 ? node.PartitionCount
@@ -62,7 +62,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         var own = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var config in wish.Configs)
         {
-            own[config.Name] = config.Value!;    // of several the last counts, as in the log
+            own[config.Name] = config.Value!;    // the last duplicate wins, as in the metadata log
         }
         var broker = BrokerConfigs.ValuesOf(node.NodeId, node.Values, image);
         foreach (var entry in ConfigEntries.OfTopic(own, broker))

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// The controller's part of DeleteTopics: each topic goes or stays for itself. One that is named twice, or by
-/// name and id at once, is deleted by neither.
+/// Handles DeleteTopics on the controller. Each topic succeeds or fails independently. A topic that is listed
+/// twice, or by both name and id, is not deleted.
 /// </summary>
 internal sealed class TopicsDeleted(bool isAllowed)
 {
@@ -29,7 +29,8 @@ internal sealed class TopicsDeleted(bool isAllowed)
     }
 
     /// <summary>
-    /// The id of the topic that a wish names in either way; the wish itself when it names none, or wrongly.
+    /// Returns a key for finding duplicates: the id of the topic that an entry identifies by name or by id.
+    /// An invalid entry, or one for an unknown topic, is its own key.
     /// </summary>
     private static (string? Name, Uuid Id) Meaning(MetadataImage image, (string? Name, Uuid Id) wish) =>
         (wish.Name is null || wish.Id.IsZero) && Find(image, wish) is { } topic ? (null, topic.Id) : wish;

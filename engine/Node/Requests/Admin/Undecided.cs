@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// What a client hears when no controller has decided within its time: everything it has asked for has timed
-/// out.
+/// Builds the response to a request that the controller did not complete within its timeout. Every item of
+/// the request gets REQUEST_TIMED_OUT.
 /// </summary>
 internal sealed class Undecided
 {
@@ -16,11 +16,11 @@ internal sealed class Undecided
 
     private Undecided(string message) => Message = message;
 
-    /// <summary>The time is over; it may have been done all the same.</summary>
+    /// <summary>Used when the timeout has expired. The request may still have taken effect.</summary>
     public static Undecided InTime { get; } =
         new("no controller has decided in time: are most of the controllers running and connected?");
 
-    /// <summary>There was no time to begin with, and nothing is done.</summary>
+    /// <summary>Used when the timeout was 0 or less, so the request was not attempted.</summary>
     public static Undecided AtOnce { get; } =
         new("nothing was done: the request has a timeout of 0 ms or less, which is over at once");
 
@@ -161,7 +161,7 @@ internal sealed class Undecided
             }),
     };
 
-    /// <summary>Version 0 has no error for the whole.</summary>
+    /// <summary>Builds the ElectLeaders response, which has no top-level error in version 0.</summary>
     private ElectLeadersResponse Answer(ElectLeadersRequest request, short version) => new()
     {
         ErrorCode = version > 0 ? Error : ErrorCode.None,

@@ -6,7 +6,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>
-/// One fetch in the light of its session: which partitions it is about, and which of them the answer names.
+/// One fetch request combined with its fetch session (KIP-227). Determines which partitions to read and which
+/// of them to include, and builds the response.
 /// </summary>
 public sealed class FetchContext
 {
@@ -24,10 +25,10 @@ public sealed class FetchContext
         Parts = parts;
     }
 
-    /// <summary>What is wrong with the session; then there are no parts.</summary>
+    /// <summary>The fetch session error. After an error <see cref="Parts"/> is empty.</summary>
     public ErrorCode Error { get; }
 
-    /// <summary>In the order in which they are served.</summary>
+    /// <summary>The partitions of the fetch, in the order in which they are read.</summary>
     public List<FetchPart> Parts { get; }
 
     public int SessionId => _session?.Id ?? 0;
@@ -47,7 +48,7 @@ public sealed class FetchContext
         return new FetchContext(ErrorCode.None, session, isFull, parts);
     }
 
-    /// <summary>Nothing of the parts' logs is read or sent any more.</summary>
+    /// <summary>Releases the log segments that were pinned for this fetch.</summary>
     public void LetGo()
     {
         foreach (var part in Parts)
@@ -57,8 +58,8 @@ public sealed class FetchContext
     }
 
     /// <summary>
-    /// The parts the answer names, after all have been worked on. Asked once. A part that a later fetch of
-    /// the same session has taken out meanwhile, on another connection, is not named.
+    /// Returns the partitions to include in the response and updates the session. Call it once, after all
+    /// reads. Omits partitions that a later fetch on another connection has removed from the session.
     /// </summary>
     public List<FetchPart> PartsToAnswer()
     {
@@ -81,7 +82,7 @@ public sealed class FetchContext
         return answered;
     }
 
-    /// <summary>Builds the response after all parts have been read.</summary>
+    /// <summary>Builds the response after all partitions have been read.</summary>
     internal FetchResponse ToResponse(NodeContext node, Exchange exchange, FetchRequest request)
     {
         var version = exchange.Version;
@@ -123,8 +124,8 @@ public sealed class FetchContext
     }
 
     /// <summary>
-    /// A list of aborted transactions is owed to those who read committed records only, and goes with errors
-    /// about unknown partitions.
+    /// Builds the response entry for one partition. AbortedTransactions is null, except for a successful
+    /// read_committed fetch and for an unknown partition.
     /// </summary>
     private static FetchResponsePartitionData RowOf(FetchPart part, sbyte isolation, LeaderHints? hints)
     {

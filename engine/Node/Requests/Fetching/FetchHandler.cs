@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
-/// <summary>Fetch, versions 4 to 18, for consumers and followers.</summary>
+/// <summary>Handles Fetch, versions 4 to 18, for consumers and followers.</summary>
 public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<FetchHandler.FetchRun>
 {
     private readonly NodeContext _node;
@@ -38,7 +38,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         new FetchRun(_node, _waiting, exchange, request, context).Start();
     }
 
-    /// <summary>The response to a fetch that is wrong as a whole.</summary>
+    /// <summary>Builds a response with the same error at the top level and for every partition.</summary>
     private static FetchResponse Refusal(FetchRequest request, ErrorCode error) => new()
     {
         ErrorCode = error,
@@ -56,8 +56,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     };
 
     /// <summary>
-    /// One fetch from request to answer: reads what is there, and when that is less than the client wants, waits
-    /// for more until its time is up. It waits as a watcher of its partitions, not as a suspended call.
+    /// One fetch from request to response. It reads the available records and, with fewer than MinBytes,
+    /// waits up to MaxWaitMs for more. While waiting it is registered with its partitions, and no async
+    /// method is suspended.
     /// </summary>
     internal sealed class FetchRun : IPartitionWatcher, IAbandonable
     {
@@ -67,9 +68,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         private readonly FetchRequest _request;
         private readonly FetchContext _context;
         private readonly FetchReading _reading;
-        private readonly int _minBytes;    // no more than the response may have
+        private readonly int _minBytes;    // capped at the size limit of the response
         private HeapHandle _deadline;
-        private long _bytes;            // found by the last reading, and arrived since
+        private long _bytes;            // bytes found by the last read, plus bytes added since
         private bool _isWaiting;
         private bool _isWoken;
 
@@ -113,7 +114,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
         }
 
-        /// <summary>The time is up: answer with what there is.</summary>
+        /// <summary>Called when MaxWaitMs has passed. Responds with the available records.</summary>
         internal void OnDeadline() => Wake();
 
         private void Wake()
@@ -161,7 +162,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
             foreach (var part in _context.Parts)
             {
-                // A replica of a new topic may ask before its leader knows of it, and is to try again soon.
+                // A follower gets any error immediately. It may fetch a new topic before the leader knows the
+                // topic, and should retry soon.
                 if (part.IsUrgent || (_reading.IsReplica && part.Error != ErrorCode.None))
                 {
                     return true;
@@ -170,7 +172,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             return false;
         }
 
-        /// <summary>A partition went away while it was read: nobody would wake a wait for it.</summary>
+        /// <summary>
+        /// Whether a partition was removed during the read. It would never wake a waiting fetch.
+        /// </summary>
         private bool HasGone() =>
             _context.Parts.Exists(static part => part.Partition is { IsGone: true });
 

@@ -8,19 +8,19 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
-/// <summary>One partition of a fetch while it is worked on, and the answer that becomes of it.</summary>
+/// <summary>One partition of a running fetch: the request's parameters and the result of the read.</summary>
 public sealed class FetchPart(FetchKey key, FetchWish wish)
 {
     private LogSlice _slice;
 
     public FetchKey Key { get; } = key;
 
-    /// <summary>What the session remembers of it; null without a session.</summary>
+    /// <summary>The partition's entry in the fetch session, or null without a session.</summary>
     internal FetchSessions.SessionPart? Remembered { get; init; }
 
     public FetchWish Wish { get; } = wish;
 
-    /// <summary>Null when this node does not serve it.</summary>
+    /// <summary>The local replica, or null if this node has none.</summary>
     public Partition? Partition
     {
         get;
@@ -31,7 +31,7 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
         }
     }
 
-    /// <summary>True when the partition was there at some time of this fetch.</summary>
+    /// <summary>True if the local replica existed at any time during this fetch.</summary>
     public bool WasKnown { get; private set; }
 
     public ErrorCode Error { get; set; }
@@ -42,29 +42,33 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
 
     public long LogStartOffset { get; set; } = -1;
 
-    /// <summary>Whom to ask instead: node id of a replica that is nearer, or -1.</summary>
+    /// <summary>The node id of a closer replica that the consumer should fetch from, or -1.</summary>
     public int PreferredReplica { get; set; } = -1;
 
-    /// <summary>What all replicas have compacted; -1 is for clients.</summary>
+    /// <summary>The offset below which all replicas have compacted their logs; -1 for consumers.</summary>
     public long CompactedByAll { get; set; } = -1;
 
-    /// <summary>The client may read up to here; meaningful when there is no error.</summary>
+    /// <summary>The client may read below this offset. Valid only when there is no error.</summary>
     public Offset Bound { get; set; }
 
     public RecordData Records { get; set; } = RecordData.Empty;
 
-    /// <summary>What readers of committed records pass over in <see cref="Records"/>.</summary>
+    /// <summary>
+    /// The aborted transactions in <see cref="Records"/>, which read_committed consumers skip.
+    /// </summary>
     public IReadOnlyList<AbortedTransaction> Aborted { get; set; } = [];
 
-    /// <summary>Where the client's log and ours part; set instead of records.</summary>
+    /// <summary>
+    /// The point where the client's log diverges from this one. If set, no records are sent.
+    /// </summary>
     public FetchResponseEpochEndOffset? Diverging { get; set; }
 
-    /// <summary>Who led when the records were read; null when they are a follower's.</summary>
+    /// <summary>The leader state at the time of the read, or null if this node was a follower.</summary>
     public LeaderCore? ReadUnder { get; set; }
 
     /// <summary>
-    /// What was read may have been cut off since, while other partitions were read: a new leader did not have
-    /// it.
+    /// Replaces the records with NOT_LEADER_OR_FOLLOWER if they may have been truncated. A leader change can
+    /// truncate the log while other partitions of the fetch are being read.
     /// </summary>
     public void DropWhatMayBeCut()
     {
@@ -77,14 +81,16 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
         }
     }
 
-    /// <summary>Back to nothing known, for another reading.</summary>
+    /// <summary>Clears the result before the partition is read again.</summary>
     public void Reset()
     {
         LetGo();
         Fail(ErrorCode.None);
     }
 
-    /// <summary>Answers with these records, whose file stays open until they are sent.</summary>
+    /// <summary>
+    /// Sets the records of the response. Their segment file stays open until they are sent.
+    /// </summary>
     public void Take(in LogSlice slice)
     {
         LetGo();
@@ -92,7 +98,7 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
         Records = slice.SizeBytes > 0 ? RecordData.Of(slice.Range) : RecordData.Empty;
     }
 
-    /// <summary>The records are with the connection, or of no use any more.</summary>
+    /// <summary>Unpins the segment after the records were passed to the connection or discarded.</summary>
     public void LetGo()
     {
         _slice.Release();
@@ -116,7 +122,8 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
         Diverging is null && PreferredReplica < 0 && Wish.FetchOffset < Bound.Value;
 
     /// <summary>
-    /// A part that does not wait for data: an error the client must act on, or a divergence.
+    /// True if the response must not wait for records, because the client must act on an error, a diverging
+    /// epoch or a preferred replica.
     /// </summary>
     public bool IsUrgent =>
         Diverging is not null
@@ -137,7 +144,9 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
     };
 }
 
-/// <summary>A partition as a fetch names it: by topic id from version 13 on, by name before.</summary>
+/// <summary>
+/// Identifies a partition in a fetch: by topic id from version 13 on, by topic name before.
+/// </summary>
 public readonly record struct FetchKey(string Topic, Uuid TopicId, int Partition) : IComparable<FetchKey>
 {
     public bool IsSameTopic(FetchKey other) => Topic == other.Topic && TopicId == other.TopicId;
@@ -155,13 +164,15 @@ public readonly record struct FetchKey(string Topic, Uuid TopicId, int Partition
     public static bool operator >=(FetchKey left, FetchKey right) => left.CompareTo(right) >= 0;
 }
 
-/// <summary>What a fetch asks of one partition.</summary>
-/// <param name="FetchOffset">First offset wanted.</param>
-/// <param name="MaxBytes">Most bytes wanted, but for the first batch of the answer.</param>
-/// <param name="CurrentLeaderEpoch">Leader epoch the client knows; -1 for none (KIP-320).</param>
-/// <param name="LastFetchedEpoch">Epoch of the last record the client has; -1 for none (KIP-595).</param>
-/// <param name="CompactedEnd">How far a broker that copies has compacted; -1 for clients.</param>
-/// <param name="LogStartOffset">Where the log of a broker that copies begins; -1 for clients.</param>
+/// <summary>The parameters of a fetch request for one partition.</summary>
+/// <param name="FetchOffset">The first offset to read.</param>
+/// <param name="MaxBytes">The size limit. The first batch of the response may exceed it.</param>
+/// <param name="CurrentLeaderEpoch">The leader epoch that the client knows, or -1 (KIP-320).</param>
+/// <param name="LastFetchedEpoch">The epoch of the client's last record, or -1 (KIP-595).</param>
+/// <param name="CompactedEnd">
+/// The offset below which a follower has compacted its log; -1 for consumers.
+/// </param>
+/// <param name="LogStartOffset">A follower's log start offset; -1 for consumers.</param>
 public readonly record struct FetchWish(
     long FetchOffset,
     int MaxBytes,

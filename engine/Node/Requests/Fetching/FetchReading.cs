@@ -9,33 +9,36 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Fetching;
 
-/// <summary>What a fetch finds in its partitions: records, how far they go, or why there are none.</summary>
-/// <param name="node">Finds the partitions.</param>
-/// <param name="request">The fetch.</param>
-/// <param name="version">The fetch's.</param>
-/// <param name="context">What it is about.</param>
-/// <param name="bytesMax">Of records, in all.</param>
+/// <summary>
+/// Reads the partitions of one fetch, and stores the records and offsets, or an error, in each
+/// <see cref="FetchPart"/>.
+/// </summary>
+/// <param name="node">The node whose replicas are read.</param>
+/// <param name="request">The fetch request.</param>
+/// <param name="version">The API version of the request.</param>
+/// <param name="context">The partitions to read.</param>
+/// <param name="bytesMax">The size limit for the records of all partitions together.</param>
 internal sealed class FetchReading(
     NodeContext node, FetchRequest request, short version, FetchContext context, long bytesMax)
 {
-    private const short FirstVersionOfFollowers = 11;    // from then on clients may read there (KIP-392)
+    private const short FirstVersionOfFollowers = 11;    // consumers may fetch from followers (KIP-392)
 
     private readonly int _replica = Math.Max(request.ReplicaId, request.ReplicaState.ReplicaId);
-    private bool _hasReported;    // what the replica has was told to the partitions
+    private bool _hasReported;    // the follower's offsets were passed to the partitions
 
-    /// <summary>A broker asks, to copy; not a consumer.</summary>
+    /// <summary>True if a follower sent the fetch, false for a consumer.</summary>
     public bool IsReplica => _replica >= 0;
 
     /// <summary>
-    /// The last reading has records of an older segment. Their response is not delayed: records that arrive
-    /// meanwhile are in a later segment, and would not be in it.
+    /// True if the last read returned records of an older segment. The response is then not delayed, because
+    /// new records go to a later segment and would not be included.
     /// </summary>
     public bool HasOlderSegment { get; private set; }
 
     /// <summary>
-    /// Reads all partitions, and returns the bytes that count for the minimum of the fetch. As in Kafka, a
-    /// batch that fits only in part counts up to the limit. Without that part a fetch whose minimum equals
-    /// its limit would wait for its whole time, because batches seldom end at the limit.
+    /// Reads all partitions, and returns the bytes that count toward MinBytes. As in Kafka, a batch that fits
+    /// only in part counts up to the size limit. Otherwise a fetch whose MinBytes equals its limit would wait
+    /// for all of MaxWaitMs, because batches seldom end at the limit.
     /// </summary>
     public async EngineTask<long> Run()
     {
@@ -63,7 +66,7 @@ internal sealed class FetchReading(
             {
                 continue;
             }
-            isChecked = false;    // anything may be otherwise after the reading
+            isChecked = false;    // partitions may change during the await below
             var limit = (int)Math.Clamp(bytesMax - bytes, 0, part.Wish.MaxBytes < 0 ? 0 : part.Wish.MaxBytes);
             var from = new Offset(part.Wish.FetchOffset);
             part.ReadUnder = part.Partition!.Leading;
@@ -85,7 +88,7 @@ internal sealed class FetchReading(
         return bytes + cutBytes;
     }
 
-    /// <summary>True when a partition has got on while another was read from disk.</summary>
+    /// <summary>Whether the readable end of any partition has moved since that partition was read.</summary>
     public bool HasMoved()
     {
         foreach (var part in context.Parts)
@@ -99,7 +102,10 @@ internal sealed class FetchReading(
         return false;
     }
 
-    /// <summary>False when an index cannot be read; then the part has failed.</summary>
+    /// <summary>
+    /// Looks up the aborted transactions for a read_committed fetch. If a transaction index cannot be read,
+    /// sets the partition's error and returns false.
+    /// </summary>
     private async EngineTask<bool> FindAborted(FetchPart part, Offset from, LogSlice slice)
     {
         if (request.IsolationLevel != IsolationLevels.ReadCommitted || slice.SizeBytes == 0)
@@ -118,8 +124,8 @@ internal sealed class FetchReading(
     }
 
     /// <summary>
-    /// A replica has everything before what it asks for, where its log agrees: that may commit something.
-    /// True when all partitions were checked for that.
+    /// Reports a follower's fetch offsets to the partitions whose logs do not diverge, which may advance
+    /// their high watermarks. Does so once per request. Returns true if this call resolved all partitions.
     /// </summary>
     private bool Report()
     {
@@ -141,7 +147,7 @@ internal sealed class FetchReading(
         return true;
     }
 
-    /// <summary>Finds the partition again, and sets the error or the diverging epoch of the part.</summary>
+    /// <summary>Looks up the local replica again, and sets the error or the diverging epoch.</summary>
     private void Resolve(FetchPart part)
     {
         part.Reset();
@@ -171,10 +177,10 @@ internal sealed class FetchReading(
         : partition.CheckLeader(clientEpoch);
 
     /// <summary>
-    /// Sets <see cref="FetchPart.Diverging"/> to where the client has to cut back (KIP-595): the end of the largest
-    /// epoch both may know. Leaves it null when what the client has is a prefix of our log, or when it does
-    /// not say which epoch it has fetched last. OffsetOutOfRange when that epoch is one this log has never
-    /// seen.
+    /// Sets <see cref="FetchPart.Diverging"/> to the client's truncation point: the end of the largest epoch
+    /// that both logs may share (KIP-595). Leaves it null if the client's log is a prefix of this one, or the
+    /// request has no LastFetchedEpoch. Returns OFFSET_OUT_OF_RANGE if this log has no end offset for that
+    /// epoch.
     /// </summary>
     private static ErrorCode FindDivergence(FetchPart part, PartitionLog log)
     {
@@ -199,7 +205,7 @@ internal sealed class FetchReading(
         return ErrorCode.None;
     }
 
-    /// <summary>Everything about a part but its records.</summary>
+    /// <summary>Sets the partition's offsets and preferred read replica for the response.</summary>
     private void Describe(FetchPart part)
     {
         var partition = part.Partition!;
@@ -214,7 +220,8 @@ internal sealed class FetchReading(
     }
 
     /// <summary>
-    /// A broker that was started again may have lost what it had when this fetch left it (KIP-903).
+    /// Whether the sender is an assigned replica whose broker epoch is not stale. A broker that restarted
+    /// after sending this fetch may have lost records (KIP-903).
     /// </summary>
     private bool IsFollower(Partition partition) =>
         partition.Leading?.Assignment.Replicas.Contains(_replica) == true
@@ -229,11 +236,13 @@ internal sealed class FetchReading(
         : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition.LastStableOffset
         : partition.HighWatermark;
 
-    /// <summary>Whether the broker has registered anew since it had this epoch; -1 is no epoch.</summary>
+    /// <summary>
+    /// Whether the broker has registered again since this broker epoch. False for epoch -1.
+    /// </summary>
     private bool IsOfEarlierLife(int broker, long epoch) =>
         epoch >= 0 && node.Image.Broker(new NodeId(broker)) is { } known && known.Epoch > epoch;
 
-    /// <summary>What bounds the copying for this follower; null for nothing.</summary>
+    /// <summary>Returns the throttle that applies to this follower, or null if it is not throttled.</summary>
     private ReplicationThrottle? Throttle(Partition partition, int replica) =>
         partition.Settings.ThrottledLeaders.Contains(partition.Name.Partition, node.Settings.NodeId)
         && partition.Leading?.Assignment.Isr.Contains(replica) == false
@@ -242,7 +251,7 @@ internal sealed class FetchReading(
 
     /// <summary>
     /// Chooses a replica in the consumer's rack (KIP-392), as RackAwareReplicaSelector does: the in-sync
-    /// replica with the longest log that has the offset. Returns -1 when the leader is as near as any.
+    /// replica with the longest log that has the offset. Returns -1 if no follower is closer than the leader.
     /// </summary>
     private int NearestReplica(Partition partition, string rack, Offset from)
     {

@@ -6,8 +6,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>
-/// The fetch sessions of a node (KIP-227): a bounded number. When all slots are taken, one that nobody has
-/// used for two minutes gives way; else the client simply gets no session and names its partitions each time.
+/// The node's bounded cache of fetch sessions (KIP-227). When it is full, the least recently used session is
+/// evicted if it has been idle for two minutes. Otherwise the new client gets no session and sends full fetch
+/// requests.
 /// </summary>
 public sealed class FetchSessions(int slots, Prng random)
 {
@@ -20,7 +21,9 @@ public sealed class FetchSessions(int slots, Prng random)
 
     public int Count => _byId.Count;
 
-    /// <summary>Finds out what a request is about, and changes its session as it says.</summary>
+    /// <summary>
+    /// Creates, updates or closes the request's session, and returns the partitions to read.
+    /// </summary>
     public FetchContext Begin(FetchRequest request, short version, Instant now)
     {
         if (request.SessionEpoch is NewSession or NoSession)
@@ -129,8 +132,9 @@ public sealed class FetchSessions(int slots, Prng random)
     }
 
     /// <summary>
-    /// The partitions one client keeps asking for, so that it need not name them each time (KIP-227). They are
-    /// served in order; those that were given data go to the end, so that none starves (KAFKA-12330).
+    /// The partitions that one client fetches, cached so that its requests need not list them (KIP-227). They
+    /// are read in order. A partition that returned records moves to the end, so that none starves
+    /// (KAFKA-12330).
     /// </summary>
     internal sealed class Session(int id, bool usesTopicIds)
     {
@@ -139,7 +143,9 @@ public sealed class FetchSessions(int slots, Prng random)
 
         public int Id { get; } = id;
 
-        /// <summary>Names and ids cannot be mixed in one session (KIP-516).</summary>
+        /// <summary>
+        /// Whether topics are identified by id. A session cannot mix names and ids (KIP-516).
+        /// </summary>
         public bool UsesTopicIds { get; } = usesTopicIds;
 
         /// <summary>The epoch the next fetch must carry.</summary>
@@ -151,7 +157,7 @@ public sealed class FetchSessions(int slots, Prng random)
 
         public IEnumerable<SessionPart> InOrder => _order;
 
-        /// <summary>Adds a partition or changes what is asked of it.</summary>
+        /// <summary>Adds a partition or updates its fetch parameters.</summary>
         public SessionPart Put(FetchKey key, FetchWish wish)
         {
             if (!_byKey.TryGetValue(key, out var node))
@@ -172,7 +178,7 @@ public sealed class FetchSessions(int slots, Prng random)
             }
         }
 
-        /// <summary>Serves a part that is in the session after all others.</summary>
+        /// <summary>Moves a partition of this session to the end of the read order.</summary>
         public void MoveToEnd(SessionPart part)
         {
             Invariant.Assert(!part.IsForgotten);
@@ -182,12 +188,12 @@ public sealed class FetchSessions(int slots, Prng random)
         }
 
         /// <summary>
-        /// After the largest number the epoch goes on at 1; 0 and -1 have meanings of their own.
+        /// Increments the epoch. It wraps to 1, because 0 opens a session and -1 closes one.
         /// </summary>
         public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
     }
 
-    /// <summary>A partition of a fetch session: what is asked of it, and what the client was told last.</summary>
+    /// <summary>One partition of a fetch session: its fetch parameters and the offsets last sent.</summary>
     internal sealed class SessionPart(FetchKey key)
     {
         private long _toldCompacted = -1;
@@ -197,17 +203,19 @@ public sealed class FetchSessions(int slots, Prng random)
         public FetchWish Wish { get; set; }
 
         /// <summary>
-        /// True once the client has taken it out of the session; a fetch that began before may still hold it.
+        /// True once the client has removed the partition from the session. An earlier fetch may still refer
+        /// to this object.
         /// </summary>
         public bool IsForgotten { get; set; }
 
-        /// <summary>High watermark the client knows; -1 makes the next answer name the partition again.</summary>
+        /// <summary>The high watermark last sent; -1 forces the partition into the next response.</summary>
         public long ToldHighWatermark { get; set; } = -1;
 
         public long ToldLogStartOffset { get; set; } = -1;
 
         /// <summary>
-        /// Whether an incremental answer must name the partition (KIP-227); remembers what is told then.
+        /// Returns whether the response must include the partition (KIP-227), and records its offsets as
+        /// sent.
         /// </summary>
         public bool Tell(FetchPart part, bool isFull)
         {
@@ -218,7 +226,8 @@ public sealed class FetchSessions(int slots, Prng random)
                 || part.LogStartOffset != ToldLogStartOffset
                 || part.CompactedByAll != _toldCompacted
                 || part.Error != Wire.ErrorCode.None;
-            // Who has to cut its log takes nothing else from an answer.
+            // A follower that is told to truncate ignores the offsets in this response, so the next response
+            // must repeat them.
             ToldHighWatermark = part.Error == Wire.ErrorCode.None && part.Diverging is null
                 ? part.HighWatermark
                 : -1;

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// ConsumerGroupDescribe, versions 0 and 1: what members of consumer groups have, and are to have. Answered
-/// when what is told is committed.
+/// Handles ConsumerGroupDescribe, versions 0 and 1, which reports each member's current and target
+/// assignment. It responds once the described state is committed in __consumer_offsets.
 /// </summary>
 internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordinator coordinator)
     : RequestHandler<ConsumerGroupDescribeRequest>
@@ -22,7 +22,7 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
     {
         var later = new LaterAnswer(exchange);
         var response = new ConsumerGroupDescribeResponse();
-        var missing = 1;    // and one for each group that waits to be visible
+        var missing = 1;    // 1 for this loop, plus 1 for each group that waits for a commit
         foreach (var id in request.GroupIds)
         {
             var index = response.Groups.Count;
@@ -111,7 +111,9 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
         };
     }
 
-    /// <summary>Partitions of topics that have just been deleted have no name to be told.</summary>
+    /// <summary>
+    /// Describes an assignment. Omits just-deleted topics, because their names are unknown.
+    /// </summary>
     private ConsumerGroupDescribeResponseAssignment Describe(
         IEnumerable<TopicIdPartition> partitions) => new()
     {

@@ -8,7 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// ConsumerGroupHeartbeat, versions 0 and 1: how consumers join, get partitions, give them up and leave.
+/// Handles ConsumerGroupHeartbeat, versions 0 and 1. Consumers use it to join a group, receive assignments,
+/// confirm revocations and leave.
 /// </summary>
 internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoordinator coordinator)
     : RequestHandler<ConsumerGroupHeartbeatRequest>

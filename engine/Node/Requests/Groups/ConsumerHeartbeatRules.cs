@@ -6,10 +6,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>What a heartbeat of a consumer has to say, whatever the group (KIP-848).</summary>
+/// <summary>The checks of a ConsumerGroupHeartbeat request that need no group state (KIP-848).</summary>
 internal static class ConsumerHeartbeatRules
 {
-    /// <summary>Null when all is well.</summary>
+    /// <summary>Returns the error response for an invalid request, or null for a valid one.</summary>
     public static ConsumerAnswer? Refusal(ConsumerGroupHeartbeatRequest request, GroupTerms terms)
     {
         if (Problem(request) is { } problem)

@@ -5,14 +5,14 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>DeleteGroups, versions 0 to 3: groups without members, with their offsets.</summary>
+/// <summary>Handles DeleteGroups, versions 0 to 3, which deletes empty groups and their offsets.</summary>
 internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : RequestHandler<DeleteGroupsRequest>
 {
     protected override void Handle(Exchange exchange, DeleteGroupsRequest request)
     {
         var later = new LaterAnswer(exchange);
         var response = new DeleteGroupsResponse();
-        var missing = 1;    // and one for each group that is being deleted
+        var missing = 1;    // 1 for this loop, plus 1 for each pending deletion
         foreach (var id in request.GroupsNames.Distinct())
         {
             var result = new DeleteGroupsResponseDeletableGroupResult { GroupId = id };

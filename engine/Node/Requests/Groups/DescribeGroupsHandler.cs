@@ -8,14 +8,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// DescribeGroups, versions 0 to 6: state and members of classic groups. One may have no name: old clients
-/// commit to it.
+/// Handles DescribeGroups, versions 0 to 6, which reports the state and members of classic groups. The empty
+/// group id is allowed, because old clients commit offsets to it.
 /// </summary>
 internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator)
     : RequestHandler<DescribeGroupsRequest>
 {
     private const short FirstVersionWithNotFound = 6;
-    private const string Dead = "Dead";    // Kafka's word for a group that is not there
+    private const string Dead = "Dead";    // Kafka's state for a group that does not exist
 
     protected override void Handle(Exchange exchange, DescribeGroupsRequest request)
     {

@@ -8,8 +8,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// FindCoordinator, versions 0 to 6: the leader of the partition that a group falls to. There are no
-/// transactions and no share groups yet. Their keys get errors that clients do not retry.
+/// Handles FindCoordinator, versions 0 to 6. A group's coordinator is the leader of its __consumer_offsets
+/// partition. Transactions and share groups are not supported yet, so their keys get errors that clients do
+/// not retry.
 /// </summary>
 internal sealed class FindCoordinatorHandler(
     NodeContext node, OffsetsTopic topic, MissingTransactions transactions)

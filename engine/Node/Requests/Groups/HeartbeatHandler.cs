@@ -3,7 +3,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>Heartbeat, versions 0 to 4: a member is there, and hears whether it has to join anew.</summary>
+/// <summary>
+/// Handles Heartbeat, versions 0 to 4, which renews a member's session and tells the member whether it must
+/// rejoin.
+/// </summary>
 internal sealed class HeartbeatHandler(GroupCoordinator coordinator) : RequestHandler<HeartbeatRequest>
 {
     protected override void Handle(Exchange exchange, HeartbeatRequest request)

@@ -5,7 +5,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>JoinGroup, versions 0 to 9: answered when the next generation of the group is there.</summary>
+/// <summary>
+/// Handles JoinGroup, versions 0 to 9. It responds once the group's next generation has formed.
+/// </summary>
 internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHandler<JoinGroupRequest>
 {
     private const short FirstVersionWithKnownIds = 4;
@@ -23,7 +25,10 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
         found.Groups.Classic.Join(request.GroupId, Read(exchange, request), answer => Answer(later, answer));
     }
 
-    /// <summary>What the group keeps is copied: the request's bytes are given back with the answer.</summary>
+    /// <summary>
+    /// Converts the request. Copies the protocol metadata, because the group keeps it after the request's
+    /// buffer is released.
+    /// </summary>
     private static JoinWish Read(Exchange exchange, JoinGroupRequest request) => new()
     {
         MemberId = request.MemberId,

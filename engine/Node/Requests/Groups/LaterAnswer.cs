@@ -2,7 +2,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>An answer that somebody else gives when it is time; to nobody, if the client has gone.</summary>
+/// <summary>
+/// Lets a callback respond to a request later. The response is dropped if the connection has closed or a
+/// response was already sent.
+/// </summary>
 internal sealed class LaterAnswer : IAbandonable
 {
     private readonly Exchange _exchange;

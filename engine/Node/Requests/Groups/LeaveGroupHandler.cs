@@ -4,7 +4,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>LeaveGroup, versions 0 to 5: one member, or since version 3 several (KIP-345).</summary>
+/// <summary>
+/// Handles LeaveGroup, versions 0 to 5. From version 3 on, a request can remove several members (KIP-345).
+/// </summary>
 internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : RequestHandler<LeaveGroupRequest>
 {
     private const short FirstVersionWithMany = 3;

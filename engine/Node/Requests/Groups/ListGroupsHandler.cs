@@ -8,7 +8,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>ListGroups, versions 0 to 5: the groups that this node coordinates.</summary>
+/// <summary>Handles ListGroups, versions 0 to 5, which lists the groups that this node coordinates.</summary>
 internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestHandler<ListGroupsRequest>
 {
     protected override void Handle(Exchange exchange, ListGroupsRequest request)
@@ -36,7 +36,7 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
         GroupType = group.Members.GroupType,
     };
 
-    /// <summary>No filter takes all.</summary>
+    /// <summary>Whether the value matches the filter. An empty filter matches every value.</summary>
     private static bool Takes(List<string> filter, string value) =>
         filter.Count == 0
         || filter.Exists(wanted => wanted.Equals(value, StringComparison.OrdinalIgnoreCase));

@@ -10,8 +10,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// OffsetCommit, versions 0 to 10: answered when the offsets are committed, or have not been in the time that
-/// the broker gives them.
+/// Handles OffsetCommit, versions 0 to 10. It responds once the offsets are committed in __consumer_offsets,
+/// or with an error after offsets.commit.timeout.ms.
 /// </summary>
 internal sealed class OffsetCommitHandler
     : RequestHandler<OffsetCommitRequest>, IDeadlineSink<Action<ErrorCode>>

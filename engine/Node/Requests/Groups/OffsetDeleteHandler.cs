@@ -7,7 +7,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>OffsetDelete, version 0 (KIP-496): forgets offsets of topics that no member reads.</summary>
+/// <summary>
+/// Handles OffsetDelete, version 0 (KIP-496), which deletes offsets of topics that no member subscribes to.
+/// </summary>
 internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coordinator)
     : RequestHandler<OffsetDeleteRequest>
 {
@@ -58,7 +60,10 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
         });
     }
 
-    /// <summary>Consumers that do not say in a known way what they read (null) may read any topic.</summary>
+    /// <summary>
+    /// Returns the error for one partition, or None. A null set means that the subscriptions could not be
+    /// parsed, so every topic counts as subscribed.
+    /// </summary>
     private ErrorCode Refusal(TopicPartition partition, IReadOnlySet<string>? subscribed) =>
         node.VisibleTopic(partition.Topic)?.Has(partition.Partition) != true
             ? ErrorCode.UnknownTopicOrPartition

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// OffsetFetch, versions 0 to 10, of one group or since version 8 of several: answered when what is told is
-/// committed.
+/// Handles OffsetFetch, versions 0 to 10. From version 8 on, a request can name several groups. It responds
+/// once the returned state is committed in __consumer_offsets.
 /// </summary>
 internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coordinator)
     : RequestHandler<OffsetFetchRequest>
@@ -80,12 +80,15 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     }
 
     /// <summary>
-    /// Java's consumers before 3.9 end at COORDINATOR_NOT_AVAILABLE here; this one they take as passing.
+    /// Maps COORDINATOR_NOT_AVAILABLE to NOT_COORDINATOR. In OffsetFetch, Java consumers before 3.9 treat the
+    /// first as fatal but retry the second.
     /// </summary>
     private static ErrorCode Told(ErrorCode error) =>
         error == ErrorCode.CoordinatorNotAvailable ? ErrorCode.NotCoordinator : error;
 
-    /// <summary>The oldest versions have no place for an error but the partitions.</summary>
+    /// <summary>
+    /// Builds a group's error response. Versions 0 and 1 can report errors only per partition.
+    /// </summary>
     private static OffsetFetchResponseGroup Failed(
         short version, OffsetFetchRequestGroup wish, ErrorCode error) => new()
     {
@@ -127,7 +130,9 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         });
     }
 
-    /// <summary>What was committed of a topic that had the name before counts no more.</summary>
+    /// <summary>
+    /// Returns the committed offset, or null. Ignores offsets of a deleted topic with the same name.
+    /// </summary>
     private CommittedOffset? Find(GroupOffsets offsets, string topic, int index) =>
         offsets.Find(new TopicPartition(topic, index)) is { } found
             && (found.TopicId.IsZero || found.TopicId == node.Image.Topic(topic)?.Id)

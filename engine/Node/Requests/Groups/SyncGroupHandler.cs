@@ -7,10 +7,12 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Groups;
 
-/// <summary>SyncGroup, versions 0 to 5: answered when the leader's assignment is committed.</summary>
+/// <summary>
+/// Handles SyncGroup, versions 0 to 5. It responds once the group leader's assignment is committed.
+/// </summary>
 internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHandler<SyncGroupRequest>
 {
-    private const short FirstVersionWithProtocol = 5;    // must say which it is (KIP-559)
+    private const short FirstVersionWithProtocol = 5;    // requires protocol type and name (KIP-559)
 
     protected override void Handle(Exchange exchange, SyncGroupRequest request)
     {
@@ -30,7 +32,10 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
             request.GroupId, Read(request), answer => AnswerWhenVisible(found, later, answer));
     }
 
-    /// <summary>What was loaded may not be committed yet: a part could still be lost.</summary>
+    /// <summary>
+    /// Delays a successful response until the group's state is committed. An assignment that the coordinator
+    /// loaded from its log may be uncommitted, and could still be lost.
+    /// </summary>
     private static void AnswerWhenVisible(GroupPartition groups, LaterAnswer later, SyncAnswer answer)
     {
         if (answer.Error != ErrorCode.None)

@@ -9,9 +9,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Producing;
 
 /// <summary>
-/// A produce request on its way to its acknowledgement: one answer a partition, filled in as the appends
-/// commit. It answers when none is missing, or when its time is up; with acks=0 it waits too, for as long as
-/// it takes, and answers nothing: the client is held back by what is not written yet.
+/// A Produce request that waits for its appends. It responds when every partition has a result or the timeout
+/// expires. With acks=0 it waits for the writes without a timeout and sends no response, so that unwritten
+/// records still apply backpressure to the client.
 /// </summary>
 internal sealed class PendingProduce(
     NodeContext node, Exchange exchange, DeadlineQueue<PendingProduce> deadlines, short acks)
@@ -21,17 +21,19 @@ internal sealed class PendingProduce(
     private const short FirstVersionWithLeaders = 10;
 
     /// <summary>
-    /// A client's timeout bounds how long followers may take. The leader's own write does not count against
-    /// it in Kafka, so it gets at least this long, also from clients that would not wait at all.
+    /// The minimum timeout. In Kafka the request's timeout covers only the wait for followers, not the
+    /// leader's own write. The write therefore gets this long even if the request's timeout is 0.
     /// </summary>
     private const int WriteMs = 1_000;
 
     private readonly ProduceResponse _response = new();
-    private readonly List<ProduceResponsePartitionProduceResponse> _answers = [];    // by tag
-    private readonly List<bool> _isWaiting = [];    // by tag: not committed yet
-    private int _missing;                 // appends whose fate is not known
+
+    // The response entry of each accepted batch. The index is the tag that the partition's callbacks receive.
+    private readonly List<ProduceResponsePartitionProduceResponse> _answers = [];
+    private readonly List<bool> _isWaiting = [];    // by tag: the append has no result yet
+    private int _missing;                 // the number of appends without a result
     private int _unwritten;
-    private bool _isComplete;             // all partitions have been looked at
+    private bool _isComplete;             // all partitions of the request have been added
     private bool _isAnswered;
     private bool _hasError;
     private HeapHandle _deadline;
@@ -39,7 +41,10 @@ internal sealed class PendingProduce(
     public void AddTopic(string name, Uuid id) =>
         _response.Responses.Add(new ProduceResponseTopicProduceResponse { Name = name, TopicId = id });
 
-    /// <summary>Adds a row to the last topic. The partition may be null only for a refused batch.</summary>
+    /// <summary>
+    /// Adds a partition's result to the last added topic. The partition may be null only for a rejected
+    /// batch.
+    /// </summary>
     public void AddPartition(int index, Partition? partition, in AppendOutcome outcome)
     {
         var answer = new ProduceResponsePartitionProduceResponse
@@ -68,7 +73,7 @@ internal sealed class PendingProduce(
         }
     }
 
-    /// <summary>Every partition of the request has been looked at.</summary>
+    /// <summary>Called after all partitions have been added. Responds now or starts waiting.</summary>
     public void Complete(int timeoutMs)
     {
         _isComplete = true;
@@ -82,7 +87,10 @@ internal sealed class PendingProduce(
         }
     }
 
-    /// <summary>A written request leaves the backlog, so that slow followers delay no other client.</summary>
+    /// <summary>
+    /// Removes a fully written request from the server's backlog of unwritten bytes. This happens before the
+    /// commit, so that slow followers delay no other client.
+    /// </summary>
     public void OnWritten(int tag, ErrorCode error)
     {
         _unwritten--;
@@ -99,7 +107,7 @@ internal sealed class PendingProduce(
     public void OnCommitted(int tag, ErrorCode error) => Finish(tag, error);
 
     /// <summary>
-    /// The client's timeout is over. What has not committed by now may still do so: its fate is unknown.
+    /// Fails the waiting appends with REQUEST_TIMED_OUT. They may still be committed later.
     /// </summary>
     public void OnDeadline()
     {
@@ -126,8 +134,8 @@ internal sealed class PendingProduce(
     }
 
     /// <summary>
-    /// The answer under this tag waits until the partition has committed up to <paramref name="end"/>, or
-    /// written where the client wants no more.
+    /// Registers a wait until the partition is written up to <paramref name="end"/> and, with acks=all,
+    /// committed.
     /// </summary>
     private void WaitFor(Partition partition, Offset end, int tag)
     {
@@ -178,7 +186,9 @@ internal sealed class PendingProduce(
         }
     }
 
-    /// <summary>With acks=0 there is no response, so only a closed connection can report an error.</summary>
+    /// <summary>
+    /// Sends the response. With acks=0 there is none, so an error is reported by closing the connection.
+    /// </summary>
     private void Answer()
     {
         _isAnswered = true;

@@ -12,7 +12,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Node.Requests.Producing;
 
 /// <summary>
-/// Produce, versions 3 to 13: checks each partition's batch, appends it, answers when it is committed.
+/// Handles Produce, versions 3 to 13. Validates and appends each partition's batch.
+/// <see cref="PendingProduce"/> responds once the batches are written or, with acks=all, committed.
 /// </summary>
 internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadlineSink<PendingProduce>
 {
@@ -57,8 +58,8 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     }
 
     /// <summary>
-    /// What speaks against the whole request: acks nobody has, or transactional records without a
-    /// transactional id, which Kafka takes for somebody else's transaction.
+    /// Returns the error for the whole request, or None. The causes are an invalid acks value, and
+    /// transactional records without a transactional id, which Kafka treats as an authorization failure.
     /// </summary>
     private static ErrorCode RequestRefusal(ProduceRequest request)
     {
@@ -120,8 +121,8 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     }
 
     /// <summary>
-    /// Whether a batch that is too large now was stored when the limit was higher. Its producer has not heard
-    /// of that. If it were refused, the producer would split it, and send parts that nobody knows again.
+    /// Whether an oversized batch is a retry of one that was stored under a higher size limit. If the retry
+    /// were rejected, the producer would split it, and the pieces would not be recognized as duplicates.
     /// </summary>
     private static bool IsStored(
         Partition partition, Memory<byte> records, in BatchVerdict refusal, out AppendOutcome stored)
@@ -153,7 +154,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         var batch = new RecordBatch(records.Span);
         if (batch.Attributes.IsTransactional)
         {
-            // Nobody can have begun a transaction here: there is no coordinator yet.
+            // No transaction can be open, because there is no transaction coordinator yet.
             return AppendOutcome.Refused(ErrorCode.InvalidTxnState, "no transaction is open", Offset.None);
         }
         var verdict = partition.Log.CanAppend(Sequence(batch));
@@ -196,7 +197,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     }
 }
 
-/// <summary>What became of one produced batch: its offsets [BaseOffset, EndOffset), or an error.</summary>
+/// <summary>The result of appending one batch: its offsets [BaseOffset, EndOffset), or an error.</summary>
 internal readonly record struct AppendOutcome(Offset BaseOffset, Offset EndOffset)
 {
     public ErrorCode Error { get; private init; }
@@ -207,7 +208,7 @@ internal readonly record struct AppendOutcome(Offset BaseOffset, Offset EndOffse
 
     public Offset LogStartOffset { get; init; } = Offset.None;
 
-    /// <summary>The broker's time, where the topic stores that; else -1.</summary>
+    /// <summary>The append time if the topic uses LogAppendTime, a duplicate's timestamp, or -1.</summary>
     public long LogAppendTimeMs { get; init; } = -1;
 
     public static AppendOutcome Refused(

@@ -5,7 +5,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// DescribeCluster, versions 0 to 2, asked of a controller: where the controllers are (KIP-919).
+/// Handles DescribeCluster, versions 0 to 2, on a controller. Returns the controllers' endpoints (KIP-919).
 /// </summary>
 public static class ControllersDescription
 {

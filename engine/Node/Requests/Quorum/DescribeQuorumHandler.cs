@@ -5,8 +5,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// DescribeQuorum, versions 0 to 2 (KIP-836). Whoever asks in an old version hears nothing of directories and
-/// of the controllers' addresses.
+/// Handles DescribeQuorum, versions 0 to 2 (KIP-836). Responses before version 2 omit directory ids and the
+/// controllers' endpoints.
 /// </summary>
 public sealed class DescribeQuorumHandler(
     Func<DescribeQuorumRequest, EngineTask<DescribeQuorumResponse>> answer)
@@ -24,7 +24,7 @@ public sealed class DescribeQuorumHandler(
         exchange.Respond(response);
     }
 
-    /// <summary>Takes away what an old version cannot say.</summary>
+    /// <summary>Clears the fields that the given version cannot encode.</summary>
     internal static void Fit(DescribeQuorumResponse response, short version)
     {
         if (version < WithDirectories)

@@ -3,13 +3,16 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Quorum;
 
-/// <summary>Whose endpoints DescribeCluster asks for (KIP-919): a listener tells of its own kind.</summary>
+/// <summary>
+/// The endpoint types of DescribeCluster (KIP-919). A broker listener describes only brokers, and a
+/// controller listener only controllers.
+/// </summary>
 internal static class EndpointTypes
 {
     public const sbyte Brokers = 1;
     public const sbyte Controllers = 2;
 
-    /// <summary>The answer to who asks for others than are told here; null when it is right.</summary>
+    /// <summary>Returns an error response, or null if the listener serves the requested type.</summary>
     public static DescribeClusterResponse? Refusal(sbyte asked, sbyte told)
     {
         if (asked == told)

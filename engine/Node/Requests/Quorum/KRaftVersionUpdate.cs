@@ -8,22 +8,25 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// kraft.version among the features that UpdateFeatures changes (KIP-853). At level 1 the log names the
-/// voters, who can then be added and removed.
+/// Handles the kraft.version feature in UpdateFeatures (KIP-853). At level 1 the voter set is stored in the
+/// metadata log, so voters can be added and removed.
 /// </summary>
 internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
 {
     public QuorumLevel Level => new(quorum.KRaftVersion, Obstacle);
 
-    /// <summary>Others have to reach a voter: a node alone listens to none.</summary>
+    /// <summary>
+    /// The reason why the level cannot be raised, or null. Every voter needs an endpoint, and a single node
+    /// may have no controller listener.
+    /// </summary>
     private string? Obstacle =>
         quorum.Voters.Voters.Any(static voter => voter.Endpoints.Count == 0)
             ? "This node has no listener for other controllers; see controller.listener.names."
             : null;
 
     /// <summary>
-    /// Everything else that was asked for is decided: raises the level, where that is asked for too. Null
-    /// when nobody knows whether it was; asking again does no harm.
+    /// Raises kraft.version if the request asks for that. Called after the request's other features have been
+    /// handled. Returns null if the outcome is unknown; a retry is safe.
     /// </summary>
     public async EngineTask<IResponse?> Complete(IRequest request, IResponse response)
     {

@@ -8,8 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// What administrators ask of the quorum: DescribeQuorum, versions 0 to 2 (KIP-836), and changes of voters.
-/// Only the quorum's leader can answer; the others say so.
+/// Handles the admin APIs of the metadata quorum: DescribeQuorum, versions 0 to 2 (KIP-836), and voter
+/// changes. Controllers other than the quorum leader respond with NOT_LEADER_OR_FOLLOWER.
 /// </summary>
 public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
 {
@@ -17,7 +17,7 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
 
     internal KRaftVersionUpdate Version { get; } = new(quorum);
 
-    /// <summary>Serves them on a listener of a controller.</summary>
+    /// <summary>Registers the handlers of these APIs for a controller's listeners.</summary>
     public void AddTo(ServedApis served)
     {
         served.Add(new DescribeQuorumHandler(async request => Describe(request)));
@@ -82,7 +82,8 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
             return told;
         }
         told.HighWatermark = quorum.HighWatermark.Value;
-        // Voters that are set, not agreed upon, have no directories: this one neither.
+        // Prefer this node's key from the voter set, because statically configured voters have no directory
+        // id.
         var key = quorum.Voters.Find(quorum.Self.Node)?.Key ?? quorum.Self;
         var self = new ReplicaProgress(key, quorum.LogEnd, shard.Now, shard.Now);
         foreach (var replica in quorum.Progress.Append(self))
@@ -97,7 +98,7 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
             {
                 ReplicaId = voter.Key.Node.Value,
                 ReplicaDirectoryId = voter.Key.Directory,
-                LogEndOffset = -1,    // it has not been heard of in this epoch
+                LogEndOffset = -1,    // the voter has not fetched in this epoch
             });
         }
         return told;

@@ -4,9 +4,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Quorum;
 
-/// <summary>
-/// What administrators ask of the quorum, or change in it; answered when the change is committed.
-/// </summary>
+/// <summary>Runs a voter change request, and responds once the change is committed or has failed.</summary>
 public sealed class QuorumAdminHandler<TRequest>(Func<TRequest, EngineTask<IResponse>> answer)
     : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>

@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// One of the requests with which the replicas of the metadata log speak to one another: Vote,
-/// BeginQuorumEpoch, EndQuorumEpoch, Fetch, FetchSnapshot.
+/// Passes a Raft request from another replica of the metadata log to the quorum: Vote, BeginQuorumEpoch,
+/// EndQuorumEpoch, Fetch or FetchSnapshot.
 /// </summary>
 public sealed class QuorumHandler<TRequest>(MetadataQuorum quorum) : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>

@@ -8,13 +8,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Quorum;
 
 /// <summary>
-/// Changes of the voters (KIP-853): AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter, one at a time.
+/// Handles AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). The quorum applies one change at a
+/// time.
 /// </summary>
 public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
 {
     private const long KnockMaxMs = 5_000;
 
-    /// <summary>Answered when the voter is in the committed set.</summary>
+    /// <summary>Adds a voter. Responds once the new voter set is committed.</summary>
     public async EngineTask<AddRaftVoterResponse> Add(AddRaftVoterRequest request)
     {
         var voter = new Voter(new ReplicaKey(new NodeId(request.VoterId), request.VoterDirectoryId))
@@ -41,7 +42,7 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         return new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = Explain(error, voter.Key) };
     }
 
-    /// <summary>Answered when the voter is out of the committed set.</summary>
+    /// <summary>Removes a voter. Responds once the new voter set is committed.</summary>
     public async EngineTask<RemoveRaftVoterResponse> Remove(RemoveRaftVoterRequest request)
     {
         var voter = new ReplicaKey(new NodeId(request.VoterId), request.VoterDirectoryId);
@@ -59,7 +60,9 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         };
     }
 
-    /// <summary>A voter tells where it listens now; answered when that is committed.</summary>
+    /// <summary>
+    /// Updates a voter's endpoints and supported versions. Responds once that is committed.
+    /// </summary>
     public async EngineTask<UpdateRaftVoterResponse> Update(UpdateRaftVoterRequest request)
     {
         var voter = new Voter(new ReplicaKey(new NodeId(request.VoterId), request.VoterDirectoryId))
@@ -83,8 +86,9 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
     }
 
     /// <summary>
-    /// The address of a voter at which it does not answer: one that could not be asked for its vote. Null for
-    /// one that answers, or that is refused anyway.
+    /// Probes a new voter with ApiVersions, because an unreachable voter could not be asked for its vote.
+    /// Returns the address if the probe fails. Returns null if it succeeds, or if the quorum will reject the
+    /// voter anyway.
     /// </summary>
     private async EngineTask<NetworkAddress?> FindUnreachable(Voter voter, long timeoutMs)
     {

@@ -5,13 +5,13 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// ApiVersions, versions 0 to 5. A version we do not have is answered in version 0 with error 35 and our
-/// range of this one API, so that any client can find common ground (KIP-511).
+/// Handles ApiVersions, versions 0 to 5. Any other version gets a version 0 response with UNSUPPORTED_VERSION
+/// (35) and the supported range of ApiVersions, so that the client can retry with a common version (KIP-511).
 /// </summary>
 public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IRequestHandler
 {
     /// <summary>
-    /// Old librdkafka gives up compression unless Produce is advertised from 0 (KAFKA-18659).
+    /// Old librdkafka disables compression unless Produce is advertised from version 0 (KAFKA-18659).
     /// </summary>
     private const short ProduceAdvertisedFrom = 0;
     private const short FirstVersionWithSoftwareName = 3;
@@ -51,7 +51,10 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
         return response;
     }
 
-    /// <summary>A client that expects another cluster or node must bootstrap anew (KIP-1242).</summary>
+    /// <summary>
+    /// Checks the cluster id and node id that the client expects. After a mismatch the client must bootstrap
+    /// again (KIP-1242). Returns null if there is no error.
+    /// </summary>
     private ErrorCode? IdentityProblem(ApiVersionsRequest request)
     {
         if (request.ClusterId is null && request.NodeId == -1)
@@ -104,7 +107,7 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
         MaxVersion = api.HighestStableVersion,
     };
 
-    /// <summary>Letters and digits, with dots and dashes between them.</summary>
+    /// <summary>Whether the text consists of letters and digits, with dots and dashes only inside.</summary>
     private static bool IsSoftwareName(string text)
     {
         foreach (var letter in text)

@@ -1,12 +1,12 @@
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// Bit fields of what a client may do (KIP-430). Without an authorizer everybody may do everything that the
-/// resource knows.
+/// The bit fields of authorized operations in responses (KIP-430). There is no authorizer, so every client
+/// may perform all operations of a resource type.
 /// </summary>
 internal static class AuthorizedOperations
 {
-    /// <summary>The client did not ask.</summary>
+    /// <summary>The value for a request that did not ask for authorized operations.</summary>
     public const int NotAsked = int.MinValue;
 
     /// <summary>READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS.</summary>

@@ -5,10 +5,13 @@ using Testbed.Node.Controller;
 
 namespace Testbed.Node.Requests.Reading;
 
-/// <summary>Where clients of a listener reach the brokers: each broker's endpoint of the same name.</summary>
+/// <summary>
+/// Finds the broker addresses to advertise to a client: each broker's endpoint with the name of the listener
+/// that the client used.
+/// </summary>
 internal static class BrokerAddresses
 {
-    /// <summary>The brokers that are not fenced.</summary>
+    /// <summary>Returns the unfenced brokers with their addresses.</summary>
     public static IEnumerable<(BrokerImage Broker, NetworkAddress Address)> For(
         NodeContext node, int listenerIndex) => Of(node.Image.LiveBrokers, node, listenerIndex);
 

@@ -3,7 +3,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Reading;
 
-/// <summary>DescribeCluster, versions 0 to 2 (KIP-700, KIP-919).</summary>
+/// <summary>Handles DescribeCluster, versions 0 to 2, on a broker (KIP-700, KIP-919).</summary>
 public sealed class DescribeClusterHandler(NodeContext node) : RequestHandler<DescribeClusterRequest>
 {
     protected override void Handle(Exchange exchange, DescribeClusterRequest request)

@@ -9,8 +9,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// DescribeConfigs, versions 0 to 4, of topics, groups, metrics of clients, this broker and what all brokers
-/// were given (KIP-133, KIP-226, KIP-569).
+/// Handles DescribeConfigs, versions 0 to 4, for topics, groups, client metrics, this broker and the
+/// cluster-wide broker defaults (KIP-133, KIP-226, KIP-569).
 /// </summary>
 public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<DescribeConfigsRequest>
 {
@@ -57,7 +57,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         }
         foreach (var entry in entries)
         {
-            // No list asks for everything; an empty one does too.
+            // A null or empty key list requests all configs.
             if (resource.ConfigurationKeys is not { Count: > 0 } keys || keys.Contains(entry.Name))
             {
                 result.Configs.Add(ToAnswer(entry, version, request));

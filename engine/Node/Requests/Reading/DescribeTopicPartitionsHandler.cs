@@ -8,8 +8,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// DescribeTopicPartitions, version 0 (KIP-966): topics in the order of their names, a bounded number of
-/// partitions an answer, and a cursor where to go on.
+/// Handles DescribeTopicPartitions, version 0 (KIP-966). A response lists topics in name order, up to a
+/// partition limit, with a cursor for the next page.
 /// </summary>
 public sealed class DescribeTopicPartitionsHandler(NodeContext node)
     : RequestHandler<DescribeTopicPartitionsRequest>
@@ -43,13 +43,18 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         exchange.Respond(response);
     }
 
-    /// <summary>A cursor names a partition, and one of the topics if the request names any.</summary>
+    /// <summary>
+    /// Checks that a cursor's partition index is not negative and, if the request lists topics, that the
+    /// cursor's topic is among them.
+    /// </summary>
     private static bool IsCursorValid(DescribeTopicPartitionsRequest request) =>
         request.Cursor is not { } cursor
         || (cursor.PartitionIndex >= 0
             && (request.Topics.Count == 0 || request.Topics.Exists(one => one.Name == cursor.TopicName)));
 
-    /// <summary>The response has no error of its own, so each topic gets the error.</summary>
+    /// <summary>
+    /// Rejects the request. The response has no top-level error, so each topic gets the error.
+    /// </summary>
     private static DescribeTopicPartitionsResponse Refusal(DescribeTopicPartitionsRequest request) => new()
     {
         Topics = request.Topics.ConvertAll(static topic => new DescribeTopicPartitionsResponseTopic
@@ -68,7 +73,7 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         return named.Where(name => string.CompareOrdinal(name, from) >= 0).ToList();
     }
 
-    /// <summary>Adds one topic; returns how many partitions more may be told.</summary>
+    /// <summary>Adds one topic to the response. Returns how many more partitions fit.</summary>
     private int Describe(
         DescribeTopicPartitionsResponse response, string name, int first, int limit, OnlineReplicas online)
     {
@@ -101,7 +106,9 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         return limit - Math.Max(0, end - first);
     }
 
-    /// <summary>A partition without a leader is no error here: its leader is -1, as in Kafka.</summary>
+    /// <summary>
+    /// Describes a partition. Without a leader it has leader id -1 and no error, as in Kafka.
+    /// </summary>
     private static DescribeTopicPartitionsResponsePartition Describe(
         PartitionImage partition, OnlineReplicas online) => new()
     {

@@ -10,8 +10,8 @@ using ProducerSnapshot = Testbed.Log.ProducerSnapshot;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// ListOffsets, versions 0 to 11: the offset at a time, or at one of the special times below zero. Version 0
-/// answers with a list of at most one offset.
+/// Handles ListOffsets, versions 0 to 11. Finds the offset for a timestamp, or for a negative special value
+/// such as latest or earliest. Version 0 responds with a list of at most one offset.
 /// </summary>
 public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOffsetsRequest>
 {
@@ -73,8 +73,10 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         {
             return;
         }
-        var isBehind = IsBehind(partition!, request);    // as the bound has it: a search takes a while
-        var bound = request.ReplicaId >= 0 ? partition!.Log.WrittenEnd    // a broker that copies
+
+        // Evaluate this together with the bound, because the high watermark may advance during a search.
+        var isBehind = IsBehind(partition!, request);
+        var bound = request.ReplicaId >= 0 ? partition!.Log.WrittenEnd    // the sender is a follower
             : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition!.LastStableOffset
             : partition!.HighWatermark;
         switch (part.Timestamp)
@@ -93,7 +95,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 }
                 break;
             case LatestTiered or EarliestPendingUpload:
-                break;    // nothing is tiered: no offset, no error
+                break;    // there is no tiered storage, so return no offset and no error
             case MaxTimestamp:
                 Tell(answer, await partition.Log.FindMaxTimestamp(bound));
                 break;
@@ -108,8 +110,8 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     }
 
     /// <summary>
-    /// The first version that may ask for this time (KIP-734, KIP-405, KIP-1005, KIP-1023); no version has
-    /// the special times that nobody knows.
+    /// Returns the first API version that allows this timestamp (KIP-734, KIP-405, KIP-1005, KIP-1023). No
+    /// version allows an unknown negative value.
     /// </summary>
     private static short FirstVersionOf(long timestamp) => timestamp switch
     {
@@ -122,14 +124,15 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     };
 
     /// <summary>
-    /// A new leader does not know at once how much of what it has is committed. What clients are told never
-    /// goes back, so they are to ask again (KIP-207).
+    /// Whether a consumer is asking a new leader whose high watermark has not reached the start of its epoch.
+    /// The consumer must retry, because it could get a lower offset than from the previous leader (KIP-207).
     /// </summary>
     private static bool IsBehind(Partition partition, ListOffsetsRequest request) =>
         request.ReplicaId < 0 && partition.HighWatermark < partition.Leading!.EpochStart;
 
     /// <summary>
-    /// For a replica that begins there: it copies no batch below, and a producer may still repeat one.
+    /// Serializes the producer state below the log start offset, for a follower that starts there. The
+    /// follower never fetches those batches, but must recognize a producer's retry of one.
     /// </summary>
     private byte[] ProducersAtStart(PartitionLog log) =>
         ProducerSnapshot.Format(log.Producers.Below(log.StartOffset, node.Shard.Now));
@@ -146,7 +149,9 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         answer.LeaderEpoch = epoch.Value;
     }
 
-    /// <summary>Old versions lack fields, and version 0 has a list in their place.</summary>
+    /// <summary>
+    /// Adapts the result to old versions, which lack some fields and errors. Version 0 uses an offset list.
+    /// </summary>
     private static void FitVersion(ListOffsetsResponsePartitionResponse answer, short version)
     {
         if (version < FirstVersionWithNotAvailable && answer.ErrorCode == ErrorCode.OffsetNotAvailable)

@@ -10,7 +10,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// Metadata, versions 0 to 13: brokers and topics, by name or id, made on the way where that is allowed.
+/// Handles Metadata, versions 0 to 13. Describes the brokers and the topics requested by name or id, and
+/// starts the auto-creation of unknown topics where that is allowed.
 /// </summary>
 internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     : RequestHandler<MetadataRequest>
@@ -50,7 +51,8 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     }
 
     /// <summary>
-    /// Ids before version 12, or neither name nor id: the whole request is refused, topic by topic.
+    /// Rejects a request that uses topic ids before version 12, or has a topic with neither name nor id.
+    /// Every topic then gets INVALID_REQUEST. Returns null for a valid request.
     /// </summary>
     private static MetadataResponse? Refusal(short version, MetadataRequest request)
     {
@@ -123,8 +125,8 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     }
 
     /// <summary>
-    /// __consumer_offsets gets the settings that the coordinator needs. The other internal topics have no use
-    /// yet.
+    /// Starts the auto-creation of a topic. __consumer_offsets gets the settings that the group coordinator
+    /// needs. Other internal topics are not created, because nothing uses them yet.
     /// </summary>
     private void Create(string name)
     {
@@ -139,8 +141,8 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     }
 
     /// <summary>
-    /// The leader. Where there is none because the only replica's disk has failed, its broker says that to
-    /// clients, who would wait in vain otherwise.
+    /// Returns the leader to advertise. If there is none because the only replica's disk has failed, returns
+    /// that replica's broker. Clients then get an error from it instead of waiting for an election.
     /// </summary>
     private NodeId WhoToAsk(PartitionImage partition) =>
         partition is { Leader: var leader, Replicas: [var only] }

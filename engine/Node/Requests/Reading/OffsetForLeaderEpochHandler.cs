@@ -5,7 +5,10 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Reading;
 
-/// <summary>OffsetForLeaderEpoch, versions 0 to 4 (KIP-101, KIP-320): where a leader epoch ended.</summary>
+/// <summary>
+/// Handles OffsetForLeaderEpoch, versions 0 to 4 (KIP-101, KIP-320), which returns the end offset of a leader
+/// epoch.
+/// </summary>
 public sealed class OffsetForLeaderEpochHandler(NodeContext node)
     : RequestHandler<OffsetForLeaderEpochRequest>
 {

@@ -5,15 +5,15 @@ using Testbed.Node.Controller;
 namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
-/// Which replicas clients of a listener are told to be offline, as in Kafka: the broker is gone, fenced or
-/// without such a listener, or the log directory has failed. Good for one answer.
+/// Computes the OfflineReplicas lists for one response. As in Kafka, a replica is offline if its log
+/// directory has failed, or if its broker is unregistered, fenced or lacks the client's listener.
 /// </summary>
 internal sealed class OnlineReplicas(NodeContext node, int listenerIndex)
 {
     private readonly Dictionary<int, BrokerImage> _brokers = BrokerAddresses.For(node, listenerIndex)
         .ToDictionary(static row => row.Broker.Id.Value, static row => row.Broker);
 
-    /// <summary>The partition's replicas that are not online, in the order of its replicas.</summary>
+    /// <summary>Returns the node ids of the partition's offline replicas, in replica order.</summary>
     public List<int> MissingOf(PartitionImage partition)
     {
         List<int> missing = [];

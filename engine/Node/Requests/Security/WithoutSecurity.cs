@@ -4,14 +4,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Security;
 
 /// <summary>
-/// What a cluster says that has neither an authorizer nor logins: requests for access control lists,
-/// authentication and delegation tokens are understood, and refused with Kafka's codes.
+/// Handles the security APIs for a cluster without an authorizer or authentication. ACL, SASL and delegation
+/// token requests are parsed, and rejected with the error codes that Kafka uses.
 /// </summary>
 internal static class WithoutSecurity
 {
     private const short FirstVersionWithRequester = 3;
     private const string NoAuthorizer = "No Authorizer is configured.";
-    private const string Anonymous = "ANONYMOUS";    // Kafka's name for a client that has not logged in
+    private const string Anonymous = "ANONYMOUS";    // Kafka's principal for an unauthenticated client
 
     public static void AddTo(ServedApis served)
     {
