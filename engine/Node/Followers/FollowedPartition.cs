@@ -58,9 +58,9 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// Called after each response. Success resets the backoff, and failure delays the next fetch.
     /// </summary>
-    public void OnTaken(bool isWell)
+    public void OnTaken(bool isSuccess)
     {
-        if (isWell)
+        if (isSuccess)
         {
             pause.Reset();
         }
@@ -108,7 +108,7 @@ internal sealed class FollowedPartition(
             node.Shard.Trace.Mark("replica-log-cut");
             var known = new EpochStart(
                 new LeaderEpoch(answer.DivergingEpoch.Epoch), new Offset(answer.DivergingEpoch.EndOffset));
-            return await Cut(
+            return await Truncate(
                 Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset));
         }
         var records = MemoryMarshal.AsMemory(answer.Records.Memory);
@@ -121,7 +121,7 @@ internal sealed class FollowedPartition(
         {
             return false;
         }
-        var isSound = IsCurrent && Append(records);
+        var isValid = IsCurrent && Append(records);
         if (!await Log.Finish())
         {
             return false;
@@ -131,10 +131,10 @@ internal sealed class FollowedPartition(
             return true;
         }
         var committed = Offset.Min(new Offset(answer.HighWatermark), Log.WrittenEnd);
-        var hasForgotten = ForgetBelow(Offset.Min(new Offset(answer.LogStartOffset), committed));
+        var hasAdvanced = AdvanceLogStart(Offset.Min(new Offset(answer.LogStartOffset), committed));
         partition.OnLeaderHighWatermark(committed);
         partition.OnCompactedByAll(new Offset(answer.CompactedByAll));
-        return (!hasForgotten || await KeepStart()) && isSound;
+        return (!hasAdvanced || await SaveLogStart()) && isValid;
     }
 
     /// <summary>
@@ -142,7 +142,7 @@ internal sealed class FollowedPartition(
     /// Returns true if the offset moved. This must happen before the high watermark advances. The leader does
     /// not check deleted offsets for divergence, so local records there may never have been committed.
     /// </summary>
-    private bool ForgetBelow(Offset start)
+    private bool AdvanceLogStart(Offset start)
     {
         if (start <= Log.StartOffset)
         {
@@ -155,7 +155,7 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// Saves the log start offset if it lies inside a segment. Returns false on a disk error.
     /// </summary>
-    private async EngineTask<bool> KeepStart() => !Log.IsStartWithinSegment
+    private async EngineTask<bool> SaveLogStart() => !Log.IsStartWithinSegment
         || await Log.Place.LogStarts.Keep(partition.Name, Log.StartOffset);
 
     /// <summary>
@@ -169,15 +169,15 @@ internal sealed class FollowedPartition(
         {
             return await BeginAnewAt(leader.Start, leader.Producers);
         }
-        return Log.EndOffset <= leader.End || await Cut(leader.End);
+        return Log.EndOffset <= leader.End || await Truncate(leader.End);
     }
 
     /// <summary>
     /// Truncates the log where it diverges from the leader's. Returns false on a disk error.
     /// </summary>
-    private async EngineTask<bool> Cut(Offset at)
+    private async EngineTask<bool> Truncate(Offset at)
     {
-        Hold(at);
+        LockForTruncation(at);
         var status = await Log.TruncateTo(at);
         partition.Release();
         return status == IoStatus.Ok;
@@ -188,13 +188,13 @@ internal sealed class FollowedPartition(
     /// </summary>
     private async EngineTask<bool> BeginAnewAt(Offset start, ProducerStates producers)
     {
-        Hold(Offset.Zero);    // no existing record may be read any more
+        LockForTruncation(Offset.Zero);    // no existing record may be read any more
         var status = await Log.TruncateFully(start, producers);
         partition.Release();
         return status == IoStatus.Ok;
     }
 
-    private void Hold(Offset readableEnd)
+    private void LockForTruncation(Offset readableEnd)
     {
         var isFree = partition.TryHold();
         Invariant.Assert(isFree);

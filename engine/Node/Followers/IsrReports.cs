@@ -80,15 +80,15 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
     {
         while (_due.Count > 0)
         {
-            var wishes = TakeWishes();
-            while (wishes.Count > 0)
+            var changes = TakeProposals();
+            while (changes.Count > 0)
             {
-                var request = Write(wishes);
+                var request = Write(changes);
                 var response = await controller.Ask<AlterPartitionResponse>(request, TimeoutMs);
                 // A change without a response may still have been applied. Retry the same change until a
                 // response or the metadata shows the result.
-                wishes = [.. wishes.Where(wish => !IsSettled(wish, AnswerTo(wish, response)))];
-                if (wishes.Count > 0)
+                changes = [.. changes.Where(change => !IsSettled(change, ResultFor(change, response)))];
+                if (changes.Count > 0)
                 {
                     await node.Shard.Delay(RetryMs);
                 }
@@ -97,9 +97,9 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         _isAsking = false;
     }
 
-    private List<IsrWish> TakeWishes()
+    private List<IsrWish> TakeProposals()
     {
-        var wishes = new List<IsrWish>();
+        var changes = new List<IsrWish>();
         foreach (var (topic, index) in _due)
         {
             if (node.Partitions.Find(topic, index) is { } partition && partition.ProposeIsr() is { } isr)
@@ -107,7 +107,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
                 var leading = partition.Leading!;
                 node.Shard.Trace.Emit(new IsrChangeRequested(
                     partition.Name, partition.Epoch, string.Join(",", isr)));
-                wishes.Add(new IsrWish(
+                changes.Add(new IsrWish(
                     partition,
                     leading,
                     leading.Assignment,
@@ -115,14 +115,14 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
             }
         }
         _due.Clear();
-        return wishes;
+        return changes;
     }
 
-    private AlterPartitionRequest Write(List<IsrWish> wishes)
+    private AlterPartitionRequest Write(List<IsrWish> changes)
     {
         var self = node.Settings.NodeId;
         var request = new AlterPartitionRequest { BrokerId = self.Value, BrokerEpoch = EpochOf(self.Value) };
-        foreach (var topic in wishes.GroupBy(static wish => wish.Partition.TopicId))
+        foreach (var topic in changes.GroupBy(static change => change.Partition.TopicId))
         {
             request.Topics.Add(new AlterPartitionRequestTopicData
             {
@@ -150,41 +150,41 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
 
     private long EpochOf(int broker) => node.Image.Broker(new NodeId(broker))?.Epoch ?? -1;
 
-    private static AlterPartitionResponsePartitionData? AnswerTo(
-        IsrWish wish, AlterPartitionResponse? response) =>
+    private static AlterPartitionResponsePartitionData? ResultFor(
+        IsrWish change, AlterPartitionResponse? response) =>
         response?.Topics
-            .Find(topic => topic.TopicId == wish.Partition.TopicId)?.Partitions
-            .Find(one => one.PartitionIndex == wish.Partition.Name.Partition);
+            .Find(topic => topic.TopicId == change.Partition.TopicId)?.Partitions
+            .Find(one => one.PartitionIndex == change.Partition.Name.Partition);
 
     /// <summary>
     /// Applies the controller's response for one partition. Returns false if a retry is needed.
     /// </summary>
-    private bool IsSettled(IsrWish wish, AlterPartitionResponsePartitionData? answer)
+    private bool IsSettled(IsrWish change, AlterPartitionResponsePartitionData? result)
     {
-        if (answer is { ErrorCode: not ErrorCode.None })
+        if (result is { ErrorCode: not ErrorCode.None })
         {
             node.Shard.Trace.Emit(new IsrChangeRefused(
-                wish.Partition.Name, wish.From.LeaderEpoch, answer.ErrorCode));
+                change.Partition.Name, change.From.LeaderEpoch, result.ErrorCode));
         }
-        if (!wish.IsCurrent)
+        if (!change.IsCurrent)
         {
             return true;
         }
-        switch (answer?.ErrorCode)
+        switch (result?.ErrorCode)
         {
             case null or ErrorCode.NotController:
                 return false;
-            case ErrorCode.None when answer.LeaderEpoch != wish.From.LeaderEpoch.Value:
+            case ErrorCode.None when result.LeaderEpoch != change.From.LeaderEpoch.Value:
                 return true;    // the change completed a reassignment; metadata brings the new epoch
-            case ErrorCode.None when answer.PartitionEpoch > wish.From.PartitionEpoch:
-                wish.Partition.Lead(
-                    wish.From with { PartitionEpoch = answer.PartitionEpoch, Isr = answer.Isr });
+            case ErrorCode.None when result.PartitionEpoch > change.From.PartitionEpoch:
+                change.Partition.Lead(
+                    change.From with { PartitionEpoch = result.PartitionEpoch, Isr = result.Isr });
                 return true;
             case ErrorCode.None
                 or ErrorCode.IneligibleReplica
                 or ErrorCode.OperationNotAttempted
                 or ErrorCode.InvalidRequest:
-                wish.Leading.Withdraw();
+                change.Leading.Withdraw();
                 return true;
             default:
                 return true;    // this leader's state is stale; a metadata update will correct it

@@ -45,7 +45,7 @@ internal sealed record LeaderRange(Offset Start, Offset End, ProducerStates Prod
         FollowedPartition part, NodeContext node, BrokerConnection leader, long timestamp)
     {
         var (topic, index) = part.Partition.Name;
-        var wish = new ListOffsetsRequestPartition
+        var query = new ListOffsetsRequestPartition
         {
             PartitionIndex = index,
             CurrentLeaderEpoch = part.Epoch.Value,
@@ -54,7 +54,7 @@ internal sealed record LeaderRange(Offset Start, Offset End, ProducerStates Prod
         var request = new ListOffsetsRequest
         {
             ReplicaId = node.Settings.NodeId.Value,
-            Topics = [new ListOffsetsRequestTopic { Name = topic, Partitions = [wish] }],
+            Topics = [new ListOffsetsRequestTopic { Name = topic, Partitions = [query] }],
         };
         var terms = new RequestTerms(node.Settings.Values.Period("replica.socket.timeout.ms"));
         var outcome = await leader.Send<ListOffsetsResponse>(request, terms);

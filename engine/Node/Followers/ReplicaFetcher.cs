@@ -17,16 +17,16 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
 
     // The longest time for which the partition list of a fetch is reused. A rebuilt list tells the leader
     // about local compaction and deletion.
-    private const long WishesMaxMs = 5_000;
+    private const long SpecsMaxAgeMs = 5_000;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
     private readonly FetchSession _session = new();
     private readonly DoublingPause _pause = NewPause(node);
-    private readonly WaitList _news = new(node.Shard);    // woken by a new partition or Close
+    private readonly WaitList _wakeups = new(node.Shard);    // woken by a new partition or Close
     private readonly WaitList _ended = new(node.Shard);
     private BrokerConnection _connection = Connect(node, leader);
-    private List<FetchWish>? _wishes;    // the partitions to fetch; null forces a rebuild
-    private Instant _wishedAt;
+    private List<FetchWish>? _specs;    // the partitions to fetch; null forces a rebuild
+    private Instant _specsBuiltAt;
     private bool _isPartial;    // the list omits partitions that must be fetched soon
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
     private bool _isRunning;
@@ -46,9 +46,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             return;
         }
         _partitions[key] = new FollowedPartition(node, partition, epoch, NewPause(node));
-        _wishes = null;
+        _specs = null;
         Interrupt();
-        _news.WakeAll();
+        _wakeups.WakeAll();
         if (!_isRunning)
         {
             _isRunning = true;
@@ -60,7 +60,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     {
         if (_partitions.Remove((partition.TopicId, partition.Name.Partition)))
         {
-            _wishes = null;
+            _specs = null;
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     {
         _isClosed = true;
         _connection.Close();
-        _news.WakeAll();
+        _wakeups.WakeAll();
     }
 
     /// <summary>Closes the fetcher and waits until the last response has been applied.</summary>
@@ -115,7 +115,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             }
             else
             {
-                await _news.Wait(RetryAt(_pause.NextMs()));
+                await _wakeups.Wait(RetryAt(_pause.NextMs()));
             }
         }
         _isRunning = false;
@@ -145,15 +145,15 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private async EngineTask<bool> FetchOnce()
     {
         var values = node.Settings.Values;
-        if (_wishes is null || _isPartial || node.Shard.Now.MsSince(_wishedAt) >= WishesMaxMs)
+        if (_specs is null || _isPartial || node.Shard.Now.MsSince(_specsBuiltAt) >= SpecsMaxAgeMs)
         {
-            await FinishOthersWork();
-            _wishes = Wishes(values.Int("replica.fetch.max.bytes"));
-            _wishedAt = node.Shard.Now;
+            await FinishPendingWrites();
+            _specs = BuildSpecs(values.Int("replica.fetch.max.bytes"));
+            _specsBuiltAt = node.Shard.Now;
         }
-        if (_wishes is not [_, ..] wishes)
+        if (_specs is not [_, ..] specs)
         {
-            _wishes = null;
+            _specs = null;
             return false;
         }
         var waitMs = int.Max(0, values.Int("replica.fetch.wait.max.ms"));
@@ -172,7 +172,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             MinBytes = values.Int("replica.fetch.min.bytes"),
             MaxBytes = values.Int("replica.fetch.response.max.bytes"),
         };
-        _session.Fill(request, wishes);
+        _session.Fill(request, specs);
         var terms = new RequestTerms(
             waitMs + values.Period("replica.socket.timeout.ms"), FirstVersionWithTopicIds);
         _isWaiting = true;
@@ -182,7 +182,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         _session.OnAnswered(outcome.TryResponse(out var response) ? response : null);
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
-            _wishes = null;
+            _specs = null;
             return isInterrupted || (response is not null && FetchSession.IsAtFault(response.ErrorCode));
         }
         await Take(response);
@@ -193,7 +193,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// Waits for pending writes, such as those of records from the previous leader. A fetch tells the leader
     /// that all records below its offset are written.
     /// </summary>
-    private async EngineTask FinishOthersWork()
+    private async EngineTask FinishPendingWrites()
     {
         foreach (var part in _partitions.Values.Where(static part => !part.IsWritten).ToList())
         {
@@ -201,9 +201,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         }
     }
 
-    private List<FetchWish> Wishes(int bytesMax)
+    private List<FetchWish> BuildSpecs(int bytesMax)
     {
-        var wishes = new List<FetchWish>(_partitions.Count);
+        var specs = new List<FetchWish>(_partitions.Count);
         _isPartial = false;
         foreach (var part in _partitions.Values)
         {
@@ -213,7 +213,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             }
             else if (part.IsCurrent && part.IsWritten && part.RetryAt <= node.Shard.Now)
             {
-                wishes.Add(part.Wish(bytesMax));
+                specs.Add(part.Wish(bytesMax));
             }
             else if (part.IsFollowed)
             {
@@ -224,21 +224,21 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 }
             }
         }
-        return wishes;
+        return specs;
     }
 
     private async EngineTask Take(FetchResponse response)
     {
         if (response.Responses.Count > 0)
         {
-            _wishes = null;
+            _specs = null;
         }
         var isAllTaken = true;
         foreach (var topic in response.Responses)
         {
-            foreach (var answer in topic.Partitions)
+            foreach (var result in topic.Partitions)
             {
-                if (!_partitions.TryGetValue((topic.TopicId, answer.PartitionIndex), out var part))
+                if (!_partitions.TryGetValue((topic.TopicId, result.PartitionIndex), out var part))
                 {
                     continue;
                 }
@@ -249,15 +249,15 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 }
                 if (part.IsThrottled)
                 {
-                    node.FollowerThrottle.Spend(answer.Records.Memory.Length);
+                    node.FollowerThrottle.Spend(result.Records.Memory.Length);
                 }
-                var isWell = answer.ErrorCode == ErrorCode.OffsetOutOfRange
+                var isSuccess = result.ErrorCode == ErrorCode.OffsetOutOfRange
                     ? await LeaderRange.Of(part, node, _connection) is { } range
                         && part.IsCurrent
                         && await part.FitInto(range)
-                    : await part.Take(answer);
-                part.OnTaken(isWell);
-                isAllTaken &= answer.ErrorCode != ErrorCode.None || (isWell && part.IsCurrent);
+                    : await part.Take(result);
+                part.OnTaken(isSuccess);
+                isAllTaken &= result.ErrorCode != ErrorCode.None || (isSuccess && part.IsCurrent);
             }
         }
         if (!isAllTaken)

@@ -168,7 +168,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
 /// <summary>Is notified by a partition when appended records are written or committed.</summary>
 public interface IAppendWaiter
 {
-    /// <summary>Called once for each wait for the local write, with None or the error that ended it.</summary>
+    /// <summary>Called once for each wait for the local write, with None or an error.</summary>
     void OnWritten(int tag, ErrorCode error)
     {
     }

@@ -20,19 +20,19 @@ public sealed class AutoCreation(AdminContext admin)
     {
         if (_waiting.Count < Limits.AutoCreationsWaiting && _waiting.Add(name))
         {
-            _ = Make(name);
+            _ = Create(name);
         }
     }
 
-    private async EngineTask Make(string name)
+    private async EngineTask Create(string name)
     {
-        var wish = new CreateTopicsRequestCreatableTopic
+        var topic = new CreateTopicsRequestCreatableTopic
         {
             Name = name,
             NumPartitions = -1,
             ReplicationFactor = -1,
         };
-        var request = new CreateTopicsRequest { Topics = [wish] };
+        var request = new CreateTopicsRequest { Topics = [topic] };
         await admin.Controller.Ask<CreateTopicsResponse>(request, TimeoutMs);
         _waiting.Remove(name);
     }

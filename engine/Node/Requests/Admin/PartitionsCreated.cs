@@ -14,10 +14,10 @@ internal static class PartitionsCreated
         var allowance = new PartitionAllowance();
         foreach (var group in request.Topics.GroupBy(static topic => topic.Name))
         {
-            var wishes = group.ToList();
-            var error = wishes.Count > 1
+            var entries = group.ToList();
+            var error = entries.Count > 1
                 ? new AdminError(ErrorCode.InvalidRequest, $"topic '{group.Key}' is named twice")
-                : PartitionGrowth.Make(draft, allowance, wishes[0]).Error;
+                : PartitionGrowth.Make(draft, allowance, entries[0]).Error;
             response.Results.Add(new CreatePartitionsResponseTopicResult
             {
                 Name = group.Key,

@@ -22,37 +22,37 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         var isExcessive = !request.Topics.TrueForAll(topic => allowance.TryTake(PartitionCount(topic)));
         foreach (var group in request.Topics.GroupBy(static topic => topic.Name))
         {
-            var wishes = group.ToList();
+            var entries = group.ToList();
             var error = isExcessive
                 ? new AdminError(ErrorCode.PolicyViolation, PartitionAllowance.Excess)
-                : wishes.Count > 1
+                : entries.Count > 1
                     ? new AdminError(ErrorCode.InvalidRequest, $"topic '{group.Key}' is named twice")
                     : null;
-            response.Topics.Add(error is null ? CreateOne(draft, wishes[0]) : Refused(group.Key, error));
+            response.Topics.Add(error is null ? CreateOne(draft, entries[0]) : Refused(group.Key, error));
         }
         return response;
     }
 
     /// <summary>Returns the requested partition count without validating it.</summary>
-    private int PartitionCount(CreateTopicsRequestCreatableTopic wish) =>
-        wish.Assignments.Count > 0 ? wish.Assignments.Count
-        : wish.NumPartitions == -1 ? node.PartitionCount
-        : Math.Max(0, wish.NumPartitions);
+    private int PartitionCount(CreateTopicsRequestCreatableTopic spec) =>
+        spec.Assignments.Count > 0 ? spec.Assignments.Count
+        : spec.NumPartitions == -1 ? node.PartitionCount
+        : Math.Max(0, spec.NumPartitions);
 
     private CreateTopicsResponseCreatableTopicResult CreateOne(
-        MetadataDraft draft, CreateTopicsRequestCreatableTopic wish)
+        MetadataDraft draft, CreateTopicsRequestCreatableTopic spec)
     {
         var id = ids.NextUuid();
-        var plan = TopicCreation.Make(draft, wish, id);
-        return plan.Error is { } error ? Refused(wish.Name, error) : Made(draft.Image, plan, id, wish);
+        var plan = TopicCreation.Make(draft, spec, id);
+        return plan.Error is { } error ? Refused(spec.Name, error) : Created(draft.Image, plan, id, spec);
     }
 
-    private CreateTopicsResponseCreatableTopicResult Made(
-        MetadataImage image, TopicPlan plan, Uuid id, CreateTopicsRequestCreatableTopic wish)
+    private CreateTopicsResponseCreatableTopicResult Created(
+        MetadataImage image, TopicPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
     {
         var result = new CreateTopicsResponseCreatableTopicResult
         {
-            Name = wish.Name,
+            Name = spec.Name,
             TopicId = id,
             ErrorMessage = null,
             NumPartitions = plan.PartitionCount,
@@ -60,7 +60,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
             Configs = [],
         };
         var own = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var config in wish.Configs)
+        foreach (var config in spec.Configs)
         {
             own[config.Name] = config.Value!;    // the last duplicate wins, as in the metadata log
         }

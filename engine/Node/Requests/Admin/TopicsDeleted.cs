@@ -15,12 +15,12 @@ internal sealed class TopicsDeleted(bool isAllowed)
     public DeleteTopicsResponse Answer(MetadataDraft draft, DeleteTopicsRequest request)
     {
         var response = new DeleteTopicsResponse();
-        var wishes = request.TopicNames.Select(static name => (Name: (string?)name, Id: Uuid.Zero))
+        var entries = request.TopicNames.Select(static name => (Name: (string?)name, Id: Uuid.Zero))
             .Concat(request.Topics.Select(static topic => (topic.Name, Id: topic.TopicId)));
-        foreach (var group in wishes.GroupBy(wish => Meaning(draft.Image, wish)).ToList())
+        foreach (var group in entries.GroupBy(entry => KeyOf(draft.Image, entry)).ToList())
         {
-            var name = group.FirstOrDefault(static wish => wish.Name is not null).Name;
-            var id = group.FirstOrDefault(static wish => !wish.Id.IsZero).Id;
+            var name = group.FirstOrDefault(static entry => entry.Name is not null).Name;
+            var id = group.FirstOrDefault(static entry => !entry.Id.IsZero).Id;
             response.Responses.Add(group.Count() > 1
                 ? Refused(name, id, new AdminError(ErrorCode.InvalidRequest, "the topic is named twice"))
                 : DeleteOne(draft, name, id));
@@ -32,11 +32,11 @@ internal sealed class TopicsDeleted(bool isAllowed)
     /// Returns a key for finding duplicates: the id of the topic that an entry identifies by name or by id.
     /// An invalid entry, or one for an unknown topic, is its own key.
     /// </summary>
-    private static (string? Name, Uuid Id) Meaning(MetadataImage image, (string? Name, Uuid Id) wish) =>
-        (wish.Name is null || wish.Id.IsZero) && Find(image, wish) is { } topic ? (null, topic.Id) : wish;
+    private static (string? Name, Uuid Id) KeyOf(MetadataImage image, (string? Name, Uuid Id) entry) =>
+        (entry.Name is null || entry.Id.IsZero) && Find(image, entry) is { } topic ? (null, topic.Id) : entry;
 
-    private static TopicImage? Find(MetadataImage image, (string? Name, Uuid Id) wish) =>
-        wish.Name is not null ? image.Topic(wish.Name) : image.Topic(wish.Id);
+    private static TopicImage? Find(MetadataImage image, (string? Name, Uuid Id) entry) =>
+        entry.Name is not null ? image.Topic(entry.Name) : image.Topic(entry.Id);
 
     private DeleteTopicsResponseDeletableTopicResult DeleteOne(MetadataDraft draft, string? name, Uuid id)
     {

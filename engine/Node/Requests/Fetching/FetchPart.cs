@@ -9,7 +9,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>One partition of a running fetch: the request's parameters and the result of the read.</summary>
-public sealed class FetchPart(FetchKey key, FetchWish wish)
+public sealed class FetchPart(FetchKey key, FetchWish spec)
 {
     private LogSlice _slice;
 
@@ -18,7 +18,7 @@ public sealed class FetchPart(FetchKey key, FetchWish wish)
     /// <summary>The partition's entry in the fetch session, or null without a session.</summary>
     internal FetchSessions.SessionPart? Remembered { get; init; }
 
-    public FetchWish Wish { get; } = wish;
+    public FetchWish Wish { get; } = spec;
 
     /// <summary>The local replica, or null if this node has none.</summary>
     public Partition? Partition

@@ -43,7 +43,7 @@ internal sealed class FetchReading(
     public async EngineTask<long> Run()
     {
         var bytes = 0L;
-        var cutBytes = 0L;
+        var partialBytes = 0L;
         HasOlderSegment = false;
         var isChecked = Report();
         foreach (var part in context.Parts)
@@ -81,11 +81,11 @@ internal sealed class FetchReading(
             if (await FindAborted(part, from, slice))
             {
                 bytes += slice.SizeBytes;
-                cutBytes += slice.IsCut ? Math.Max(0, limit - slice.SizeBytes) : 0;
+                partialBytes += slice.IsCut ? Math.Max(0, limit - slice.SizeBytes) : 0;
                 HasOlderSegment |= slice.IsInOlderSegment;
             }
         }
-        return bytes + cutBytes;
+        return bytes + partialBytes;
     }
 
     /// <summary>Whether the readable end of any partition has moved since that partition was read.</summary>
@@ -225,11 +225,11 @@ internal sealed class FetchReading(
     /// </summary>
     private bool IsFollower(Partition partition) =>
         partition.Leading?.Assignment.Replicas.Contains(_replica) == true
-        && !IsOfEarlierLife(_replica, request.ReplicaState.ReplicaEpoch);
+        && !IsStaleBrokerEpoch(_replica, request.ReplicaState.ReplicaEpoch);
 
-    private static bool IsInRange(Partition partition, in FetchWish wish) =>
-        wish.FetchOffset >= partition.Log.StartOffset.Value
-        && wish.FetchOffset <= partition.Log.EndOffset.Value;
+    private static bool IsInRange(Partition partition, in FetchWish spec) =>
+        spec.FetchOffset >= partition.Log.StartOffset.Value
+        && spec.FetchOffset <= partition.Log.EndOffset.Value;
 
     private Offset Bound(Partition partition) =>
         IsReplica ? partition.Log.WrittenEnd
@@ -239,7 +239,7 @@ internal sealed class FetchReading(
     /// <summary>
     /// Whether the broker has registered again since this broker epoch. False for epoch -1.
     /// </summary>
-    private bool IsOfEarlierLife(int broker, long epoch) =>
+    private bool IsStaleBrokerEpoch(int broker, long epoch) =>
         epoch >= 0 && node.Image.Broker(new NodeId(broker)) is { } known && known.Epoch > epoch;
 
     /// <summary>Returns the throttle that applies to this follower, or null if it is not throttled.</summary>

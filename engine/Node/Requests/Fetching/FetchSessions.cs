@@ -158,14 +158,14 @@ public sealed class FetchSessions(int slots, Prng random)
         public IEnumerable<SessionPart> InOrder => _order;
 
         /// <summary>Adds a partition or updates its fetch parameters.</summary>
-        public SessionPart Put(FetchKey key, FetchWish wish)
+        public SessionPart Put(FetchKey key, FetchWish spec)
         {
             if (!_byKey.TryGetValue(key, out var node))
             {
                 node = _order.AddLast(new SessionPart(key));
                 _byKey.Add(key, node);
             }
-            node.Value.Wish = wish;
+            node.Value.Wish = spec;
             return node.Value;
         }
 
@@ -196,7 +196,7 @@ public sealed class FetchSessions(int slots, Prng random)
     /// <summary>One partition of a fetch session: its fetch parameters and the offsets last sent.</summary>
     internal sealed class SessionPart(FetchKey key)
     {
-        private long _toldCompacted = -1;
+        private long _sentCompacted = -1;
 
         public FetchKey Key { get; } = key;
 
@@ -219,12 +219,12 @@ public sealed class FetchSessions(int slots, Prng random)
         /// </summary>
         public bool Tell(FetchPart part, bool isFull)
         {
-            var hasNews = part.Records.SizeBytes > 0
+            var hasChanged = part.Records.SizeBytes > 0
                 || part.Diverging is not null
                 || part.PreferredReplica >= 0
                 || part.HighWatermark != ToldHighWatermark
                 || part.LogStartOffset != ToldLogStartOffset
-                || part.CompactedByAll != _toldCompacted
+                || part.CompactedByAll != _sentCompacted
                 || part.Error != Wire.ErrorCode.None;
             // A follower that is told to truncate ignores the offsets in this response, so the next response
             // must repeat them.
@@ -232,8 +232,8 @@ public sealed class FetchSessions(int slots, Prng random)
                 ? part.HighWatermark
                 : -1;
             ToldLogStartOffset = part.LogStartOffset;
-            _toldCompacted = part.CompactedByAll;
-            return hasNews || isFull;
+            _sentCompacted = part.CompactedByAll;
+            return hasChanged || isFull;
         }
     }
 }

@@ -25,7 +25,7 @@ internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : RequestH
             return;
         }
         var members = request.Members;
-        var told = found.Groups.Classic.Leave(
+        var results = found.Groups.Classic.Leave(
             request.GroupId, [.. members.Select(static member => (member.MemberId, member.GroupInstanceId))]);
         exchange.Respond(new LeaveGroupResponse
         {
@@ -35,7 +35,7 @@ internal sealed class LeaveGroupHandler(GroupCoordinator coordinator) : RequestH
                 {
                     MemberId = member.MemberId,
                     GroupInstanceId = member.GroupInstanceId,
-                    ErrorCode = told[index],
+                    ErrorCode = results[index],
                 }),
             ],
         });

@@ -19,8 +19,8 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
         };
         foreach (var group in coordinator.Loaded.SelectMany(static one => one.Groups.All))
         {
-            if (Takes(request.StatesFilter, group.Members.StateName)
-                && Takes(request.TypesFilter, group.Members.GroupType))
+            if (Matches(request.StatesFilter, group.Members.StateName)
+                && Matches(request.TypesFilter, group.Members.GroupType))
             {
                 response.Groups.Add(Describe(group));
             }
@@ -37,7 +37,7 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
     };
 
     /// <summary>Whether the value matches the filter. An empty filter matches every value.</summary>
-    private static bool Takes(List<string> filter, string value) =>
+    private static bool Matches(List<string> filter, string value) =>
         filter.Count == 0
         || filter.Exists(wanted => wanted.Equals(value, StringComparison.OrdinalIgnoreCase));
 }

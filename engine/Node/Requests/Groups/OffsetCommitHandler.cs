@@ -61,7 +61,7 @@ internal sealed class OffsetCommitHandler
                 }
             }
         }
-        var wish = new CommitWish
+        var commit = new CommitWish
         {
             MemberId = request.MemberId,
             InstanceId = request.GroupInstanceId,
@@ -73,7 +73,7 @@ internal sealed class OffsetCommitHandler
         var found = _coordinator.FindToChange(request.GroupId, out var error);
         if (error == ErrorCode.None)
         {
-            error = found!.Groups.Offsets.CheckCommit(request.GroupId, wish);
+            error = found!.Groups.Offsets.CheckCommit(request.GroupId, commit);
         }
         if (error != ErrorCode.None || good.Count == 0)
         {
@@ -82,9 +82,10 @@ internal sealed class OffsetCommitHandler
         else
         {
             _node.Shard.Trace.Emit(new OffsetCommitAccepted(
-                request.GroupId, wish.MemberId, wish.Generation, wish.Partitions));
+                request.GroupId, commit.MemberId, commit.Generation, commit.Partitions));
             var wait = _uncommitted.Add(_node.Shard.Now.PlusMs(_timeoutMs), Answer);
-            found!.Groups.Offsets.Commit(request.GroupId, offsets, outcome => Hear(wait, outcome, Answer));
+            found!.Groups.Offsets.Commit(
+                request.GroupId, offsets, outcome => OnCommitted(wait, outcome, Answer));
         }
 
         void Answer(ErrorCode outcome)
@@ -94,7 +95,7 @@ internal sealed class OffsetCommitHandler
         }
     }
 
-    private void Hear(HeapHandle wait, ErrorCode outcome, Action<ErrorCode> answer)
+    private void OnCommitted(HeapHandle wait, ErrorCode outcome, Action<ErrorCode> answer)
     {
         if (_uncommitted.Remove(wait))
         {

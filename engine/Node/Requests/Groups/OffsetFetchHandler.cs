@@ -22,13 +22,13 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     protected override void Handle(Exchange exchange, OffsetFetchRequest request)
     {
         var later = new LaterAnswer(exchange);
-        var wishes = exchange.Version < FirstVersionWithGroups ? [AsGroup(request)] : request.Groups;
-        var answers = new OffsetFetchResponseGroup[wishes.Count];
-        var missing = wishes.Count;
-        for (var i = 0; i < wishes.Count; i++)
+        var queries = exchange.Version < FirstVersionWithGroups ? [AsGroup(request)] : request.Groups;
+        var answers = new OffsetFetchResponseGroup[queries.Count];
+        var missing = queries.Count;
+        for (var i = 0; i < queries.Count; i++)
         {
             var index = i;
-            Fetch(exchange.Version, wishes[i], answer =>
+            Fetch(exchange.Version, queries[i], answer =>
             {
                 answers[index] = answer;
                 missing--;
@@ -38,7 +38,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
                 }
             });
         }
-        if (wishes.Count == 0)
+        if (queries.Count == 0)
         {
             later.Respond(new OffsetFetchResponse());
         }
@@ -55,48 +55,48 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     };
 
     private void Fetch(
-        short version, OffsetFetchRequestGroup wish, System.Action<OffsetFetchResponseGroup> reply)
+        short version, OffsetFetchRequestGroup query, System.Action<OffsetFetchResponseGroup> reply)
     {
-        if (coordinator.Find(wish.GroupId, out var error) is not { } found)
+        if (coordinator.Find(query.GroupId, out var error) is not { } found)
         {
-            reply(Failed(version, wish, error));
+            reply(Failed(version, query, error));
             return;
         }
-        var group = found.Groups.Find(wish.GroupId);
-        error = group?.Members.CheckFetch(wish.MemberId ?? "", wish.MemberEpoch) ?? ErrorCode.None;
+        var group = found.Groups.Find(query.GroupId);
+        error = group?.Members.CheckFetch(query.MemberId ?? "", query.MemberEpoch) ?? ErrorCode.None;
         if (error != ErrorCode.None)
         {
-            reply(Failed(version, wish, error));
+            reply(Failed(version, query, error));
             return;
         }
         var offsets = group?.Offsets ?? new GroupOffsets();
         var answer = new OffsetFetchResponseGroup
         {
-            GroupId = wish.GroupId,
-            Topics = Topics(version, offsets, wish.Topics),
+            GroupId = query.GroupId,
+            Topics = Topics(version, offsets, query.Topics),
         };
         found.WhenVisible(outcome => reply(
-            outcome == ErrorCode.None ? answer : Failed(version, wish, Told(outcome))));
+            outcome == ErrorCode.None ? answer : Failed(version, query, AsRetriable(outcome))));
     }
 
     /// <summary>
     /// Maps COORDINATOR_NOT_AVAILABLE to NOT_COORDINATOR. In OffsetFetch, Java consumers before 3.9 treat the
     /// first as fatal but retry the second.
     /// </summary>
-    private static ErrorCode Told(ErrorCode error) =>
+    private static ErrorCode AsRetriable(ErrorCode error) =>
         error == ErrorCode.CoordinatorNotAvailable ? ErrorCode.NotCoordinator : error;
 
     /// <summary>
     /// Builds a group's error response. Versions 0 and 1 can report errors only per partition.
     /// </summary>
     private static OffsetFetchResponseGroup Failed(
-        short version, OffsetFetchRequestGroup wish, ErrorCode error) => new()
+        short version, OffsetFetchRequestGroup query, ErrorCode error) => new()
     {
-        GroupId = wish.GroupId,
+        GroupId = query.GroupId,
         ErrorCode = error,
-        Topics = version >= FirstVersionWithGroupError || wish.Topics is null
+        Topics = version >= FirstVersionWithGroupError || query.Topics is null
             ? []
-            : wish.Topics.ConvertAll(topic => new OffsetFetchResponseTopics
+            : query.Topics.ConvertAll(topic => new OffsetFetchResponseTopics
             {
                 Name = topic.Name,
                 Partitions = topic.PartitionIndexes.ConvertAll(index => Answer(index, null, error)),

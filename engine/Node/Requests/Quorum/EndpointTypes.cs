@@ -13,9 +13,9 @@ internal static class EndpointTypes
     public const sbyte Controllers = 2;
 
     /// <summary>Returns an error response, or null if the listener serves the requested type.</summary>
-    public static DescribeClusterResponse? Refusal(sbyte asked, sbyte told)
+    public static DescribeClusterResponse? Refusal(sbyte asked, sbyte served)
     {
-        if (asked == told)
+        if (asked == served)
         {
             return null;
         }
@@ -23,7 +23,7 @@ internal static class EndpointTypes
             ? new DescribeClusterResponse
             {
                 ErrorCode = ErrorCode.MismatchedEndpointType,
-                ErrorMessage = told == Brokers
+                ErrorMessage = served == Brokers
                     ? "this listener tells the brokers' endpoints only; ask a controller for the controllers'"
                     : "this listener tells the controllers' endpoints only; ask a broker for the brokers'",
             }

@@ -30,9 +30,9 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
     /// </summary>
     public async EngineTask<IResponse?> Complete(IRequest request, IResponse response)
     {
-        var (wish, answer) = ((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response);
-        var isWanted = wish.FeatureUpdates.Any(static one => one.Feature == Features.KraftVersion);
-        if (!isWanted || wish.ValidateOnly || answer.ErrorCode != ErrorCode.None)
+        var (update, answer) = ((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response);
+        var isWanted = update.FeatureUpdates.Any(static one => one.Feature == Features.KraftVersion);
+        if (!isWanted || update.ValidateOnly || answer.ErrorCode != ErrorCode.None)
         {
             return answer;
         }

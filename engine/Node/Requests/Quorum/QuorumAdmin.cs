@@ -67,41 +67,41 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
 
     private DescribeQuorumResponsePartitionData Describe(string topic, int index)
     {
-        var told = new DescribeQuorumResponsePartitionData { PartitionIndex = index };
+        var result = new DescribeQuorumResponsePartitionData { PartitionIndex = index };
         if (!IsQuorum(topic, index))
         {
-            told.ErrorCode = ErrorCode.UnknownTopicOrPartition;
-            told.ErrorMessage = $"only partition 0 of {MetadataQuorum.Topic} has a quorum";
-            return told;
+            result.ErrorCode = ErrorCode.UnknownTopicOrPartition;
+            result.ErrorMessage = $"only partition 0 of {MetadataQuorum.Topic} has a quorum";
+            return result;
         }
-        told.LeaderId = quorum.Leader.Value;
-        told.LeaderEpoch = quorum.Epoch.Value;
+        result.LeaderId = quorum.Leader.Value;
+        result.LeaderEpoch = quorum.Epoch.Value;
         if (quorum.Self.Node != quorum.Leader)
         {
-            told.ErrorCode = ErrorCode.NotLeaderOrFollower;
-            return told;
+            result.ErrorCode = ErrorCode.NotLeaderOrFollower;
+            return result;
         }
-        told.HighWatermark = quorum.HighWatermark.Value;
+        result.HighWatermark = quorum.HighWatermark.Value;
         // Prefer this node's key from the voter set, because statically configured voters have no directory
         // id.
         var key = quorum.Voters.Find(quorum.Self.Node)?.Key ?? quorum.Self;
         var self = new ReplicaProgress(key, quorum.LogEnd, shard.Now, shard.Now);
         foreach (var replica in quorum.Progress.Append(self))
         {
-            var list = quorum.Voters.Has(replica.Replica) ? told.CurrentVoters : told.Observers;
+            var list = quorum.Voters.Has(replica.Replica) ? result.CurrentVoters : result.Observers;
             list.Add(Describe(replica));
         }
         foreach (var voter in quorum.Voters.Voters.Where(
-            voter => !told.CurrentVoters.Exists(one => one.ReplicaId == voter.Key.Node.Value)))
+            voter => !result.CurrentVoters.Exists(one => one.ReplicaId == voter.Key.Node.Value)))
         {
-            told.CurrentVoters.Add(new DescribeQuorumResponseReplicaState
+            result.CurrentVoters.Add(new DescribeQuorumResponseReplicaState
             {
                 ReplicaId = voter.Key.Node.Value,
                 ReplicaDirectoryId = voter.Key.Directory,
                 LogEndOffset = -1,    // the voter has not fetched in this epoch
             });
         }
-        return told;
+        return result;
     }
 
     private DescribeQuorumResponseReplicaState Describe(ReplicaProgress replica) => new()

@@ -13,7 +13,7 @@ namespace Testbed.Node.Requests.Quorum;
 /// </summary>
 public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
 {
-    private const long KnockMaxMs = 5_000;
+    private const long ProbeMaxMs = 5_000;
 
     /// <summary>Adds a voter. Responds once the new voter set is committed.</summary>
     public async EngineTask<AddRaftVoterResponse> Add(AddRaftVoterRequest request)
@@ -72,11 +72,11 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
             KRaftVersionLowest = request.KRaftVersionFeature.MinSupportedVersion,
             KRaftVersionHighest = request.KRaftVersionFeature.MaxSupportedVersion,
         };
-        var isSensible = voter.Endpoints.Count > 0 && voter.KRaftVersionLowest <= voter.KRaftVersionHighest;
+        var isValid = voter.Endpoints.Count > 0 && voter.KRaftVersionLowest <= voter.KRaftVersionHighest;
         return new UpdateRaftVoterResponse
         {
             ErrorCode = !IsOurs(request.ClusterId) ? ErrorCode.InconsistentClusterId
-                : isSensible ? await quorum.UpdateVoter(voter) : ErrorCode.InvalidRequest,
+                : isValid ? await quorum.UpdateVoter(voter) : ErrorCode.InvalidRequest,
             CurrentLeader = new UpdateRaftVoterResponseCurrentLeader
             {
                 LeaderId = quorum.Leader.Value,
@@ -100,15 +100,15 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         }
         var options = new ConnectionOptions();
         var connection = new BrokerConnection(shard, endpoint.Address, options);
-        var knock = new ApiVersionsRequest
+        var probe = new ApiVersionsRequest
         {
             ClientSoftwareName = options.SoftwareName,
             ClientSoftwareVersion = options.SoftwareVersion,
             ClusterId = quorum.ClusterId,
             NodeId = voter.Key.Node.Value,
         };
-        var terms = new RequestTerms(Math.Clamp(timeoutMs, 1, KnockMaxMs));
-        var outcome = await connection.Send<ApiVersionsResponse>(knock, terms);
+        var terms = new RequestTerms(Math.Clamp(timeoutMs, 1, ProbeMaxMs));
+        var outcome = await connection.Send<ApiVersionsResponse>(probe, terms);
         connection.Close();
         return outcome.TryResponse(out var answer) && answer.ErrorCode == ErrorCode.None
             ? null

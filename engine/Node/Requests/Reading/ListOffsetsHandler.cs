@@ -85,10 +85,10 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 answer.ErrorCode = ErrorCode.OffsetNotAvailable;
                 break;
             case Latest:
-                Tell(answer, bound, partition.Epoch);
+                SetResult(answer, bound, partition.Epoch);
                 break;
             case Earliest or EarliestLocal:
-                Tell(answer, partition.Log.StartOffset, EpochAt(partition, partition.Log.StartOffset));
+                SetResult(answer, partition.Log.StartOffset, EpochAt(partition, partition.Log.StartOffset));
                 if (request.ReplicaId >= 0)
                 {
                     answer.ProducerSnapshot = ProducersAtStart(partition.Log);
@@ -97,10 +97,10 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
             case LatestTiered or EarliestPendingUpload:
                 break;    // there is no tiered storage, so return no offset and no error
             case MaxTimestamp:
-                Tell(answer, await partition.Log.FindMaxTimestamp(bound));
+                SetResult(answer, await partition.Log.FindMaxTimestamp(bound));
                 break;
             default:
-                Tell(answer, await partition.Log.FindByTimestamp(part.Timestamp, bound));
+                SetResult(answer, await partition.Log.FindByTimestamp(part.Timestamp, bound));
                 if (isBehind && answer is { Offset: < 0, ErrorCode: ErrorCode.None })
                 {
                     answer.ErrorCode = ErrorCode.OffsetNotAvailable;
@@ -143,7 +143,8 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         return epoch == LeaderEpoch.None ? partition.Epoch : epoch;
     }
 
-    private static void Tell(ListOffsetsResponsePartitionResponse answer, Offset offset, LeaderEpoch epoch)
+    private static void SetResult(
+        ListOffsetsResponsePartitionResponse answer, Offset offset, LeaderEpoch epoch)
     {
         answer.Offset = offset.Value;
         answer.LeaderEpoch = epoch.Value;
@@ -170,7 +171,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         }
     }
 
-    private static void Tell(ListOffsetsResponsePartitionResponse answer, TimeSearchResult found)
+    private static void SetResult(ListOffsetsResponsePartitionResponse answer, TimeSearchResult found)
     {
         if (found.Status != IoStatus.Ok)
         {
@@ -178,7 +179,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         }
         else if (found.Record is { } record)
         {
-            Tell(answer, record.Offset, record.Epoch);
+            SetResult(answer, record.Offset, record.Epoch);
             answer.Timestamp = record.TimestampMs;
         }
     }

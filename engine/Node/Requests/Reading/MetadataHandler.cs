@@ -144,7 +144,7 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     /// Returns the leader to advertise. If there is none because the only replica's disk has failed, returns
     /// that replica's broker. Clients then get an error from it instead of waiting for an election.
     /// </summary>
-    private NodeId WhoToAsk(PartitionImage partition) =>
+    private NodeId AdvertisedLeader(PartitionImage partition) =>
         partition is { Leader: var leader, Replicas: [var only] }
         && leader == NodeId.None
         && _node.Image.Broker(new NodeId(only)) is { IsFenced: false }
@@ -165,7 +165,7 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
         };
         foreach (var partition in topic.Partitions.Take(_node.Visibility.PartitionCount(topic)))
         {
-            var leader = WhoToAsk(partition);
+            var leader = AdvertisedLeader(partition);
             described.Partitions.Add(new MetadataResponsePartition
             {
                 ErrorCode = leader == NodeId.None ? ErrorCode.LeaderNotAvailable : ErrorCode.None,
