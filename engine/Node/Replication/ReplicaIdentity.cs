@@ -30,3 +30,21 @@ public sealed class ReplicaIdentity(
 
     public bool IsActive(int broker, long brokerEpoch) => isActive(broker, brokerEpoch);
 }
+
+/// <summary>Requests ISR changes from the controller for the partitions that this node leads.</summary>
+public interface IIsrKeeper
+{
+    /// <summary>
+    /// Called by a partition when a replica outside the ISR fetches, to check whether the replica can join.
+    /// </summary>
+    void OnFetchedFromOutside(Partition partition);
+}
+
+/// <summary>Is notified when this node gains or loses the leadership of a partition.</summary>
+public interface IRoleWatcher
+{
+    /// <summary>
+    /// Called by a partition when this node leads it in a new epoch, stops leading it, or removes it.
+    /// </summary>
+    void OnRoleChanged(Partition partition);
+}

@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
 
@@ -16,5 +17,18 @@ public readonly record struct TransactionRefused(NetworkAddress From, string Cli
         fields.Add("from", From.ToString());
         fields.Add("client", ClientId);
         fields.Add("transactional-id", TransactionalId);
+    }
+}
+
+/// <summary>Trace event: a client sent a malformed request, and its connection is closed.</summary>
+public readonly record struct MalformedRequestReceived(NetworkAddress From, MalformedReason Reason)
+    : ITraceEvent
+{
+    public string Name => "malformed-request-received";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("from", From.ToString());
+        fields.Add("reason", Reason.ToString());
     }
 }
