@@ -73,7 +73,7 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             foreach (var partition in topic.Partitions)
             {
-                parts.Add(new FetchPart(Key(topic, partition), Wish(partition)));
+                parts.Add(new FetchPart(Key(topic, partition), SpecOf(partition)));
             }
         }
         return FetchContext.WithoutSession(parts);
@@ -85,7 +85,7 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             foreach (var partition in topic.Partitions)
             {
-                session.Put(Key(topic, partition), Wish(partition));
+                session.Put(Key(topic, partition), SpecOf(partition));
             }
         }
     }
@@ -93,7 +93,7 @@ public sealed class FetchSessions(int slots, Prng random)
     private static FetchKey Key(FetchRequestTopic topic, FetchRequestPartition partition) =>
         new(topic.Topic, topic.TopicId, partition.Partition);
 
-    private static FetchWish Wish(FetchRequestPartition partition) => new(
+    private static FetchWish SpecOf(FetchRequestPartition partition) => new(
         partition.FetchOffset,
         partition.PartitionMaxBytes,
         partition.CurrentLeaderEpoch,
