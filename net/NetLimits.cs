@@ -1,99 +1,113 @@
 namespace Testbed.Net;
 
 /// <summary>
-/// Bounds of the real world that are no settings. Those of the engine are in Foundation's Limits.
+/// The fixed limits of the real network and disk layer. The engine's limits are in Foundation's Limits class.
+/// A turn is one iteration of a shard's event loop.
 /// </summary>
 internal static class NetLimits
 {
-    /// <summary>Queued units of work run in one turn before sockets and timers get their share.</summary>
+    /// <summary>
+    /// The maximum number of work items per turn, so that sockets and timers do not starve.
+    /// </summary>
     public const int UnitsPerTurn = 512;
 
-    /// <summary>Sockets found ready in one turn; the rest are found in the next.</summary>
+    /// <summary>
+    /// The maximum number of ready sockets per turn. The rest are handled in the next turn.
+    /// </summary>
     public const int ReadySocketsPerTurn = 256;
 
-    /// <summary>Connections taken from one listener in one turn.</summary>
+    /// <summary>The maximum number of connections that one listener accepts per turn.</summary>
     public const int AcceptsPerTurn = 64;
 
-    /// <summary>Receives from one connection in one turn.</summary>
+    /// <summary>The maximum number of receive calls per connection and turn.</summary>
     public const int ReceivesPerTurn = 4;
 
-    /// <summary>Bytes after which a connection that can still send waits for the next turn.</summary>
+    /// <summary>After sending this many bytes, a connection waits for the next turn.</summary>
     public const int SendBytesPerTurn = 1024 * 1024;
 
-    /// <summary>Buffers in one gathered send: up to eight cost no allocation in Socket.Send.</summary>
+    /// <summary>
+    /// The maximum number of buffers per vectored send. Socket.Send does not allocate for up to eight.
+    /// </summary>
     public const int SegmentsPerSend = 8;
 
     /// <summary>
-    /// Pieces up to this size are copied together: cheaper than a pin and a vector entry each.
+    /// Buffers up to this size are copied into one before a send. Copying is cheaper than pinning each buffer
+    /// and giving it an I/O vector entry.
     /// </summary>
     public const int CopiedPieceMaxBytes = 4096;
 
-    /// <summary>Room for pieces copied together, and for a file's bytes where there is no sendfile.</summary>
+    /// <summary>
+    /// The size of the buffer that holds copied small buffers, or file data if sendfile is unavailable.
+    /// </summary>
     public const int SendScratchBytes = 64 * 1024;
 
-    /// <summary>Connections the kernel holds ready between two turns.</summary>
+    /// <summary>The maximum number of connections that the kernel queues until they are accepted.</summary>
     public const int ListenBacklog = 512;
 
     /// <summary>
-    /// How long a listener rests when the process or the machine is out of descriptors or memory.
+    /// How long a listener pauses when the process or the machine is out of file descriptors or memory.
     /// </summary>
     public const int AcceptPauseMs = 100;
 
     /// <summary>
-    /// Of so many descriptors that the process may have, connections leave one to others. A node opens a few
-    /// files at a time for checkpoints and indexes, and one for good with each segment that is made.
+    /// One in this many file descriptors is reserved and cannot be used by accepted connections. A node opens
+    /// a few files briefly for checkpoints and indexes, and keeps one open for each new segment.
     /// </summary>
     public const int DescriptorsPerKept = 8;
 
     /// <summary>
-    /// They never leave fewer: sixteen logs are opened at a time, and there is the runtime.
+    /// The minimum reserve, which covers sixteen logs being opened at once plus the runtime.
     /// </summary>
     public const int KeptDescriptorsMin = 16 + RuntimeDescriptors;
 
-    /// <summary>Nor more: there is time to raise the limit before so many files are made.</summary>
+    /// <summary>
+    /// The maximum reserve. An operator has time to raise the limit before this many files are created.
+    /// </summary>
     public const int KeptDescriptorsMax = 1_024;
 
     /// <summary>
-    /// Files leave so many to the runtime. A thread needs two when it begins, and a library, of which it
-    /// loads a few late, two for good.
+    /// The file descriptors reserved for the .NET runtime. Starting a thread needs two, and each of the few
+    /// lazily loaded libraries keeps two open.
     /// </summary>
     public const int RuntimeDescriptors = 16;
 
-    /// <summary>Pause before a disk tries again what has found no free descriptor.</summary>
+    /// <summary>The delay before a disk retries an operation that found no free file descriptor.</summary>
     public const int DescriptorPauseMs = 100;
 
     /// <summary>
-    /// How long a node that is to stop waits for descriptors. Then it ends as in a crash, which costs the
-    /// next start an examination of the logs' ends.
+    /// How long a stopping node waits for file descriptors. After that it stops as in a crash, so the next
+    /// start must run log recovery.
     /// </summary>
     public const int StopWithoutDescriptorsMs = 10_000;
 
-    /// <summary>A trouble that lasts is traced so often.</summary>
+    /// <summary>The interval between trace events for a persistent problem.</summary>
     public const int ReminderMs = 5_000;
 
     /// <summary>
-    /// How long a peer that has stopped sending may take to read what was still to be sent to it.
+    /// How long a peer that has half-closed its connection may take to read the queued data.
     /// </summary>
     public const int LingerMs = 5_000;
 
-    /// <summary>Addresses of one host name that are tried.</summary>
+    /// <summary>The maximum number of addresses that are tried for one host name.</summary>
     public const int AddressesPerName = 8;
 
-    /// <summary>Longest single wait for events, so that milliseconds fit every system's argument.</summary>
+    /// <summary>
+    /// The longest poll timeout, chosen so that it fits the timeout argument on every system.
+    /// </summary>
     public const int WaitMaxMs = 60_000;
 
-    /// <summary>Largest write that may run on the shard's own thread.</summary>
+    /// <summary>The largest write that may run inline on the shard thread.</summary>
     public const int InlineWriteMaxBytes = 1024 * 1024;
 
-    /// <summary>Largest read that may run on the shard's own thread.</summary>
+    /// <summary>The largest read that may run inline on the shard thread.</summary>
     public const int InlineReadMaxBytes = 64 * 1024;
 
     /// <summary>
-    /// An operation that holds the shard's thread so long shows that the disk is busy. Well above the few
-    /// milliseconds for which a busy processor may take the thread away in between.
+    /// An inline operation that takes this long indicates a busy disk. The value is well above the few
+    /// milliseconds for which the scheduler may preempt the thread.
     /// </summary>
     public const int InlineSlowMs = 50;
 
-    /// <summary>How long a busy disk's operations all go to its own thread.</summary>
+    /// <summary>How long all operations use the disk thread after a slow inline operation.</summary>
     public const int InlineRestMs = 1_000;
 }

@@ -2,7 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Testbed.Net;
 
-/// <summary>Closes a handle: of a deleted file, that is when the file system does the deleting.</summary>
+/// <summary>
+/// Closes a handle on the disk thread, because the file system does the work of deleting an unlinked file
+/// when it is closed.
+/// </summary>
 internal sealed class CloseJob(SafeHandle handle) : IDiskJob
 {
     public void Execute() => handle.Dispose();

@@ -7,18 +7,20 @@ using Microsoft.Win32.SafeHandles;
 namespace Testbed.Net;
 
 /// <summary>
-/// One node's claim on a log directory: exclusive locks of the operating system on the file .lock in it, held
-/// until disposal or the process's death, however that comes. The file holds the owner's process id as text;
-/// it stays when the locks go, and means nothing by itself.
+/// Locks a log directory for one node with exclusive operating system locks on its .lock file. The locks last
+/// until disposal or until the process ends for any reason. The file contains the owner's process id as text.
+/// It remains after unlocking, so its existence does not mean that the directory is in use.
 /// </summary>
 /// <remarks>
-/// Unix has two kinds of locks that ignore each other. .NET takes flock(2), unless
-/// DOTNET_SYSTEM_IO_DISABLEFILELOCKING forbids it, and Java takes fcntl(2). This takes both, so that neither
-/// Kafka nor an earlier release can use the directory at the same time.
+/// Unix has two independent kinds of locks. .NET uses flock(2), unless DOTNET_SYSTEM_IO_DISABLEFILELOCKING is
+/// set, and Java uses fcntl(2). This class takes both, so that neither Kafka nor an earlier Testbed release
+/// can use the directory at the same time.
 /// </remarks>
 public sealed class DirectoryLock : IDisposable
 {
-    /// <summary>Kafka's name for it; <see cref="FileDisk"/> hides it from the engine.</summary>
+    /// <summary>
+    /// The same file name as in Kafka. <see cref="FileDisk"/> hides the file from the engine.
+    /// </summary>
     public const string FileName = ".lock";
 
     private const int ProcessIdMaxBytes = 16;
@@ -27,7 +29,7 @@ public sealed class DirectoryLock : IDisposable
 
     private readonly string _file;
     private readonly SafeFileHandle _held;
-    private readonly byte[]? _before;    // what the file held; null for one that was made
+    private readonly byte[]? _before;    // the file's previous content; null if Acquire created the file
 
     private DirectoryLock(string file, SafeFileHandle held, byte[]? before)
     {
@@ -36,7 +38,7 @@ public sealed class DirectoryLock : IDisposable
         _before = before;
     }
 
-    /// <summary>Claims a directory that exists. Nothing on the disk changes unless it succeeds.</summary>
+    /// <summary>Locks an existing directory. Changes nothing on disk unless it succeeds.</summary>
     public static DirectoryLockResult Acquire(string directory)
     {
         var name = Path.Combine(directory, FileName);
@@ -71,8 +73,8 @@ public sealed class DirectoryLock : IDisposable
     public void Dispose() => _held.Dispose();
 
     /// <summary>
-    /// Leaves the file as it was, while it is still held: a file that somebody else has claimed by then must
-    /// not go.
+    /// Restores the lock file to its state before <see cref="Acquire"/>. Call this before unlocking;
+    /// otherwise it could delete a file that another process has locked.
     /// </summary>
     internal void Undo()
     {
@@ -92,7 +94,9 @@ public sealed class DirectoryLock : IDisposable
         RandomAccess.SetLength(handle, text.Length);
     }
 
-    /// <summary>0 where a file cannot be read past its lock, or does not say.</summary>
+    /// <summary>
+    /// Returns the process id of the lock's owner, or 0 if the locked file is unreadable or contains no id.
+    /// </summary>
     private static int OwnerOf(string name)
     {
         if (!OperatingSystem.IsLinux())
@@ -104,7 +108,7 @@ public sealed class DirectoryLock : IDisposable
             using var handle = LinuxFiles.OpenToRead(name);
             if (LinuxFiles.LockHolderOf(handle) is { } holder)
             {
-                return holder;    // Kafka writes no id, and may have found that of an earlier node
+                return holder;    // Kafka writes no id, so the id in the file may be stale
             }
             Span<byte> text = stackalloc byte[ProcessIdMaxBytes];
             var count = RandomAccess.Read(handle, text, 0);

@@ -1,9 +1,9 @@
 namespace Testbed.Net;
 
 /// <summary>
-/// Outcome of <see cref="DirectoryLock.Acquire"/>. <paramref name="Lock"/> is there exactly when it was
-/// acquired; <paramref name="OwnerProcessId"/> names the process that holds it otherwise, 0 when that is not
-/// known; <paramref name="Reason"/> is the system's message when it failed.
+/// The result of <see cref="DirectoryLock.Acquire"/>. <paramref name="Lock"/> is set only on success.
+/// <paramref name="OwnerProcessId"/> is the other process that holds the lock, or 0 if unknown.
+/// <paramref name="Reason"/> is the operating system's error message.
 /// </summary>
 public readonly record struct DirectoryLockResult(
     LockStatus Status, DirectoryLock? Lock, int OwnerProcessId, string Reason);

@@ -8,14 +8,14 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// What is done with names in a log directory: rename, delete, list. Holds no state; runs on the disk's
-/// thread but for the checks of paths. The engine makes its paths itself: one that leads out of its log
-/// directory, or to the host's own lock file, is a broken invariant. A lack of descriptors is thrown, and
-/// nothing has been done then.
+/// The path operations of a log directory, such as rename, delete and list. They are stateless and, except
+/// for path validation, run on the disk thread. The engine builds all paths itself, so a path outside the
+/// directory or to the lock file violates an invariant. If no file descriptor is free, an operation throws
+/// before it changes anything.
 /// </summary>
 internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
 {
-    /// <summary>The system's name of a file or directory below the log directory.</summary>
+    /// <summary>Validates a path relative to the log directory and returns its file system path.</summary>
     public string Of(string path)
     {
         var isInside = IsInside(path);
@@ -23,12 +23,12 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
         return Path.Combine(root, path);
     }
 
-    /// <summary>"" is the log directory itself.</summary>
+    /// <summary>Like <see cref="Of"/>, but also accepts "" for the log directory itself.</summary>
     public string OfDirectory(string path) => path.Length == 0 ? root : Of(path);
 
     public IoResult Rename(string from, string to) => Try($"rename {from} to {to}", () =>
     {
-        // Opened before anything is moved: who finds no descriptor must have done nothing.
+        // Open the directories before the move, so that the job can be retried if no file descriptor is free.
         using var target = OpenToSync(ParentOf(to));
         using var source = ParentOf(from) == ParentOf(to) ? null : OpenToSync(ParentOf(from));
         if (Directory.Exists(Of(from)))
@@ -69,8 +69,8 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
     });
 
     /// <summary>
-    /// Whether one of the names there also works with its letters in the other case. False for an empty
-    /// directory.
+    /// Detects a case-insensitive file system by looking up an existing name with its case swapped. Returns
+    /// false for an empty directory.
     /// </summary>
     public bool IgnoreCase()
     {
@@ -93,12 +93,12 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
     {
         try
         {
-            var drive = new DriveInfo(Path.GetFullPath(root));    // Windows takes no relative path
+            var drive = new DriveInfo(Path.GetFullPath(root));    // Windows rejects a relative path
             return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
         }
         catch (Exception error) when (DiskFailures.IsFailure(error) || error is ArgumentException)
         {
-            disk.Failed("ask for the space left", error);    // a network share of Windows has no drive
+            disk.Failed("ask for the space left", error);    // a Windows network share has no drive
             return DiskSpace.Unknown;
         }
     }
@@ -130,8 +130,8 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
     }
 
     /// <summary>
-    /// Renames a directory. An overlay file system refuses that for a directory of a container's image, and
-    /// renames the files in it: so they are moved to a new directory.
+    /// Renames a directory. An overlay file system cannot rename a directory from the container image
+    /// (EXDEV), but can rename its files. In that case the files are moved to a new directory.
     /// </summary>
     private void MoveDirectory(string from, string to)
     {
@@ -146,8 +146,8 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
     }
 
     /// <summary>
-    /// In the order of the names: partition.metadata, by which a partition's directory is known, stays until
-    /// the segments are gone. Open files stay open, and are the same files.
+    /// Moves the entries in name order, so that partition.metadata, which identifies a partition directory,
+    /// moves after the segments. Open handles remain valid.
     /// </summary>
     private void MoveEntries(string from, string to)
     {
@@ -170,7 +170,10 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
         Directory.Delete(Of(from));
     }
 
-    /// <summary>Opens an empty directory, which goes again when no descriptor is free.</summary>
+    /// <summary>
+    /// Opens a newly created directory. Deletes the directory if that fails, for example because no file
+    /// descriptor is free.
+    /// </summary>
     private SafeFileHandle? OpenNew(string path)
     {
         try
@@ -206,7 +209,8 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
     }
 
     /// <summary>
-    /// Null but on Linux: elsewhere .NET cannot open a directory, and the file system's journal has to do.
+    /// Opens a directory for fsync. Returns null in portable mode, because .NET cannot open a directory.
+    /// Durability then depends on the file system's journal.
     /// </summary>
     private SafeFileHandle? OpenToSync(string path)
     {
@@ -217,7 +221,7 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
         return Directory.Exists(OfDirectory(path)) ? null : throw new DirectoryNotFoundException();
     }
 
-    /// <summary>Makes the names in a directory survive a power cut.</summary>
+    /// <summary>Syncs a directory, so that its entries survive a power failure.</summary>
     private void Sync(SafeFileHandle? directory)
     {
         if (directory is null)

@@ -4,32 +4,41 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>The system's file errors in the engine's words.</summary>
+/// <summary>Classifies file system exceptions and maps them to the engine's I/O status.</summary>
 internal static class DiskFailures
 {
-    // .NET hands errno through as the HResult of an IOException it has no class for.
+    // If .NET has no specific exception type for an errno, it throws an IOException with errno as HResult.
     private const int SystemFilesErrno = 23;
     private const int ProcessFilesErrno = 24;
     private const int OtherDeviceErrno = 18;
     private const int NoSpaceErrno = 28;
     private const int QuotaErrno = 122;
-    private const int MacQuotaErrno = 69;    // the others are the same there; Linux has no such file error
+
+    // Only EDQUOT has a different number on macOS. On Linux, 69 is not a file error.
+    private const int MacQuotaErrno = 69;
     private const int WindowsFiles = unchecked((int)0x80070004);
     private const int WindowsDiskFull = unchecked((int)0x80070070);
     private const int WindowsHandleDiskFull = unchecked((int)0x80070027);
 
-    /// <summary>True for what a file system call may throw in a correct program.</summary>
+    /// <summary>Returns true for exceptions that a file system call can throw in a correct program.</summary>
     public static bool IsFailure(Exception error) =>
         error is IOException or UnauthorizedAccessException or NotSupportedException;
 
-    /// <summary>No descriptor was free. Nothing has been done; later it can be.</summary>
+    /// <summary>
+    /// Returns true if no file descriptor was free. The call had no effect and can be retried.
+    /// </summary>
     public static bool IsLackOfDescriptors(Exception error) =>
         error is IOException { HResult: SystemFilesErrno or ProcessFilesErrno or WindowsFiles };
 
-    /// <summary>A name cannot be moved there, because it is or counts as another file system.</summary>
+    /// <summary>
+    /// Returns true for EXDEV, which means that a rename would cross file systems or is treated as if it did.
+    /// </summary>
     public static bool IsOtherDevice(IOException error) => error.HResult == OtherDeviceErrno;
 
-    /// <summary>A failure that the engine hears of: it never does of a lack of descriptors.</summary>
+    /// <summary>
+    /// Returns true for a failure that is reported to the engine. A lack of file descriptors is retried
+    /// instead.
+    /// </summary>
     public static bool IsForEngine(Exception error) => IsFailure(error) && !IsLackOfDescriptors(error);
 
     public static IoStatus StatusOf(Exception error) => error switch

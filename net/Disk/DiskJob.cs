@@ -4,10 +4,9 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// An operation that runs on the disk's thread and completes on the shard. <c>execute</c> runs on the disk's
-/// thread and answers for the device's failures itself; when it throws, the job has not been done and can be
-/// run again. <c>finish</c> runs on the shard just before the
-/// operation completes.
+/// An operation that runs on the disk thread and completes on the shard. <c>execute</c> runs on the disk
+/// thread and must return I/O errors as results. If it throws, the job had no effect and can be retried.
+/// <c>finish</c> runs on the shard just before the operation completes.
 /// </summary>
 internal sealed class DiskJob<T>(ShardHost shard, EngineOp<T> op, Func<T> execute, Action<T>? finish)
     : IDiskJob, IWork

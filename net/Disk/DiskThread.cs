@@ -5,18 +5,18 @@ using System.Threading;
 namespace Testbed.Net;
 
 /// <summary>
-/// The thread that waits for one directory's disk, so that the shard need not. Jobs run one at a time, first
-/// come, first served. The thread begins with the first job; an exception that a job lets out ends it, and
-/// the shard.
+/// Runs the blocking I/O of one log directory, so that the shard does not block. Jobs run one at a time in
+/// FIFO order. The thread starts with the first job. An unhandled exception from a job stops both the thread
+/// and the shard.
 /// </summary>
 internal sealed class DiskThread(string name, Action<Exception> onFailure)
 {
-    private readonly object _gate = new();             // Monitor: waiting must not spin
+    private readonly object _gate = new();             // used with Monitor, because waiting must not spin
     private readonly Queue<IDiskJob> _jobs = new();    // guarded by _gate
     private bool _isStopping;                          // guarded by _gate
-    private Thread? _thread;                           // the caller's only
+    private Thread? _thread;                           // used only by the shard thread
 
-    /// <summary>One caller at a time: the shard.</summary>
+    /// <summary>Queues a job. Only the shard thread calls this.</summary>
     public void Add(IDiskJob job)
     {
         lock (_gate)
@@ -31,9 +31,7 @@ internal sealed class DiskThread(string name, Action<Exception> onFailure)
         }
     }
 
-    /// <summary>
-    /// Returns when all jobs are done and the thread has ended. What is added later never runs.
-    /// </summary>
+    /// <summary>Waits until all jobs are done and the thread has ended. Jobs added later never run.</summary>
     public void Stop()
     {
         lock (_gate)
@@ -59,7 +57,7 @@ internal sealed class DiskThread(string name, Action<Exception> onFailure)
         }
     }
 
-    /// <summary>Null when everything is done and the thread is to stop.</summary>
+    /// <summary>Waits for the next job. Returns null if the thread is stopping and no job is left.</summary>
     private IDiskJob? TryTake()
     {
         lock (_gate)

@@ -8,14 +8,14 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// One log directory on the machine's file system. Operations run on the disk's own thread in the order they
-/// were asked for, and complete on the shard.
+/// A log directory on the real file system. Operations run in submission order on the directory's disk thread
+/// and complete on the shard.
 /// </summary>
 /// <remarks>
-/// The exception does most of the work: a write of at most 1 MiB or a read of at most 64 KiB, of a file with
-/// nothing queued, runs at once on the shard's thread, because the page cache takes the bytes in less time
-/// than handing them over. When that takes long (the kernel holds writers back, the bytes are not in memory),
-/// the next second's all go to the disk's thread. And what needs a descriptor waits until one is free.
+/// Most I/O takes a faster path. A write of up to 1 MiB or a read of up to 64 KiB runs inline on the shard
+/// thread if the file has no queued operation. Accessing the page cache costs less than switching threads.
+/// After a slow inline operation (write throttling or a cache miss), all operations use the disk thread for
+/// one second. An operation that needs a file descriptor waits until one is free.
 /// </remarks>
 public sealed class FileDisk : IDisk, IWork
 {
@@ -26,12 +26,12 @@ public sealed class FileDisk : IDisk, IWork
     private readonly bool _portable;
     private readonly DiskThread _thread;
     private readonly NameJobs _nameJobs;
-    private readonly HashSet<LogFile> _open = [];    // handles not given back yet
-    private KeptNumbers? _kept;                      // once the engine keeps one
-    private long _busyUntilMs;                       // by TickCount64: nothing runs at once before
+    private readonly HashSet<LogFile> _open = [];    // files whose handles are not released yet
+    private KeptNumbers? _kept;                      // created on first use
+    private long _busyUntilMs;                       // no inline I/O before this Environment.TickCount64
     private bool? _ignoresCase;
-    private string? _lastFailure;                    // written by both threads
-    private volatile bool _hasFailedSync;            // the same
+    private string? _lastFailure;                    // written by the shard thread and the disk thread
+    private volatile bool _hasFailedSync;            // also shared by both threads
 
     internal FileDisk(ShardHost shard, string root, bool portable)
     {
@@ -45,10 +45,15 @@ public sealed class FileDisk : IDisk, IWork
 
     public string Name { get; }
 
-    /// <summary>Read when it is first asked for: the directory may be made after this object.</summary>
+    /// <summary>
+    /// Identifies the volume's mount. It is read on first use, because the directory may be created after
+    /// this object.
+    /// </summary>
     public string MountId => field ??= _portable ? "" : MountIdentity.Of(Name);
 
-    /// <summary>Found out when it is first asked for, by the names that are there.</summary>
+    /// <summary>
+    /// Whether file names are case-insensitive. Detected on first use from existing entries.
+    /// </summary>
     public bool IgnoresCase => _ignoresCase ??= _names.IgnoreCase();
 
     public bool EndsCacheWithMount => MountIdentity.IsOfFileSystem(MountId);
@@ -60,7 +65,7 @@ public sealed class FileDisk : IDisk, IWork
     public IWork? IdleCloser { get; set; }
 
     /// <summary>
-    /// What failed last and why, for messages; null while nothing has. Any thread may read it.
+    /// Describes the most recent failure for error messages; null if there was none. Thread-safe.
     /// </summary>
     public string? LastFailure => Volatile.Read(ref _lastFailure);
 
@@ -155,7 +160,7 @@ public sealed class FileDisk : IDisk, IWork
 
     public EngineOp<string> FilesId()
     {
-        _kept ??= new KeptNumbers(this);    // its file is one of those that the name stands for
+        _kept ??= new KeptNumbers(this);    // creates .kept-numbers, which the id depends on
         return EnqueueName(() => _portable ? "" : FilesIdentity.Of(Name), null);
     }
 
@@ -163,10 +168,10 @@ public sealed class FileDisk : IDisk, IWork
 
     public EngineOp<DiskSpace> Space() => EnqueueName(_names.Space, null);
 
-    /// <summary>A write may take long now.</summary>
+    /// <summary>Whether an inline operation was slow recently, so that a write is likely to block.</summary>
     internal bool IsBusy => Environment.TickCount64 < _busyUntilMs;
 
-    /// <summary>A failure has been noted: the trace hears of it on the shard.</summary>
+    /// <summary>Emits the trace event for the most recent failure, on the shard thread.</summary>
     void IWork.Run(long token)
     {
         if (_shard.Trace.IsListening)
@@ -175,7 +180,7 @@ public sealed class FileDisk : IDisk, IWork
         }
     }
 
-    /// <summary>Any thread: notes what failed and says what the engine is told.</summary>
+    /// <summary>Records a failure and returns the status to report to the engine. Thread-safe.</summary>
     internal IoStatus Failed(string what, Exception error)
     {
         var status = DiskFailures.StatusOf(error);
@@ -186,7 +191,7 @@ public sealed class FileDisk : IDisk, IWork
         return status;
     }
 
-    /// <summary>The same for a sync.</summary>
+    /// <summary>Like <see cref="Failed"/>, but also notifies the engine that a sync has failed.</summary>
     internal IoStatus FailedSync(string what, Exception error)
     {
         _hasFailedSync = true;
@@ -203,7 +208,7 @@ public sealed class FileDisk : IDisk, IWork
         _shard.Post(this, 0);
     }
 
-    /// <summary>Nobody needs the handle any longer.</summary>
+    /// <summary>Closes the handle of a file that is no longer in use.</summary>
     internal void GiveBack(LogFile file)
     {
         _open.Remove(file);
@@ -211,8 +216,8 @@ public sealed class FileDisk : IDisk, IWork
     }
 
     /// <summary>
-    /// Finishes what was asked for, but for what waits for a descriptor, completes nothing of it, and closes
-    /// all files.
+    /// Runs the queued jobs, except those waiting for a file descriptor, and closes all files. The engine
+    /// receives no completions for these jobs.
     /// </summary>
     internal void Stop()
     {
@@ -252,7 +257,7 @@ public sealed class FileDisk : IDisk, IWork
         return op;
     }
 
-    // Apart, so that only queued operations pay for a closure.
+    // These are separate methods so that only queued operations allocate a closure.
     private EngineOp<IoResult> EnqueueWrite(
         LogFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces) =>
         Enqueue(file, () => file.Contents.Write(offset, pieces));
@@ -309,8 +314,8 @@ public sealed class FileDisk : IDisk, IWork
     }
 
     /// <summary>
-    /// Opens a file and sets space aside for it; null when that fails, or when it would take more than half
-    /// of the free space from all other files. Such a file grows as it is written.
+    /// Opens a file and preallocates space. Returns null if that fails or would take more than half of the
+    /// free space. The caller then opens the file without preallocation.
     /// </summary>
     private SafeFileHandle? TryReserve(string name, FileMode how, long reserveBytes)
     {
@@ -326,7 +331,7 @@ public sealed class FileDisk : IDisk, IWork
         }
         catch (Exception error) when (DiskFailures.IsForEngine(error))
         {
-            return null;    // whatever else is wrong shows when the file is opened without the space
+            return null;    // an error unrelated to preallocation recurs when the caller retries
         }
     }
 }

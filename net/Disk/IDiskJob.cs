@@ -1,8 +1,8 @@
 namespace Testbed.Net;
 
-/// <summary>Something a disk thread does.</summary>
+/// <summary>A job for a <see cref="DiskThread"/>.</summary>
 internal interface IDiskJob
 {
-    /// <summary>On the disk's thread.</summary>
+    /// <summary>Called on the disk thread when the job reaches the head of the queue.</summary>
     void Execute();
 }

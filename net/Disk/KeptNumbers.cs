@@ -9,13 +9,14 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Numbers by name in a file of the log directory, one row each: the number, then the name. They are written
-/// on the shard's thread to the page cache, and never synced. Where the file cannot be used, nothing is kept.
-/// One that others have written begins anew, as another file.
+/// Stores named numbers in a file in the log directory, so that they survive a process crash. Each fixed-size
+/// row holds a number followed by its name. Rows are written to the page cache on the shard thread and never
+/// synced. If the file is unusable, nothing is stored. A file that another program has overwritten is
+/// replaced with a new, empty file.
 /// </summary>
 internal sealed class KeptNumbers : IDisposable
 {
-    /// <summary>Hidden from the engine, as <see cref="DirectoryLock.FileName"/> is.</summary>
+    /// <summary>This file is hidden from the engine, like <see cref="DirectoryLock.FileName"/>.</summary>
     public const string FileName = ".kept-numbers";
 
     private const int NumberBytes = 8;
@@ -36,7 +37,8 @@ internal sealed class KeptNumbers : IDisposable
             var path = Path.Combine(disk.Name, FileName);
             if (FilesIdentity.IsCopiedInto(path))
             {
-                var other = path + ".new";    // made while the old one is there, so that it is another inode
+                // Create the new file while the old file exists, so that it gets a different inode.
+                var other = path + ".new";
                 File.Create(other).Dispose();
                 File.Move(other, path, overwrite: true);
             }

@@ -1,13 +1,13 @@
 namespace Testbed.Net;
 
-/// <summary>What came of an attempt to lock a log directory.</summary>
+/// <summary>The outcome of an attempt to lock a log directory.</summary>
 public enum LockStatus
 {
     Acquired,
 
-    /// <summary>Another node of this machine works there.</summary>
+    /// <summary>Another node on this machine is using the directory.</summary>
     HeldByOther,
 
-    /// <summary>There is no such directory, or it cannot be written.</summary>
+    /// <summary>The directory does not exist or is not writable.</summary>
     Failed,
 }

@@ -7,26 +7,26 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// An open file as the shard has it. <see cref="Contents"/> is worked on by this thread while nothing is
-/// queued, and by the disk's thread while something is; all the rest belongs to the shard's thread. The
-/// handle is given back when the engine has closed the file and neither an operation nor a send needs it any
-/// longer.
+/// An open file in a log directory. This class tracks the file's length and users on the shard thread, and
+/// the nested <see cref="DiskFile"/> does the I/O. The disk thread owns <see cref="Contents"/> while
+/// operations are queued; otherwise the shard thread does. The handle is closed once the engine has closed
+/// the file and no disk operation or socket send still uses it.
 /// </summary>
 internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile contents) : IFile
 {
-    private int _sends;    // pieces in send queues of connections
+    private int _sends;    // the number of ranges of this file in connections' send queues
 
     public string Path => path;
 
     public long Length { get; private set; } = contents.Length;
 
-    /// <summary>The length when all that was asked for has been done.</summary>
+    /// <summary>The length that the file will have once all submitted operations have completed.</summary>
     public long LengthAsked { get; private set; } = contents.Length;
 
-    /// <summary>By the engine.</summary>
+    /// <summary>Whether the engine has closed the file. The handle may still be open.</summary>
     public bool IsClosed { get; private set; }
 
-    /// <summary>Operations handed to the disk's thread and not completed yet.</summary>
+    /// <summary>The number of operations submitted to the disk thread and not completed yet.</summary>
     public int QueuedCount { get; private set; }
 
     public DiskFile Contents => contents;
@@ -35,21 +35,21 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
 
     public bool IsOf(FileDisk other) => ReferenceEquals(disk, other);
 
-    /// <summary>A change that will leave the file this long was asked for.</summary>
+    /// <summary>Records the length that a newly submitted write or truncation will produce.</summary>
     public void Ask(long length)
     {
         Invariant.Assert(!IsClosed);
         LengthAsked = length;
     }
 
-    /// <summary>One more operation goes to the disk's thread.</summary>
+    /// <summary>Called when an operation is submitted to the disk thread.</summary>
     public void BeginQueued()
     {
         Invariant.Assert(!IsClosed);
         QueuedCount++;
     }
 
-    /// <summary>It has completed and left the file this long.</summary>
+    /// <summary>Called when a queued operation completes, with the resulting file length.</summary>
     public void EndQueued(long length)
     {
         Invariant.Assert(QueuedCount > 0);
@@ -59,7 +59,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         GiveBackIfUnused();
     }
 
-    /// <summary>An operation has been done on the shard's own thread.</summary>
+    /// <summary>Called after an operation has run inline on the shard thread.</summary>
     public void CompleteInline()
     {
         Invariant.Assert(QueuedCount == 0);
@@ -87,7 +87,9 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         GiveBackIfUnused();
     }
 
-    /// <summary>What failed has not been added.</summary>
+    /// <summary>
+    /// Resets the expected length once the queue is empty, because an operation may have failed.
+    /// </summary>
     private void CatchUp()
     {
         if (QueuedCount == 0)
@@ -105,24 +107,27 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     }
 
     /// <summary>
-    /// The file as the system has it. One thread at a time: the shard's or the disk's, handed over through their
-    /// queues. After a failed write, sync or truncation the contents are unknown, and all further ones fail
-    /// without touching the file: the kernel reports an error of write-back once, so that a second sync would
-    /// lie.
+    /// Performs the blocking system calls on the file. The shard thread and the disk thread take turns,
+    /// synchronized by their queues. After an I/O error in a write, sync or truncation, the contents are
+    /// unknown, and all later changes and syncs fail without touching the file. The kernel reports a
+    /// write-back error only once, so a second sync would falsely succeed.
     /// </summary>
     internal sealed class DiskFile(FileDisk disk, SafeFileHandle handle, string name, bool portable)
     {
-        private bool _isUnknown;    // a change has failed
+        private bool _isUnknown;    // a write, sync or truncation failed, so the contents are unknown
 
         public SafeFileHandle Handle => handle;
 
         /// <summary>
-        /// Bytes that succeeded writes have left. A write cut short by a full disk may have left more behind
-        /// them.
+        /// The length produced by successful operations. A partial write on a full disk may have left more
+        /// bytes after this position.
         /// </summary>
         public long Length { get; private set; } = RandomAccess.GetLength(handle);
 
-        /// <summary>NoSpace too for a write behind one that found no space: there would be a hole.</summary>
+        /// <summary>
+        /// Writes the buffers at the offset. A write that follows a NoSpace failure also returns NoSpace if
+        /// it would leave a hole.
+        /// </summary>
         public IoResult Write(long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces)
         {
             if (_isUnknown || offset > Length)
@@ -190,7 +195,10 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
             return new IoResult(IoStatus.Ok);
         }
 
-        /// <summary>Contents and length, not the times: fdatasync(2). Elsewhere what .NET flushes with.</summary>
+        /// <summary>
+        /// Syncs the contents and length, but not the timestamps, with fdatasync(2). Portable mode uses
+        /// .NET's FlushToDisk instead.
+        /// </summary>
         public IoResult Sync()
         {
             if (_isUnknown)

@@ -5,23 +5,22 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The jobs of one disk that work on names (open, rename, list): those that may need a descriptor. One that
-/// finds none free has done nothing, and is tried again after a pause until there is one. Those behind it
-/// wait as well, so that their order stays. Jobs on open files go on meanwhile: they are what frees
-/// descriptors.
+/// Queues a disk's path operations (open, rename, list), which may need a file descriptor. If none is free,
+/// the job has no effect and is retried periodically. Later path operations wait too, to preserve their
+/// order. Jobs on open files continue meanwhile, because they lead to descriptors being released.
 /// </summary>
 internal sealed class NameJobs(ShardHost shard, DiskThread thread, string directory) : IDiskJob, IWork
 {
     private const long NoneFreeToken = 0;
     private const long TryAgainToken = 1;
 
-    private readonly Queue<IDiskJob> _undone = [];    // the disk's thread's only
-    private readonly Reminder _reminder = new();      // the shard's thread's only
+    private readonly Queue<IDiskJob> _undone = [];    // used only by the disk thread
+    private readonly Reminder _reminder = new();      // used only by the shard thread
 
-    /// <summary>On the shard.</summary>
+    /// <summary>Submits a job. Called on the shard thread.</summary>
     public void Add(IDiskJob job) => thread.Add(new NameJob(this, job));
 
-    /// <summary>On the disk's thread, when its turn has come.</summary>
+    /// <summary>Runs the job, or queues it if earlier jobs are waiting. Called on the disk thread.</summary>
     public void Take(IDiskJob job)
     {
         _undone.Enqueue(job);
@@ -31,7 +30,7 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
         }
     }
 
-    /// <summary>On the disk's thread: does what is undone, as far as there are descriptors.</summary>
+    /// <summary>Runs waiting jobs while file descriptors are available. Called on the disk thread.</summary>
     public void Execute()
     {
         try
@@ -44,7 +43,7 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
         }
         catch (Exception error) when (DiskFailures.IsLackOfDescriptors(error))
         {
-            // Others were faster, or the whole machine has no more.
+            // Another thread took the free descriptors, or the system-wide limit is reached. Retry later.
         }
         if (_undone.Count > 0)
         {
@@ -52,7 +51,9 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
         }
     }
 
-    /// <summary>On the shard.</summary>
+    /// <summary>
+    /// Schedules a retry, or starts the retry when its timer fires. Called on the shard thread.
+    /// </summary>
     public void Run(long token)
     {
         if (token == TryAgainToken)

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>A delegate as a unit of work, for callers outside the engine.</summary>
+/// <summary>Wraps a delegate as a work item, for callers outside the engine.</summary>
 internal sealed class ActionWork(Action action) : IWork
 {
     public void Run(long token) => action();

@@ -4,19 +4,20 @@ using System.Net.Sockets;
 namespace Testbed.Net;
 
 /// <summary>
-/// The descriptors that this process may have, and who leaves the last ones to whom. Accepted connections
-/// leave some to files: a log that cannot have its next segment stands still, a client that cannot connect
-/// tries again. Files leave some to the runtime, which ends the process when it begins a thread and has none.
-/// Linux gives the lowest number that is free, so that a new one tells how many are left.
+/// Reserves the last file descriptors below the process limit. Accepted connections must leave some for
+/// files, because a log stalls without its next segment, whereas a client can reconnect. Files must leave
+/// some for the .NET runtime, which aborts the process if it has none for a new thread. Linux allocates the
+/// lowest free number, so a new descriptor's number shows how many remain.
 /// </summary>
 internal sealed class Descriptors
 {
-    private readonly long _connectionsEnd = long.MaxValue;    // numbers that connections may have lie below
+    // Connections may use only descriptor numbers below this value.
+    private readonly long _connectionsEnd = long.MaxValue;
     private readonly long _filesEnd = long.MaxValue;
 
     /// <summary>
-    /// Reads the limit, which .NET has raised by now as far as it may. Nothing is kept for anybody where it
-    /// cannot be read, or where there is none.
+    /// Reads the soft limit, which .NET has already raised as far as allowed. Reserves nothing if the limit
+    /// is unreadable or infinite.
     /// </summary>
     public Descriptors(bool portable)
     {
@@ -37,7 +38,9 @@ internal sealed class Descriptors
 
     public bool MayKeep(Socket accepted) => accepted.Handle < _connectionsEnd;
 
-    /// <summary>False when only those are free that are kept for the runtime. From any thread.</summary>
+    /// <summary>
+    /// Returns false if only the descriptors reserved for the runtime are free. Thread-safe.
+    /// </summary>
     public bool HasOneForFile()
     {
         if (_filesEnd == long.MaxValue)

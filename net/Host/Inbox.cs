@@ -4,17 +4,20 @@ using System.Threading;
 namespace Testbed.Net;
 
 /// <summary>
-/// Work posted by other threads. Many put, the shard takes. Waking costs a system call and is owed only to a
-/// shard that sleeps: the shard says so before it looks a last time, and whoever puts looks for that only
-/// after putting. With a full fence between the two steps on both sides, at least one of the two sees the
-/// other.
+/// The queue of work that other threads post to a shard. A wake-up costs a system call, so posting threads
+/// wake the shard only if it sleeps. The shard sets a flag and then checks the queue; a posting thread
+/// enqueues and then checks the flag. Both use a full memory barrier between their two steps, so no wake-up
+/// is lost.
 /// </summary>
 internal sealed class Inbox
 {
     private readonly ConcurrentQueue<WorkItem> _items = new();
-    private int _isSleeping;    // 1: the shard waits in the poller, or is about to; who sets it to 0 wakes it
 
-    /// <summary>Any thread. True when the caller must wake the shard.</summary>
+    // 1 while the shard waits in the poller or is about to. A posting thread that resets the flag to 0 must
+    // wake the shard.
+    private int _isSleeping;
+
+    /// <summary>Enqueues an item. Returns true if the caller must wake the shard. Thread-safe.</summary>
     public bool Put(WorkItem item)
     {
         _items.Enqueue(item);
@@ -24,7 +27,10 @@ internal sealed class Inbox
 
     public bool TryTake(out WorkItem item) => _items.TryDequeue(out item);
 
-    /// <summary>The shard is about to wait. False: something has arrived, do not.</summary>
+    /// <summary>
+    /// Called by the shard before it waits. Returns false if work has arrived, in which case the shard must
+    /// not wait.
+    /// </summary>
     public bool TryFallAsleep()
     {
         Interlocked.Exchange(ref _isSleeping, 1);

@@ -3,12 +3,12 @@ using System.IO;
 
 namespace Testbed.Net;
 
-/// <summary>What Linux calls this run of the kernel; see random(4).</summary>
+/// <summary>Reads the Linux boot id, which changes with every boot; see random(4).</summary>
 internal static class MachineBoot
 {
     private const string Path = "/proc/sys/kernel/random/boot_id";
 
-    /// <summary>Empty on systems without one.</summary>
+    /// <summary>The boot id; empty if the system has none.</summary>
     public static string Id { get; } = Read();
 
     private static string Read()

@@ -10,18 +10,18 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// A shard on a thread of its own: the engine, its timers and its sockets all run here, and other threads
-/// only post. One turn runs what is queued, rings timers, flushes connections with one gathered send each,
-/// and waits for sockets, for other threads or for the next timer.
+/// Runs a shard's event loop on a dedicated thread. The engine, its timers and its sockets all run on this
+/// thread; other threads only post work. Each loop iteration (turn) runs queued work, fires due timers and
+/// flushes connections with vectored sends. It then waits for a socket, posted work or the next timer.
 /// </summary>
 /// <remarks>
-/// An exception that escapes a unit of work ends the shard: nothing of the engine runs after it. Whatever the
-/// way it ends, sockets are closed without a word to their sinks, as in a crash, and disks finish what was
-/// asked of them.
+/// An unhandled exception in a work item stops the shard, and no engine code runs afterwards. Whenever the
+/// shard stops, sockets are closed without notifying the engine, as in a crash, and disks finish their queued
+/// operations.
 /// </remarks>
 public sealed class ShardHost : IShard
 {
-    private readonly Queue<WorkItem> _queue = new();    // units of work, in order; the shard's thread's only
+    private readonly Queue<WorkItem> _queue = new();    // used only by the shard thread
     private readonly Inbox _inbox = new();
     private readonly EventHeap<WorkItem> _timers = new();
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
@@ -34,14 +34,14 @@ public sealed class ShardHost : IShard
     private readonly FileDisk[] _disks;
     private readonly BufferPool _buffers;
     private Action<IShard>? _boot;         // set once by Start
-    private int _threadId;                 // 0 until the shard's thread runs
+    private int _threadId;                 // 0 until the shard thread runs
     private volatile bool _isStopping;
-    private Exception? _failureElsewhere;  // why another thread stopped the shard
-    private Instant? _givesUpAt;           // set when the node is to stop
-    private bool _isNowRead;               // _now holds for the current unit of work
+    private Exception? _failureElsewhere;  // the exception with which another thread stopped the shard
+    private Instant? _givesUpAt;           // at shutdown, the deadline for waiting for file descriptors
+    private bool _isNowRead;               // _now is valid for the current work item
     private Instant _now;
 
-    /// <summary>Takes no thread yet, and opens no file.</summary>
+    /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
     public ShardHost(ShardOptions options)
     {
         Id = options.Id;
@@ -60,7 +60,7 @@ public sealed class ShardHost : IShard
 
     public ShardId Id { get; }
 
-    /// <summary>Read once in a unit of work, when it is first asked for.</summary>
+    /// <summary>The monotonic time, which is read on first use in a work item and then stays fixed.</summary>
     public Instant Now
     {
         get
@@ -87,12 +87,12 @@ public sealed class ShardHost : IShard
     public ITrace Trace { get; }
 
     /// <summary>
-    /// Ends when the shard has stopped and let go of its sockets and files: with null after <see
-    /// cref="Stop"/>, or with the exception that killed it.
+    /// Completes when the shard has stopped and closed its sockets and files. The result is null after
+    /// <see cref="Stop"/>, or the exception that stopped the shard.
     /// </summary>
     public Task<Exception?> Completion => _completion.Task;
 
-    /// <summary>Starts the thread; <paramref name="boot"/> is its first unit of work. Once.</summary>
+    /// <summary>Starts the thread, which runs <paramref name="boot"/> first. Call this only once.</summary>
     public void Start(Action<IShard> boot)
     {
         Invariant.Assert(_boot is null);
@@ -101,8 +101,7 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// Stops the shard after the unit of work that runs now; what is queued is dropped. From any thread, any
-    /// number of times.
+    /// Stops the shard after the current work item and drops the queued work. Thread-safe and idempotent.
     /// </summary>
     public void Stop()
     {
@@ -111,7 +110,7 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// Runs <paramref name="action"/> on the shard. From any thread; a shard that stops drops it.
+    /// Runs <paramref name="action"/> on the shard, unless the shard stops first. Thread-safe.
     /// </summary>
     public void Post(Action action) => Post(new ActionWork(action), 0);
 
@@ -125,7 +124,9 @@ public sealed class ShardHost : IShard
         return stream;
     }
 
-    /// <summary>From any thread; the shard's own goes past the shared queue.</summary>
+    /// <summary>
+    /// Queues a work item. Thread-safe; calls on the shard thread bypass the concurrent queue.
+    /// </summary>
     public void Post(IWork work, long token)
     {
         if (IsOnShard)
@@ -157,17 +158,19 @@ public sealed class ShardHost : IShard
 
     internal bool IsStopping => _isStopping;
 
-    /// <summary>
-    /// Whoever calls the engine says so first: the clock is read anew for each unit of work.
-    /// </summary>
+    /// <summary>Clears the cached <see cref="Now"/>. Call this before every call into the engine.</summary>
     internal void BeginUnit() => _isNowRead = false;
 
     /// <summary>
-    /// The node is about to stop: from now on it waits for free descriptors only for a while.
+    /// Called when the node begins to shut down. Limits how long the disks may still wait for file
+    /// descriptors.
     /// </summary>
     internal void BeginStop() => _givesUpAt = Now.PlusMs(NetLimits.StopWithoutDescriptorsMs);
 
-    /// <summary>A disk cannot go on for lack of descriptors, whoever has them.</summary>
+    /// <summary>
+    /// Called when a disk lacks a file descriptor. Asks the engine to close idle files on all disks, and
+    /// stops the shard if the shutdown deadline has passed.
+    /// </summary>
     internal void OnDescriptorsAwaited()
     {
         foreach (var disk in _disks)
@@ -183,7 +186,7 @@ public sealed class ShardHost : IShard
         }
     }
 
-    /// <summary>A helper thread met an exception it cannot answer for: the shard ends with it.</summary>
+    /// <summary>Stops the shard with an exception that a helper thread could not handle.</summary>
     internal void Fail(Exception error)
     {
         Interlocked.CompareExchange(ref _failureElsewhere, error, null);
@@ -197,7 +200,7 @@ public sealed class ShardHost : IShard
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 
-    /// <summary>Takes every step, whatever became of those before it.</summary>
+    /// <summary>Runs all steps, even if some throw. Returns the first exception, or null.</summary>
     private static Exception? FirstError(params ReadOnlySpan<Action> steps)
     {
         Exception? first = null;
@@ -266,7 +269,8 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// Rings what is due now; a timer set by a ringing one waits for the next turn at the soonest.
+    /// Fires the timers that are due. The loop is bounded, so that callbacks that set new timers cannot
+    /// prolong the iteration indefinitely.
     /// </summary>
     private void RingTimers()
     {
@@ -285,7 +289,8 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// 0: there is work left. -1: until something happens. Says so to the inbox before any real wait.
+    /// Returns the poll timeout: 0 if work is pending, -1 for no timeout. Sets the inbox's sleeping flag
+    /// before it returns a nonzero timeout.
     /// </summary>
     private int WaitMs()
     {

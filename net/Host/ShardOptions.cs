@@ -4,22 +4,22 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>What a <see cref="ShardHost"/> is made of.</summary>
+/// <summary>The configuration of a <see cref="ShardHost"/>.</summary>
 public sealed record ShardOptions
 {
     public required ShardId Id { get; init; }
 
-    /// <summary>Log directories as the settings name them, in their order; each becomes one disk.</summary>
+    /// <summary>The log directories as written in the settings, in order. Each becomes one disk.</summary>
     public IReadOnlyList<string> LogDirectories { get; init; } = [];
 
     public ITrace Trace { get; init; } = new RealTrace();
 
-    /// <summary>Bytes of returned buffers kept for the next renter.</summary>
+    /// <summary>The maximum size of the returned buffers that the pool retains for reuse.</summary>
     public long RetainedBufferBytesMax { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
-    /// Use only what every system has: Socket.Select, read and send instead of sendfile, fsync instead of
-    /// fdatasync, no syncing of directories. Always so outside Linux.
+    /// Avoids Linux-specific calls: uses Socket.Select instead of epoll, read and send instead of sendfile,
+    /// and fsync instead of fdatasync. Directories are not synced. Must be true outside Linux.
     /// </summary>
     public bool Portable { get; init; } = !OperatingSystem.IsLinux();
 }

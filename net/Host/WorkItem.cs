@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>One unit of work that waits for its turn.</summary>
+/// <summary>A queued callback with the token to pass to it.</summary>
 internal readonly record struct WorkItem(IWork Work, long Token);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Testbed.Net;
 
-/// <summary>Asks the file system Btrfs where a directory lies; see ioctl_btrfs(2).</summary>
+/// <summary>Finds the Btrfs file system and subvolume of a directory; see ioctl_btrfs(2).</summary>
 internal static class Btrfs
 {
     private const int InformationBytes = 1024;    // struct btrfs_ioctl_fs_info_args
@@ -11,9 +11,9 @@ internal static class Btrfs
     private const int IdBytes = 16;
     private const int LookupBytes = 4096;         // struct btrfs_ioctl_ino_lookup_args
     private const int InodePosition = 8;
-    private const ulong InodeOfRoot = 256;        // of each subvolume
+    private const ulong InodeOfRoot = 256;        // the root inode number of every subvolume
 
-    /// <summary>Of the file system; null for one of another kind.</summary>
+    /// <summary>Returns the UUID of the file system, or null if the directory is not on Btrfs.</summary>
     public static Guid? IdOf(string directory)
     {
         Span<byte> answer = stackalloc byte[InformationBytes];
@@ -23,8 +23,8 @@ internal static class Btrfs
     }
 
     /// <summary>
-    /// Of the subvolume; null for another kind of file system. A snapshot is a subvolume, and no number is
-    /// given twice.
+    /// Returns the subvolume id, or null if the directory is not on Btrfs. Each snapshot is a separate
+    /// subvolume, and ids are never reused.
     /// </summary>
     public static ulong? SubvolumeOf(string directory)
     {

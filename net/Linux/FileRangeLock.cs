@@ -14,6 +14,6 @@ internal struct FileRangeLock
     public short Kind;
     public short Whence;
     public long Start;
-    public long Length;       // 0: to the end of the file, however long it gets
-    public int ProcessId;     // of the holder, when asked for it; 0 otherwise
+    public long Length;       // 0 locks to the end of the file, even as it grows
+    public int ProcessId;     // the lock holder after F_OFD_GETLK; otherwise 0
 }

@@ -7,22 +7,22 @@ namespace Testbed.Net;
 internal struct FileStatus
 {
     [FieldOffset(0)]
-    public uint Filled;         // which of the wanted fields the kernel knows
+    public uint Filled;         // stx_mask: the fields that the kernel filled in
 
     [FieldOffset(32)]
     public ulong Inode;
 
     [FieldOffset(80)]
-    public FileTime Made;       // zero on file systems that do not keep it
+    public FileTime Made;       // stx_btime: creation time; zero if the file system does not store it
 
     [FieldOffset(96)]
-    public FileTime Changed;    // contents, name, owner or permissions; programs cannot set it
+    public FileTime Changed;    // stx_ctime: contents, name, owner or mode changed; programs cannot set it
 
     [FieldOffset(112)]
-    public FileTime Modified;   // contents; programs can set it
+    public FileTime Modified;   // stx_mtime: last change of contents; programs can set it
 
     [FieldOffset(136)]
-    public uint DeviceMajor;    // of the device with the file system
+    public uint DeviceMajor;    // stx_dev_major: the device that contains the file system
 
     [FieldOffset(140)]
     public uint DeviceMinor;

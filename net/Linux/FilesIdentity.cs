@@ -5,23 +5,23 @@ using Testbed.Node.Boot;
 namespace Testbed.Net;
 
 /// <summary>
-/// Names the files of a log directory, so that an older copy is not taken for what a killed broker left.
-/// Programs cannot set when a file was changed last, so each copy of meta.properties has another time of
-/// change. A new owner or new permissions count as a copy too. Tools such as rsync leave that file alone
-/// where it is the same, and replace the kept numbers.
+/// Computes an id for the files of a log directory, so that a restored older copy is not mistaken for the
+/// files that a killed broker left. Programs cannot set ctime, so every copy of meta.properties has a
+/// different ctime. A change of owner or permissions also counts as a copy. The id covers .kept-numbers too,
+/// because tools such as rsync skip an unchanged meta.properties but replace .kept-numbers.
 /// </summary>
 internal static class FilesIdentity
 {
     private const uint Wanted = LinuxCalls.FileInode | LinuxCalls.FileTimes;
 
     /// <summary>
-    /// Whether somebody has copied contents into a file that is only ever written, and has given it the times
-    /// of the other one, as rsync does with --inplace.
+    /// Returns whether a tool such as rsync --inplace has overwritten the file and set its mtime. The broker
+    /// only ever writes to the file, which leaves ctime and mtime equal.
     /// </summary>
     public static bool IsCopiedInto(string path) =>
         LinuxFiles.StatusOf(path, Wanted) is { } file && file.Changed != file.Modified;
 
-    /// <summary>Empty where the system does not tell.</summary>
+    /// <summary>Returns the id, or an empty string if the status of the files is unavailable.</summary>
     public static string Of(string directory) =>
         LinuxFiles.StatusOf(Path.Combine(directory, MetaProperties.FileName), Wanted) is { } file
         && LinuxFiles.StatusOf(Path.Combine(directory, KeptNumbers.FileName), Wanted) is { } numbers

@@ -4,8 +4,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Testbed.Net;
 
 /// <summary>
-/// The system calls of Linux that .NET does not offer: the manual pages of section 2 are their documentation.
-/// All failures are -1 (or an invalid handle) and an errno.
+/// The Linux system calls that .NET does not expose; see section 2 of the manual pages. A failed call returns
+/// -1 (or an invalid handle) and sets errno. Only posix_fadvise returns its error number instead.
 /// </summary>
 internal static partial class LinuxCalls
 {

@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Testbed.Net;
 
 /// <summary>
-/// File calls of Linux that .NET does not offer; failures are IOExceptions with the errno as HResult.
+/// Wraps the Linux file calls that .NET does not expose. Failures are IOExceptions with errno as HResult.
 /// </summary>
 internal static class LinuxFiles
 {
@@ -18,7 +18,7 @@ internal static class LinuxFiles
         }
     }
 
-    /// <summary>Of a directory: makes the names in it survive a power cut.</summary>
+    /// <summary>Syncs a directory, so that its entries survive a power failure.</summary>
     public static void Sync(SafeFileHandle directory)
     {
         while (LinuxCalls.Sync(directory) != 0)
@@ -27,7 +27,9 @@ internal static class LinuxFiles
         }
     }
 
-    /// <summary>A file or directory, without the advisory lock that .NET takes with every handle.</summary>
+    /// <summary>
+    /// Opens a file or directory without the advisory lock that .NET takes on every handle.
+    /// </summary>
     public static SafeFileHandle OpenToRead(string path)
     {
         while (true)
@@ -43,8 +45,9 @@ internal static class LinuxFiles
     }
 
     /// <summary>
-    /// Locks a file against flock(2) and fcntl(2) alike, until it is closed. False when another process or
-    /// another handle has it. A file system that keeps no locks counts as free, as for .NET.
+    /// Takes both a flock(2) and an fcntl(2) lock, which last until the file is closed. Returns false if
+    /// another process or handle holds either lock. As in .NET, locking succeeds on a file system without
+    /// lock support.
     /// </summary>
     public static bool TryLock(SafeFileHandle file)
     {
@@ -57,7 +60,8 @@ internal static class LinuxFiles
     }
 
     /// <summary>
-    /// The process that holds an fcntl(2) lock on a file, as Java does; null when none is known.
+    /// Returns the id of the process that holds an fcntl(2) lock, the kind that Java uses, or null if none is
+    /// known.
     /// </summary>
     public static int? LockHolderOf(SafeFileHandle file)
     {
@@ -66,7 +70,9 @@ internal static class LinuxFiles
         return isAsked && range.Kind != FileRangeLock.None && range.ProcessId > 0 ? range.ProcessId : null;
     }
 
-    /// <summary>Null when there is nothing of that name, or the system does not tell.</summary>
+    /// <summary>
+    /// Calls statx(2). Returns null if the path does not exist or its status is unavailable.
+    /// </summary>
     public static FileStatus? StatusOf(string path, uint wanted)
     {
         try
@@ -76,7 +82,7 @@ internal static class LinuxFiles
         }
         catch (EntryPointNotFoundException)
         {
-            return null;    // a C library without statx(2)
+            return null;    // the C library lacks statx(2)
         }
     }
 

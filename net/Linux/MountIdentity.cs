@@ -5,13 +5,13 @@ using System.IO;
 namespace Testbed.Net;
 
 /// <summary>
-/// Names the mount of a volume, uniquely in one run of the kernel. Device numbers and ordinary mount ids are
-/// used again after an unmount, so they cannot tell a volume that was detached and came back.
+/// Computes an id for the mount of a volume that is unique until the next reboot. Device numbers and ordinary
+/// mount ids are reused after an unmount, so they cannot reveal that a volume was detached and mounted again.
 /// </summary>
 /// <remarks>
-/// ext4, XFS, F2FS and Btrfs have a directory in sysfs that lives as long as the mounted file system. The
-/// kernel gives its inode number only once, and it is the same in all containers. Other file systems are
-/// known by the unique id of the mount (Linux 6.8), which is another one in each new container.
+/// ext4, XFS, F2FS and Btrfs have a sysfs directory that exists as long as the file system is mounted. Its
+/// inode number is never reused and is the same in all containers. Other file systems use the unique mount id
+/// (Linux 6.8), which differs in each new container.
 /// </remarks>
 internal static class MountIdentity
 {
@@ -20,15 +20,15 @@ internal static class MountIdentity
     private static ReadOnlySpan<string> FileSystems => new[] { "ext4", "xfs", "f2fs" };
 
     /// <summary>
-    /// Whether the name is that of a mounted file system and not of one mount: a file system can be mounted
-    /// at several places, or lie below an overlay, and keeps its page cache until the last mount is gone.
+    /// Returns whether the id identifies a mounted file system rather than a single mount. A file system can
+    /// have several mounts or back an overlay, and keeps its page cache until the last unmount.
     /// </summary>
     public static bool IsOfFileSystem(string name) =>
         name.Length > 0 && !name.StartsWith(OfMount, StringComparison.Ordinal);
 
     /// <summary>
-    /// Empty where the system does not tell, and on ZFS: a rollback changes the files of a mounted volume,
-    /// down to their times.
+    /// Returns the id, or an empty string if the system provides none. The id is also empty on ZFS, because a
+    /// rollback changes the files of a mounted volume, including their timestamps.
     /// </summary>
     public static string Of(string directory)
     {
@@ -53,7 +53,7 @@ internal static class MountIdentity
     {
         if (DeviceOf(status) is not { } device)
         {
-            return Btrfs.IdOf(directory) is { } id    // it may span several devices, and names none
+            return Btrfs.IdOf(directory) is { } id    // Btrfs can span devices, so it reports none
                 ? LinuxFiles.StatusOf($"/sys/fs/btrfs/{id:D}", LinuxCalls.FileInode)
                 : null;
         }
@@ -68,7 +68,7 @@ internal static class MountIdentity
     }
 
     /// <summary>
-    /// The kernel's name of a block device, such as sda1; null for a file system without one.
+    /// Returns the kernel's name of the block device, such as sda1, or null if there is none.
     /// </summary>
     private static string? DeviceOf(in FileStatus status)
     {

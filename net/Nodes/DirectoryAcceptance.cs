@@ -5,12 +5,13 @@ using Testbed.Node.Boot;
 namespace Testbed.Net;
 
 /// <summary>
-/// Has a node use a log directory again in which a sync has failed, without a new mount of its volume. The
-/// page cache gives up what it has of the files, so that the next start examines what the disk has.
+/// Lets a node use a log directory again after a failed sync, without remounting the volume. Evicts the
+/// directory's files from the page cache, so that recovery at the next start reads the data that is really on
+/// disk.
 /// </summary>
 public static class DirectoryAcceptance
 {
-    /// <returns>Null when it is done; otherwise one sentence that names what is wrong and the fix.</returns>
+    /// <returns>Null on success; otherwise an error message that names the problem and the fix.</returns>
     public static string? Accept(string directory)
     {
         var claim = DirectoryLock.Acquire(directory);
@@ -36,7 +37,10 @@ public static class DirectoryAcceptance
         }
     }
 
-    /// <summary>Syncs each file first, because the kernel keeps what it has yet to write.</summary>
+    /// <summary>
+    /// Evicts all files from the page cache. Syncs each file first, because the kernel does not evict dirty
+    /// pages.
+    /// </summary>
     private static void LetDiskSpeak(string directory)
     {
         foreach (var path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories))

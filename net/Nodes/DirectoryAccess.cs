@@ -3,7 +3,7 @@ using System.IO;
 
 namespace Testbed.Net;
 
-/// <summary>Whether this process may write into a directory, found out without writing.</summary>
+/// <summary>Checks whether this process may write to a directory, without writing to it.</summary>
 internal static class DirectoryAccess
 {
     private const int WriteAndSearch = 2 | 1;    // W_OK | X_OK of access(2)

@@ -6,8 +6,8 @@ using Testbed.Node.Boot;
 namespace Testbed.Net;
 
 /// <summary>
-/// A node's claims on all its log directories, which are made where they are missing. What a start that fails
-/// has made is unmade: <see cref="Undo"/>.
+/// Locks all log directories of a node, and creates those that are missing. <see cref="Undo"/> reverts these
+/// changes if the start fails.
 /// </summary>
 internal sealed class DirectoryClaims
 {
@@ -15,7 +15,8 @@ internal sealed class DirectoryClaims
     private readonly List<string> _madeDirectories = [];    // parents first
 
     /// <summary>
-    /// Null when all are claimed; otherwise one sentence that names the setting and the fix.
+    /// Creates and locks the directories. Returns null on success; otherwise an error message that names the
+    /// setting and the fix.
     /// </summary>
     public string? Claim(IReadOnlyList<string> directories)
     {
@@ -29,7 +30,7 @@ internal sealed class DirectoryClaims
         return null;
     }
 
-    /// <summary>Lets go of the directories; what is in them stays.</summary>
+    /// <summary>Unlocks the directories and leaves their contents in place.</summary>
     public void Release()
     {
         foreach (var held in _locks)
@@ -40,7 +41,7 @@ internal sealed class DirectoryClaims
     }
 
     /// <summary>
-    /// Lets go, and removes the lock files and empty directories that were not there before.
+    /// Unlocks the directories, and deletes the lock files and empty directories that this object created.
     /// </summary>
     public void Undo()
     {
@@ -50,7 +51,9 @@ internal sealed class DirectoryClaims
         _madeDirectories.ForEach(directory => Try(() => Directory.Delete(directory)));
     }
 
-    /// <summary>What cannot be undone stays; something else may be there by now.</summary>
+    /// <summary>
+    /// Runs an undo step and ignores I/O errors, because a directory may no longer be empty.
+    /// </summary>
     private static void Try(Action undo)
     {
         try
@@ -90,8 +93,8 @@ internal sealed class DirectoryClaims
     }
 
     /// <summary>
-    /// Makes the path of a new log directory survive a power cut. Syncs the parents that were there before as
-    /// well, because an earlier start may have made them and died.
+    /// Syncs all ancestors of a new log directory, so that its path survives a power failure. This includes
+    /// existing ancestors, because an earlier start may have created them and then crashed.
     /// </summary>
     private static void SyncNames(string directory)
     {
@@ -105,7 +108,8 @@ internal sealed class DirectoryClaims
             }
             catch (IOException error) when (error.HResult == LinuxCalls.ErrnoAccess)
             {
-                // This user may search it and not read it, so it has made nothing there.
+                // This user can traverse the directory but not read it, so assume that the broker created
+                // nothing in it.
             }
         }
     }

@@ -5,11 +5,12 @@ using Testbed.Node.Boot;
 
 namespace Testbed.Net;
 
-/// <summary>Tells which node a log directory belongs to, before a node is started on it.</summary>
+/// <summary>Reads which node a log directory belongs to, without starting a node.</summary>
 public static class DirectoryOwner
 {
     /// <summary>
-    /// Null for a new directory, and for one that cannot be read. The start refuses the latter with a reason.
+    /// Returns the node id from meta.properties, or null if the directory is new or unreadable. Starting the
+    /// node reports the error for an unreadable directory.
     /// </summary>
     public static NodeId? Of(string directory)
     {

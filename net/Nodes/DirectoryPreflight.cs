@@ -9,23 +9,25 @@ using Testbed.Node.Settings;
 namespace Testbed.Net;
 
 /// <summary>
-/// Looks at the log directories before anything is started or written: whether they can be used, whether they
-/// belong together and to this node. A node starts without those that cannot be read or written, as long as
-/// the cluster's metadata is in another.
+/// Checks, before anything is started or written, that the log directories are usable, consistent with each
+/// other and belong to this node. A node can start without its unreadable or unwritable directories if a
+/// usable directory contains the metadata log.
 /// </summary>
 internal sealed class DirectoryPreflight(NodeSettings settings)
 {
     private readonly List<string> _usable = [];
-    private readonly List<MetaProperties?> _found = [];    // of the usable ones
+    private readonly List<MetaProperties?> _found = [];    // meta.properties of each usable directory
     private readonly SortedDictionary<string, string> _refused = new(StringComparer.Ordinal);
 
-    /// <summary>The directories to start with, in the order of the settings.</summary>
+    /// <summary>The directories that the node starts with, in the order of the settings.</summary>
     public IReadOnlyList<string> Usable => _usable;
 
-    /// <summary>The other directories, and why each cannot be used, for people.</summary>
+    /// <summary>The unusable directories, each with its error message.</summary>
     public IReadOnlyDictionary<string, string> Refused => _refused;
 
-    /// <summary>Null when all is well; otherwise one sentence that names the setting and the fix.</summary>
+    /// <summary>
+    /// Returns null if the node can start; otherwise an error message that names the setting and the fix.
+    /// </summary>
     public string? Run()
     {
         var seen = new List<string>();
@@ -45,7 +47,7 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
         return $"log.dirs: {directory} is in use by {owner}; stop it or use another directory";
     }
 
-    /// <summary>Two names of one directory, or one directory within another.</summary>
+    /// <summary>Returns an error if a directory is listed twice or is nested in another.</summary>
     private static string? OverlapProblem(string directory, List<string> seen)
     {
         var path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory));
@@ -63,7 +65,7 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
         return null;
     }
 
-    /// <summary>No directory and nothing that one can be made of.</summary>
+    /// <summary>Returns an error if the path or one of its ancestors is a file.</summary>
     private static string? FileProblem(string directory)
     {
         if (File.Exists(directory))
@@ -76,7 +78,7 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
             : null;
     }
 
-    /// <summary>The directory itself, or what is there of the way to it.</summary>
+    /// <summary>Returns the path if it exists, otherwise its nearest existing ancestor.</summary>
     private static string Existing(string directory)
     {
         var existing = Path.GetFullPath(directory);
@@ -87,7 +89,10 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
         return existing;
     }
 
-    /// <summary>Takes or refuses the directory. Null unless what it says of itself makes no sense.</summary>
+    /// <summary>
+    /// Classifies the directory as usable or unusable. Returns an error only if its meta.properties is
+    /// invalid.
+    /// </summary>
     private string? Look(string directory)
     {
         var existing = Existing(directory);
@@ -115,8 +120,8 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
     }
 
     /// <summary>
-    /// Only a directory that can be used counts; and no cluster is founded beside one that may be an older
-    /// cluster's.
+    /// Returns an error if a directory is unusable and no usable directory has the metadata log. The unusable
+    /// directory may belong to an existing cluster, so the node must not bootstrap a new cluster.
     /// </summary>
     private string? MissingMetadata() =>
         _refused.Count == 0 || _usable.Exists(HasMetadata) ? null : $"log.dirs: {_refused.First().Value}";

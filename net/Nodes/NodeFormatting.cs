@@ -5,10 +5,10 @@ using Testbed.Node.Settings;
 
 namespace Testbed.Net;
 
-/// <summary>Formats the log directories of a node that does not run.</summary>
+/// <summary>Formats the log directories of a node that is not running.</summary>
 public static class NodeFormatting
 {
-    /// <returns>Null when it is done; otherwise one sentence that names what is wrong and the fix.</returns>
+    /// <returns>Null on success; otherwise an error message that names the problem and the fix.</returns>
     public static async Task<string?> Run(NodeSettings settings, FormatWishes wishes)
     {
         var preflight = new DirectoryPreflight(settings);

@@ -9,13 +9,13 @@ using Testbed.Node.Settings;
 namespace Testbed.Net;
 
 /// <summary>
-/// A whole node in this process: settings in, a serving broker out. A start that fails leaves the disk as it
-/// was: the ports are bound and the directories claimed before anything is written.
+/// Runs a complete node in this process. Ports are bound and directories are locked before any data is
+/// written, so a start that fails at these steps leaves the disk unchanged.
 /// </summary>
 public sealed class NodeHost : IAsyncDisposable
 {
     private readonly NodeSettings _settings;
-    private readonly IReadOnlyList<string> _logDirectories;    // those that can be used
+    private readonly IReadOnlyList<string> _logDirectories;    // only the usable directories
     private readonly ShardHost _shard;
     private readonly DirectoryClaims _claims = new();
     private readonly TaskCompletionSource<string> _mustEnd =
@@ -36,24 +36,24 @@ public sealed class NodeHost : IAsyncDisposable
 
     public string ClusterId => _node!.ClusterId;
 
-    /// <summary>The ports really bound, one a listener, in the order of the settings.</summary>
+    /// <summary>The port that each listener actually bound, in the order of the settings.</summary>
     public IReadOnlyList<int> Ports => _node!.Ports;
 
     /// <summary>
-    /// Completes with the reason when the node cannot go on: it broke, or it is cut off from its cluster.
-    /// Dispose it then. Never completes after an ordinary stop.
+    /// Completes with the reason when the node cannot continue, because it failed or is cut off from its
+    /// cluster. The caller must then dispose the host. Never completes after a normal stop.
     /// </summary>
     public Task<string> Failure => _mustEnd.Task;
 
     /// <summary>
-    /// Starts a node and waits until it serves. The result has the node, or one sentence that names the
-    /// setting and the fix.
+    /// Starts a node and waits until it serves requests. The result contains the node, or an error message
+    /// that names the setting and the fix.
     /// </summary>
-    /// <param name="settings">Of the node.</param>
-    /// <param name="trace">Hears what happens.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="trace">Receives the node's trace events.</param>
     /// <param name="stop">
-    /// Ends a start, which may wait for a cluster for ever; the result is empty then. What is on the disks by
-    /// then stays.
+    /// Cancels the start, which can otherwise wait for the cluster indefinitely. The result then contains
+    /// neither a node nor an error, and data already written remains on disk.
     /// </param>
     public static async Task<NodeStart> Start(
         NodeSettings settings, ITrace trace, CancellationToken stop = default)
@@ -87,8 +87,8 @@ public sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops the node cleanly, however long the disks need, and lets go of its ports and directories. Only
-    /// descriptors that are never free are not waited for.
+    /// Stops the node cleanly and releases its ports and directories. Waits for disk I/O without a timeout,
+    /// but for free file descriptors only for a limited time.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -150,7 +150,7 @@ public sealed class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>The step's answer, or what broke the shard before it could answer.</summary>
+    /// <summary>Returns the step's result, or an error message if the shard stops first.</summary>
     private async Task<string?> FirstOf(Task<string?> step)
     {
         var first = await Task.WhenAny(step, _shard.Completion).ConfigureAwait(false);

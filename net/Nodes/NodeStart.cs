@@ -1,4 +1,4 @@
 namespace Testbed.Net;
 
-/// <summary>Outcome of starting a node: the node, or why there is none.</summary>
+/// <summary>The result of starting a node: the node, an error message, or neither if cancelled.</summary>
 public readonly record struct NodeStart(NodeHost? Node, string? Problem);

@@ -28,7 +28,7 @@ internal sealed class EpollEvents
 
     public EpollEvents(int count) => _bytes = new byte[count * Stride];
 
-    /// <summary>The first byte, to be pinned by the call.</summary>
+    /// <summary>A reference to the first byte, which the P/Invoke call pins.</summary>
     public ref byte First => ref _bytes[0];
 
     public void Set(int index, PollEvents interest, ulong key)

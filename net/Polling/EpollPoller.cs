@@ -8,7 +8,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Testbed.Net;
 
-/// <summary>epoll(7), level-triggered, woken by an eventfd(2).</summary>
+/// <summary>
+/// Polls sockets with level-triggered epoll(7). Other threads wake it through an eventfd(2).
+/// </summary>
 internal sealed class EpollPoller : IPoller
 {
     private const ulong WakeKey = ulong.MaxValue;
@@ -73,13 +75,13 @@ internal sealed class EpollPoller : IPoller
     {
         try
         {
-            // Fails only when 2^64 - 1 wakes are waiting already.
+            // The write fails only if the 64-bit counter is full, and then a wake-up is already pending.
             var one = 1UL;
             _ = LinuxCalls.EventWrite(_wake, ref one, sizeof(ulong));
         }
         catch (ObjectDisposedException)
         {
-            // The shard has ended meanwhile: nobody is left to wake.
+            // The shard has already stopped, so it needs no wake-up.
         }
     }
 

@@ -1,11 +1,14 @@
 namespace Testbed.Net;
 
-/// <summary>Owns a socket that a poller watches.</summary>
+/// <summary>The owner of a socket that a poller watches.</summary>
 internal interface IPollable
 {
-    /// <summary>On the shard's thread. The socket may have changed since; whoever acts finds out.</summary>
+    /// <summary>
+    /// Called on the shard thread when the socket is ready. The socket's state may have changed since the
+    /// poll, which the next socket call reveals.
+    /// </summary>
     void OnReady(PollEvents events);
 
-    /// <summary>The shard is gone: close the socket and tell nobody.</summary>
+    /// <summary>Called when the shard stops. Closes the socket without notifying the engine.</summary>
     void Abandon();
 }

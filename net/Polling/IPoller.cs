@@ -6,31 +6,36 @@ using System.Net.Sockets;
 namespace Testbed.Net;
 
 /// <summary>
-/// Tells which sockets of a shard are ready. Level-triggered: what is not taken care of is told again.
-/// Everything but <see cref="Wake"/> belongs to the shard's thread.
+/// Reports which sockets of a shard are ready. Polling is level-triggered, so an unhandled event is reported
+/// again. All methods except <see cref="Wake"/> must be called on the shard thread.
 /// </summary>
 internal interface IPoller : IDisposable
 {
-    /// <summary>Watches a socket from now on; the number names it until it is removed.</summary>
+    /// <summary>Starts watching a socket. Returns a slot number that is valid until it is removed.</summary>
     int Add(IPollable target, Socket socket, PollEvents interest);
 
     void Change(int slot, PollEvents interest);
 
-    /// <summary>Before the socket is closed. What had been found ready about it is forgotten.</summary>
+    /// <summary>
+    /// Stops watching a socket and discards its pending events. Call this before closing it.
+    /// </summary>
     void Remove(int slot);
 
     /// <summary>
-    /// Waits at most <paramref name="timeoutMs"/> (0: only looks; -1: for ever) and says how many sockets are
-    /// ready. Ends early, perhaps with 0, when woken.
+    /// Waits at most <paramref name="timeoutMs"/> (0: do not block; -1: no timeout) and returns the number of
+    /// ready sockets. Returns early, possibly with 0, after <see cref="Wake"/>.
     /// </summary>
     int Wait(int timeoutMs);
 
-    /// <summary>One of the sockets found by the last wait. False when it has been removed since.</summary>
+    /// <summary>
+    /// Gets one result of the last wait. Returns false if the socket has since been removed or the result is
+    /// only a wake-up.
+    /// </summary>
     bool TryReady(int index, [NotNullWhen(true)] out IPollable? target, out PollEvents events);
 
-    /// <summary>Any thread: ends the current wait, or the next one. After disposal it does nothing.</summary>
+    /// <summary>Interrupts the current or the next wait. Thread-safe; does nothing after disposal.</summary>
     void Wake();
 
-    /// <summary>Everything being watched.</summary>
+    /// <summary>Returns the owners of all watched sockets.</summary>
     IReadOnlyList<IPollable> Targets();
 }

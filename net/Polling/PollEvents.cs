@@ -2,7 +2,7 @@ using System;
 
 namespace Testbed.Net;
 
-/// <summary>What a socket is watched for, and what it was found to be.</summary>
+/// <summary>The socket events that a poller watches for or reports.</summary>
 [Flags]
 internal enum PollEvents
 {
@@ -10,6 +10,8 @@ internal enum PollEvents
     Readable = 1,
     Writable = 2,
 
-    /// <summary>Reset, or closed in both directions. Told whether or not it was asked for.</summary>
+    /// <summary>
+    /// The connection was reset or is closed in both directions. Reported even if not requested.
+    /// </summary>
     Broken = 4,
 }

@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The sockets a poller watches, by small numbers. A key names one use of a slot: what was found ready for an
-/// earlier user of the slot is recognised as stale.
+/// Stores a poller's sockets in reusable numbered slots. A key combines the slot number with a version, so
+/// that an event for a slot's previous socket is recognised as stale.
 /// </summary>
 internal sealed class PollSlots
 {
@@ -67,6 +67,6 @@ internal sealed class PollSlots
     {
         public IPollable? Target;
         public Socket? Socket;
-        public uint Version;    // counts the uses of the slot
+        public uint Version;    // incremented each time the slot is freed
     }
 }

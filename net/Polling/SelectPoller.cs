@@ -7,8 +7,8 @@ using System.Net.Sockets;
 namespace Testbed.Net;
 
 /// <summary>
-/// Socket.Select, woken by a datagram socket that sends to itself. For systems without epoll: a wait costs
-/// time and garbage in proportion to the sockets watched.
+/// Polls sockets with Socket.Select, for systems without epoll. Other threads wake it through a UDP socket
+/// that sends to itself. The time and allocations of each wait grow with the number of sockets.
 /// </summary>
 internal sealed class SelectPoller : IPoller
 {
@@ -63,12 +63,12 @@ internal sealed class SelectPoller : IPoller
     {
         try
         {
-            // A full buffer refuses the datagram: then one is waiting already.
+            // If the buffer is full, the datagram is dropped, but then a wake-up is already pending.
             _wake.Send([0], SocketFlags.None, out _);
         }
         catch (ObjectDisposedException)
         {
-            // The shard has ended meanwhile: nobody is left to wake.
+            // The shard has already stopped, so it needs no wake-up.
         }
     }
 
@@ -130,6 +130,6 @@ internal sealed class SelectPoller : IPoller
     {
         public required ulong Key { get; init; }
         public PollEvents Interest;
-        public PollEvents Found;    // by the last wait
+        public PollEvents Found;    // the events that the last wait reported
     }
 }

@@ -7,9 +7,9 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// One call of Connect until it succeeds or fails: looks the name up on a worker thread, then tries its
-/// addresses one after another. What is left of the time is shared evenly by the addresses left, so that a
-/// silent one cannot use it up.
+/// Establishes one outgoing connection. Resolves the host name on a worker thread and then tries its
+/// addresses in order. The remaining time is divided evenly among the remaining addresses, so that an
+/// unresponsive address cannot use it all.
 /// </summary>
 internal sealed class ConnectAttempt(
     ShardHost shard,
@@ -24,11 +24,11 @@ internal sealed class ConnectAttempt(
     private const long TimeIsUpToken = 1;
 
     private IPAddress[] _addresses = [];
-    private int _tried;              // addresses tried, the current one included
-    private Task<IPAddress[]>? _lookup;    // of a name; posts when it is done
-    private Socket? _socket;         // connecting; watched under _slot
+    private int _tried;              // the number of addresses tried, including the current one
+    private Task<IPAddress[]>? _lookup;    // the DNS lookup, which posts to the shard when done
+    private Socket? _socket;         // the connecting socket, registered with the poller under _slot
     private int _slot;
-    private TimerId _timer;          // the current address's, or the whole attempt's during the look-up
+    private TimerId _timer;          // timeout of the current address, or of the whole attempt during lookup
     private CloseReason _lastFailure = CloseReason.Unreachable;
     private bool _isOver;
 
@@ -70,7 +70,7 @@ internal sealed class ConnectAttempt(
         }
     }
 
-    /// <summary>The socket is connected, or it never will be.</summary>
+    /// <summary>Called when the connect has succeeded or failed.</summary>
     public void OnReady(PollEvents events)
     {
         Invariant.Assert(_socket is not null);
@@ -115,7 +115,8 @@ internal sealed class ConnectAttempt(
     }
 
     /// <summary>
-    /// False when the attempt failed on the spot; a connection made on the spot is told by the poller too.
+    /// Starts connecting to one address. Returns false on an immediate failure. The poller reports every
+    /// success, even an immediate one.
     /// </summary>
     private bool TryBegin(IPAddress address)
     {
@@ -139,8 +140,8 @@ internal sealed class ConnectAttempt(
     }
 
     /// <summary>
-    /// A port of the ephemeral range that nobody listens on may be picked for this very socket: TCP then
-    /// connects it to itself (simultaneous open, RFC 9293 3.5).
+    /// Detects a TCP self-connect. If the target is an ephemeral port without a listener, the kernel may pick
+    /// it as this socket's source port (simultaneous open, RFC 9293 3.5).
     /// </summary>
     private static bool IsConnectedToItself(Socket socket)
     {
@@ -150,7 +151,7 @@ internal sealed class ConnectAttempt(
         }
         catch (SocketException)
         {
-            return false;    // gone again: the first receive will tell
+            return false;    // already disconnected; the first receive reports that
         }
     }
 

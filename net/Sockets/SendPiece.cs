@@ -5,12 +5,12 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Bytes queued on a connection: <see cref="Count"/> of them, at least one, from <see cref="Start"/> of a
-/// lease or of a file, exactly one of which is there. The piece holds what it names until it is let go.
+/// A non-empty byte range in a send queue, from either a pooled buffer (lease) or a file, never both. The
+/// piece retains its buffer or file until <see cref="LetGo"/> is called.
 /// </summary>
 internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
 {
-    /// <summary>The bytes of the lease from <paramref name="skip"/> on.</summary>
+    /// <summary>Returns the range of the buffer without its first <paramref name="skip"/> bytes.</summary>
     public ArraySegment<byte> BytesFrom(int skip)
     {
         Invariant.Assert(Lease is not null);

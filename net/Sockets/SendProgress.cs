@@ -1,17 +1,17 @@
 namespace Testbed.Net;
 
-/// <summary>How one attempt to send ended.</summary>
+/// <summary>The outcome of one attempt to send.</summary>
 internal enum SendProgress
 {
-    /// <summary>All that was offered has gone.</summary>
+    /// <summary>The socket accepted all bytes that were passed to it.</summary>
     Sent,
 
-    /// <summary>The socket takes no more for now.</summary>
+    /// <summary>The socket cannot accept more bytes at the moment.</summary>
     Blocked,
 
-    /// <summary>The peer is gone.</summary>
+    /// <summary>The connection is broken.</summary>
     Broken,
 
-    /// <summary>A file did not have the bytes it was said to have.</summary>
+    /// <summary>A queued file range could not be read.</summary>
     FileUnreadable,
 }

@@ -8,16 +8,17 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// What one connection still has to send, in order. Holds leases and files until their last byte has gone.
+/// Queues the unsent buffers and file ranges of one connection, and retains each until its last byte is sent.
+/// The nested <see cref="SocketWriter"/> makes the system calls.
 /// </summary>
 internal sealed class SendQueue(SendQueue.SocketWriter writer)
 {
     private const int CapacityKept = 64;
 
     private readonly Queue<SendPiece> _pieces = new();
-    private int _headSent;    // bytes of the first piece that have gone, less than its count
+    private int _headSent;    // bytes of the first piece already sent; always less than its Count
 
-    /// <summary>The sum of all pieces, less <see cref="_headSent"/>.</summary>
+    /// <summary>The total size of all pieces minus <see cref="_headSent"/>.</summary>
     public long UnsentBytes { get; private set; }
 
     public bool IsEmpty => _pieces.Count == 0;
@@ -30,8 +31,8 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
     }
 
     /// <summary>
-    /// Sends until nothing is left, the socket takes no more, or the turn's share is used up (Sent, not
-    /// empty).
+    /// Sends until the queue is empty, the socket would block, or <see cref="NetLimits.SendBytesPerTurn"/> is
+    /// reached. In the last case the result is Sent although the queue is not empty.
     /// </summary>
     public SendProgress SendTo(Socket socket)
     {
@@ -78,8 +79,8 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
     }
 
     /// <summary>
-    /// Puts the first pieces of a send queue on the wire with one system call. One per shard: its lists and its
-    /// scratch are used anew by every call, so that sending allocates nothing.
+    /// Sends the first pieces of a queue with one system call. All connections of a shard share one writer,
+    /// which reuses its segment list and scratch buffer, so that sending allocates nothing.
     /// </summary>
     internal sealed class SocketWriter(bool portable)
     {
@@ -88,8 +89,8 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         private int _scratchUsed;
 
         /// <summary>
-        /// Sends pieces from the first on, of which <paramref name="skip"/> bytes have gone before. The bytes
-        /// sent count even when the answer is not Sent.
+        /// Sends from the head of the queue, skipping the <paramref name="skip"/> bytes that were sent
+        /// earlier. <paramref name="sentBytes"/> is valid even if the result is not Sent.
         /// </summary>
         public SendProgress Write(Socket socket, Queue<SendPiece> pieces, int skip, out int sentBytes)
         {
@@ -109,7 +110,8 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             return WriteGathered(socket, pieces, skip, out sentBytes);
         }
 
-        private SendProgress WriteGathered(Socket socket, Queue<SendPiece> pieces, int skip, out int sentBytes)
+        private SendProgress WriteGathered(
+            Socket socket, Queue<SendPiece> pieces, int skip, out int sentBytes)
         {
             _segments.Clear();
             _scratchUsed = 0;
@@ -152,7 +154,9 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             return true;
         }
 
-        /// <summary>The last segment grows when it ends where the scratch goes on.</summary>
+        /// <summary>
+        /// Extends the last segment if it ends where the scratch buffer's free space begins.
+        /// </summary>
         private bool TryExtendScratch(int count)
         {
             if (_segments.Count == 0 || !ReferenceEquals(_segments[^1].Array, _scratch))
@@ -176,7 +180,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         }
 
         /// <summary>
-        /// With MSG_MORE, so that the header of an answer leaves in one packet with the first bytes of its file.
+        /// Sends with MSG_MORE, so that a response header shares a packet with the file data that follows.
         /// </summary>
         private static SendProgress SendBeforeFile(Socket socket, ArraySegment<byte> bytes, out int sentBytes)
         {

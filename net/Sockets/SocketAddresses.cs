@@ -5,13 +5,13 @@ using System.Threading.Tasks;
 
 namespace Testbed.Net;
 
-/// <summary>From host names to addresses, and from addresses to sockets.</summary>
+/// <summary>Resolves host names and starts outgoing connections.</summary>
 internal static class SocketAddresses
 {
     /// <summary>
-    /// Every interface in both families for "" (IPv4 alone where there is no IPv6), the IPv4 loopback for
-    /// "localhost", the address itself for a numeric one, and the first address of any other name, IPv4
-    /// preferred. SocketException for a name nobody knows.
+    /// Returns the address to bind. "" means all interfaces, dual-stack if IPv6 is available, and "localhost"
+    /// means the IPv4 loopback. An IP address is used as given. Any other name resolves to its first address,
+    /// preferably IPv4. Throws SocketException for an unknown host.
     /// </summary>
     public static IPAddress ToListenAt(string host)
     {
@@ -26,7 +26,7 @@ internal static class SocketAddresses
         return IPAddress.TryParse(host, out var numeric) ? numeric : FirstOf(LookUp(host));
     }
 
-    /// <summary>The addresses of a name, found on another thread; none for a name nobody knows.</summary>
+    /// <summary>Resolves a host name on another thread. Returns no addresses for an unknown host.</summary>
     public static async Task<IPAddress[]> LookUpAsync(string host)
     {
         try
@@ -40,8 +40,8 @@ internal static class SocketAddresses
     }
 
     /// <summary>
-    /// A non-blocking socket on its way to the address: writable once it is connected or has failed. Null,
-    /// with the error, when it failed on the spot.
+    /// Starts a non-blocking connect. The socket becomes writable when the connect succeeds or fails. On an
+    /// immediate failure, returns the error and a null socket.
     /// </summary>
     public static SocketError BeginConnect(IPAddress address, int port, out Socket? connecting)
     {
@@ -56,7 +56,7 @@ internal static class SocketAddresses
         catch (SocketException error)
             when (error.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            // The usual case: the handshake takes its time.
+            // This is the usual case: the handshake is still in progress.
         }
         catch (SocketException error)
         {
@@ -75,7 +75,7 @@ internal static class SocketAddresses
         }
         catch (ArgumentException)
         {
-            return [];    // longer than any host name
+            return [];    // the host name is too long
         }
     }
 

@@ -4,18 +4,19 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// One TCP connection of a shard. Bytes to send are queued and go out at the end of the turn; what the socket
-/// does not take waits until it is writable again.
+/// One TCP connection of a shard. Outgoing bytes are queued and sent at the end of the event loop iteration.
+/// Bytes that the socket does not accept wait until it is writable again.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   state        entered by                    receives  sends  left by
-///   open         opening                       yes       yes    the peer's end of stream, Close, breaking
-///   peer ended   the peer's end of stream      no        yes    all sent, Close, breaking, linger time
-///   closed       any of these                  no        no     -
+///   open         accept or connect             yes       yes    the peer's end of stream, Close, error
+///   half-closed  the peer's end of stream      no        yes    all sent, Close, error, linger timeout
+///   closed       any other exit listed above   no        no     -
 /// </code>
-/// A peer that has stopped sending still gets what is queued for it, and what units of work already queued
-/// answer, but nothing that is made later: as with Kafka, whoever wants an answer keeps its side open.
+/// After a half-close, the peer still receives the queued bytes and the responses of work items that are
+/// already queued. Later responses are dropped. As with Kafka, a client that wants a response must keep its
+/// side open.
 /// </remarks>
 internal sealed class SocketConnection : IConnection, IPollable, IWork
 {
@@ -27,15 +28,15 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     private readonly SocketNetwork _network;
     private readonly Socket _socket;
     private readonly SendQueue _unsent;
-    private IConnectionSink? _sink;        // known once the host has answered
-    private int _slot = -1;                // in the poller; -1 before Start and after the end
-    private PollEvents _interest;          // as the poller knows it
+    private IConnectionSink? _sink;        // the engine's receiver; set by Start
+    private int _slot = -1;                // the poller slot; -1 before Start and after closing
+    private PollEvents _interest;          // the events registered with the poller
     private bool _isPaused;
     private bool _hasPeerEnded;
-    private bool _isBlocked;               // bytes wait for the socket to be writable
+    private bool _isBlocked;               // queued bytes wait for the socket to become writable
     private bool _isDirty;                 // in the network's list of connections to flush
     private bool _isClosed;
-    private CloseReason _closeReason;      // when closed
+    private CloseReason _closeReason;      // valid once _isClosed is set
     private TimerId _linger;
 
     public SocketConnection(ShardHost shard, SocketNetwork network, Socket socket, NetworkAddress remote)
@@ -53,7 +54,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
 
     private bool IsReading => !_isPaused && !_hasPeerEnded;
 
-    /// <summary>The host has said who listens: from now on the socket is watched.</summary>
+    /// <summary>Attaches the engine's receiver and registers the socket with the poller.</summary>
     public void Start(IConnectionSink sink)
     {
         _sink = sink;
@@ -91,7 +92,8 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     }
 
     /// <summary>
-    /// The poller hears of it only if the peer does send meanwhile: pauses are mostly short.
+    /// Stops receiving. Most pauses are short, so the poller is updated only if data arrives during the
+    /// pause.
     /// </summary>
     public void PauseReading() => _isPaused = true;
 
@@ -101,7 +103,9 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         TellPoller();
     }
 
-    /// <summary>What is queued gets one chance to leave, unless the connection is to be reset.</summary>
+    /// <summary>
+    /// Closes the connection. First tries once to send the queued bytes, unless this is a reset.
+    /// </summary>
     public void Close(CloseReason reason)
     {
         if (_isClosed)
@@ -141,7 +145,9 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
     }
 
-    /// <summary>End of a turn: sends what is queued, as far as the socket takes it.</summary>
+    /// <summary>
+    /// Sends as many queued bytes as the socket accepts. Called once per event loop iteration.
+    /// </summary>
     public void Flush()
     {
         _isDirty = false;
@@ -222,7 +228,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
             _sink.OnReceived(count);
             if (count < buffer.Length)
             {
-                return;    // the socket is empty, or tells again
+                return;    // the socket is drained; otherwise the poller reports it again
             }
         }
     }
@@ -287,7 +293,8 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
         if (reason == CloseReason.Reset)
         {
-            _socket.Close(timeout: 0);    // the peer must not take a cut stream for a complete one
+            // Send RST, so that the peer does not mistake a truncated stream for a complete one.
+            _socket.Close(timeout: 0);
         }
         else
         {

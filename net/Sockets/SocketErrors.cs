@@ -3,7 +3,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>The system's socket errors in the engine's words.</summary>
+/// <summary>Maps socket errors to the engine's status codes.</summary>
 internal static class SocketErrors
 {
     public static ListenStatus ListenStatusOf(SocketError error) => error switch
@@ -13,11 +13,10 @@ internal static class SocketErrors
         _ => ListenStatus.AddressUnavailable,
     };
 
-    /// <summary>What became of a connect that was under way.</summary>
+    /// <summary>Returns the result of a non-blocking connect (SO_ERROR).</summary>
     public static SocketError PendingOn(Socket socket) =>
         (SocketError)(int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!;
 
-    /// <summary>Why an attempt to connect failed.</summary>
     public static CloseReason ConnectFailureOf(SocketError error) => error switch
     {
         SocketError.ConnectionRefused or SocketError.ConnectionReset => CloseReason.Refused,
@@ -26,7 +25,8 @@ internal static class SocketErrors
     };
 
     /// <summary>
-    /// The connection at the head of the line was gone again, or there was none; the listener is well.
+    /// Returns true for a transient accept error, such as an empty backlog or a connection that was already
+    /// aborted. The listener itself is still healthy.
     /// </summary>
     public static bool IsPassingAcceptError(SocketError error) =>
         error is SocketError.WouldBlock

@@ -5,9 +5,9 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// A listening socket. When the process is out of descriptors it rests for a while instead of asking again
-/// and again: the connections wait in the kernel. So it does when only those are left that are kept for
-/// files, which is found out with a connection that is closed again.
+/// A listening socket. If the process is out of file descriptors, the listener pauses instead of spinning,
+/// and new connections wait in the kernel's backlog. It also pauses if an accepted connection gets a
+/// descriptor that is reserved for files; that connection is closed.
 /// </summary>
 internal sealed class SocketListener : IPollable, IWork
 {
@@ -54,7 +54,10 @@ internal sealed class SocketListener : IPollable, IWork
         return new ListenResult(ListenStatus.Listening, listener._port);
     }
 
-    /// <summary>Accept throws when nobody waits, so it is asked for only when somebody does.</summary>
+    /// <summary>
+    /// Accepts pending connections. Polls between calls to Accept, because Accept throws if the backlog is
+    /// empty.
+    /// </summary>
     public void OnReady(PollEvents events)
     {
         for (var i = 0; i < NetLimits.AcceptsPerTurn && !_shard.IsStopping; i++)
@@ -66,12 +69,14 @@ internal sealed class SocketListener : IPollable, IWork
         }
     }
 
-    /// <summary>The pause is over.</summary>
+    /// <summary>Resumes accepting when the pause timer fires.</summary>
     public void Run(long token) => _network.Poller.Change(_slot, PollEvents.Readable);
 
     public void Abandon() => _socket.Dispose();
 
-    /// <summary>False when nobody is left to accept, or nobody can be accepted now.</summary>
+    /// <summary>
+    /// Accepts one connection. Returns false if none is pending or none can be accepted now.
+    /// </summary>
     private bool TryAccept()
     {
         Socket accepted;

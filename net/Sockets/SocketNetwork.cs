@@ -6,12 +6,13 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// TCP for one shard. Sockets are non-blocking and belong to the shard's thread, which receives and sends by
-/// itself whenever the poller says that it can.
+/// The TCP network of one shard. Sockets are non-blocking, and the shard thread itself receives and sends
+/// when the poller reports them ready.
 /// </summary>
 internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portable) : INetwork
 {
-    private readonly List<SocketConnection> _dirty = [];    // have bytes for the end of the turn; each once
+    // The connections to flush in this event loop iteration, without duplicates.
+    private readonly List<SocketConnection> _dirty = [];
 
     public IPoller Poller => poller;
 
@@ -20,7 +21,8 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
     public bool HasDirty => _dirty.Count > 0;
 
     /// <summary>
-    /// A host name is looked up at once: listeners are made at boot, when nothing else runs yet.
+    /// Opens a listener. The DNS lookup blocks, which is acceptable because listeners are opened at startup,
+    /// before other work runs.
     /// </summary>
     public ListenResult Listen(NetworkAddress at, IConnectionHost host)
     {
@@ -34,7 +36,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
         new ConnectAttempt(shard, this, to, host, token, deadline).Begin();
     }
 
-    /// <summary>A connected socket becomes a connection of the engine. A unit of work of its own.</summary>
+    /// <summary>Hands a connected socket to the engine. This call counts as a separate work item.</summary>
     public void Open(Socket socket, NetworkAddress remote, IConnectionHost host, long token)
     {
         var connection = new SocketConnection(shard, this, socket, remote);
@@ -43,7 +45,8 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
     }
 
     /// <summary>
-    /// What every connection's socket has. False: the peer is gone already, and the socket closed.
+    /// Sets the socket options that all connections use. Closes the socket and returns false if the peer has
+    /// already disconnected.
     /// </summary>
     public static bool TryConfigure(Socket socket)
     {
@@ -63,7 +66,10 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
 
     public void FlushLater(SocketConnection connection) => _dirty.Add(connection);
 
-    /// <summary>Flushes what is dirty now; what becomes dirty meanwhile waits for the next turn.</summary>
+    /// <summary>
+    /// Flushes the connections that have queued bytes. Connections added during the flush wait for the next
+    /// event loop iteration.
+    /// </summary>
     public void FlushDirty()
     {
         var count = _dirty.Count;
@@ -74,7 +80,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
         _dirty.RemoveRange(0, count);
     }
 
-    /// <summary>Closes every socket and calls nobody.</summary>
+    /// <summary>Closes all sockets without notifying the engine.</summary>
     public void Abandon()
     {
         foreach (var target in poller.Targets())
@@ -84,7 +90,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
     }
 
     /// <summary>
-    /// The peer as messages name it: IPv4 in its own notation, even on a dual-stack socket.
+    /// Returns the peer's address for display. An IPv4 peer has IPv4 notation, even on a dual-stack socket.
     /// </summary>
     public static NetworkAddress AddressOf(EndPoint? endPoint)
     {

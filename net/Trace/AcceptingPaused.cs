@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// A listener rests for a moment, again and again: there is no descriptor or no memory for a connection. Told
-/// every few seconds while it lasts.
+/// Reports that a listener has paused because it lacks a file descriptor or memory for a new connection.
+/// Repeated every few seconds while the problem lasts.
 /// </summary>
 public readonly record struct AcceptingPaused(int Port, string Reason) : ITraceEvent
 {

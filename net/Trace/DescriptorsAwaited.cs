@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// No descriptor is free, and operations on a log directory wait until there is one. Told every few seconds
-/// while it lasts.
+/// Reports that operations on a log directory are waiting for a free file descriptor. Repeated every few
+/// seconds while the problem lasts.
 /// </summary>
 public readonly record struct DescriptorsAwaited(string Directory) : ITraceEvent
 {

@@ -2,7 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Net;
 
-/// <summary>The file system refused an operation; the engine was told the status only.</summary>
+/// <summary>
+/// Reports the error message of a failed file operation. The engine gets only a status code.
+/// </summary>
 public readonly record struct DiskOperationFailed(string Directory, string Reason) : ITraceEvent
 {
     public string Name => "disk-operation-failed";

@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Hears what a real shard has to tell: a log, metrics. Called on the shard's thread; must not call the
-/// engine.
+/// Receives the trace events and marks (coverage counters) of a real shard, for logging or metrics. It is
+/// called on the shard thread and must not call the engine.
 /// </summary>
 public interface ITraceListener
 {

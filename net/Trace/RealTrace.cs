@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The trace of a real node: goes to one listener, set before the shard starts or on its thread, and nowhere
-/// while there is none.
+/// Forwards the trace of a real node to one listener, or discards it if there is none. Set the listener
+/// before the shard starts or on the shard thread.
 /// </summary>
 public sealed class RealTrace : ITrace
 {

@@ -3,14 +3,14 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Tells when a trouble that lasts, or comes again and again, is to be traced: at first, and then no sooner
-/// than <see cref="NetLimits.ReminderMs"/> after the last time.
+/// Rate-limits the trace events of a persistent or recurring problem. Allows the first event, and then at
+/// most one per <see cref="NetLimits.ReminderMs"/>.
 /// </summary>
 internal sealed class Reminder
 {
     private Instant? _last;
 
-    /// <summary>True when it is to be traced now.</summary>
+    /// <summary>Returns true if the event should be emitted now.</summary>
     public bool TryRemind(Instant now)
     {
         if (_last is { } last && now < last.PlusMs(NetLimits.ReminderMs))

@@ -7,7 +7,7 @@ using Testbed.Node.Requests;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>The cluster's topics, as far as groups need them.</summary>
+/// <summary>Gives groups access to the topics in the node's metadata image.</summary>
 internal sealed class ClusterTopics(NodeContext node) : IGroupTopics
 {
     public long Version => node.Image.AppliedEnd.Value;

@@ -9,11 +9,11 @@ using Testbed.Node.Settings;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// What a broker's settings, and those that a group may have of its own, ask of consumer groups (KIP-848).
+/// Reads the settings of consumer groups (KIP-848) from the broker's settings and the per-group overrides.
 /// </summary>
 internal static class ConsumerSettings
 {
-    /// <summary>Why there are no consumer groups here, for people; null where there are.</summary>
+    /// <summary>Returns an error message if consumer groups are disabled, otherwise null.</summary>
     public static string? Obstacle(NodeContext node) =>
         !node.Settings.Values.List("group.coordinator.rebalance.protocols").Contains("consumer")
             ? "group.coordinator.rebalance.protocols of the broker leaves consumer out"
@@ -21,7 +21,10 @@ internal static class ConsumerSettings
             ? "the cluster has no consumer groups yet: raise the feature group.version to 1"
         : null;
 
-    /// <summary>Those that there are; names of others are classes of Java, which are not here.</summary>
+    /// <summary>
+    /// Returns the supported entries of group.consumer.assignors, or the default if there are none. Other
+    /// entries name Java classes, which this broker cannot load.
+    /// </summary>
     public static IReadOnlyList<string> Assignors(SettingValues values)
     {
         var known = values.List("group.consumer.assignors")

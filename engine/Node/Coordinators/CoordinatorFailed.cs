@@ -2,7 +2,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>A partition of an internal topic cannot be read: nobody coordinates its groups.</summary>
+/// <summary>
+/// Reports that a partition of an internal topic could not be loaded, so its groups have no coordinator.
+/// </summary>
 public readonly record struct CoordinatorFailed(TopicPartition Partition, string Reason) : ITraceEvent
 {
     public string Name => "coordinator-failed";

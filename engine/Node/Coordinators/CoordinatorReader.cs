@@ -8,8 +8,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// Reads a coordinator's log from its beginning into a state. Records of a transaction count when its marker
-/// says so, in the marker's place.
+/// Replays a coordinator's log from its start into the coordinator's state. Transactional records are applied
+/// at the position of their commit marker, and dropped if the transaction aborts.
 /// </summary>
 internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoordinatorState state)
 {
@@ -19,7 +19,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
     private readonly SortedDictionary<long, List<(ICoordinatorKey, ICoordinatorValue?)>> _undecided = [];
     private readonly ByteBuffer _unpacked = new(shard.Buffers);
 
-    /// <summary>Null when all is read; otherwise why not, for people.</summary>
+    /// <summary>Replays the log up to the given end. Returns an error message, or null on success.</summary>
     public async EngineTask<string?> Run(PartitionLog log, Offset end)
     {
         var next = log.StartOffset;
@@ -30,7 +30,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
             var slice = await log.Read(from, end, PieceBytes, atLeastOne: true);
             if (slice.Status == IoStatus.Ok && slice.SizeBytes == 0)
             {
-                break;    // the rest was compacted away
+                break;    // compaction has removed the remaining records
             }
             var bytes = new byte[slice.SizeBytes];
             var read = slice.Status == IoStatus.Ok
@@ -82,7 +82,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
         {
             if (Read(record) is not { } read)
             {
-                continue;    // of a kind that only newer brokers know
+                continue;    // a record type that only newer brokers know
             }
             if (batch.Attributes.IsTransactional)
             {

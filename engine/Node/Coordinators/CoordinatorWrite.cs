@@ -5,13 +5,13 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>Records that are appended together, or not at all.</summary>
-/// <param name="Records">Keys and values as they are in the log; a value of null takes away.</param>
-/// <param name="WhenCommitted">Called once.</param>
+/// <summary>A list of coordinator records that are appended atomically.</summary>
+/// <param name="Records">The serialized keys and values. A null value is a tombstone.</param>
+/// <param name="WhenCommitted">Called once, when the records are committed or the write fails.</param>
 internal sealed record CoordinatorWrite(
     IReadOnlyList<(byte[] Key, byte[]? Value)> Records, Action<ErrorCode> WhenCommitted)
 {
-    /// <summary>Without what a record adds around them.</summary>
+    /// <summary>The total size of the keys and values, without record overhead.</summary>
     public int SizeBytes { get; } =
         Records.Sum(static record => record.Key.Length + (record.Value?.Length ?? 0));
 }

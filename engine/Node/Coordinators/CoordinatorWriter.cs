@@ -8,8 +8,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// Appends a coordinator's records. Those of one loop turn share a batch; who wrote them hears when that is
-/// committed, in the order in which they were written.
+/// Appends a coordinator's records to its partition. Writes from the same event loop iteration share a batch.
+/// Their callbacks run in write order when the batch is committed.
 /// </summary>
 internal sealed class CoordinatorWriter : IWork, IAppendWaiter
 {
@@ -20,7 +20,7 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
     private readonly RecordBatchBuilder _builder;
     private readonly Queue<CoordinatorWrite> _pending = new();
     private readonly SortedDictionary<int, List<Action<ErrorCode>>> _uncommitted = [];    // by tag
-    private Offset _end;    // of what was loaded or appended
+    private Offset _end;    // the end offset of the records loaded or appended so far
     private int _lastTag;
     private bool _isPosted;
     private bool _isClosed;
@@ -31,7 +31,9 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         _builder = new RecordBatchBuilder(shard.Buffers);
     }
 
-    /// <summary>Calls back at the latest when the writer closes.</summary>
+    /// <summary>
+    /// Queues a write. If the writer closes before the append, the callback gets NOT_COORDINATOR.
+    /// </summary>
     public void Write(CoordinatorWrite write)
     {
         if (_isClosed)
@@ -47,12 +49,12 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         }
     }
 
-    /// <summary>The state has all records below.</summary>
+    /// <summary>Sets the offset up to which the coordinator has loaded the log.</summary>
     public void Begin(Offset loadedEnd) => _end = loadedEnd;
 
     /// <summary>
-    /// Calls back when all that was written by now is committed; with COORDINATOR_NOT_AVAILABLE at once when
-    /// too few replicas are in sync for that.
+    /// Calls back when all writes so far are committed. Fails immediately with COORDINATOR_NOT_AVAILABLE if
+    /// too few replicas are in sync to commit them.
     /// </summary>
     public void After(Action<ErrorCode> callback)
     {
@@ -74,7 +76,7 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         }
     }
 
-    /// <summary>Another node coordinates: nobody will know here what becomes of the rest.</summary>
+    /// <summary>Fails all queued and future writes, because this node is no longer the coordinator.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -93,7 +95,8 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         }
         if (_partition.CheckAppend() != ErrorCode.None)
         {
-            // Its log is moved, or its role is about to be heard of.
+            // Retry later. Either the log is moving to another directory, or the coordinator is about to be
+            // notified of a leader change.
             _isPosted = true;
             _shard.SetTimer(_shard.Now.PlusMs(RetryMs), this, 0);
             return;
@@ -115,7 +118,9 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         }
     }
 
-    /// <summary>As much as the topic takes in one batch; a write is never split.</summary>
+    /// <summary>
+    /// Appends one batch of as many writes as fit max.message.bytes. A write is never split.
+    /// </summary>
     private void AppendSome()
     {
         var bytesMax = _partition.Settings.Produce.MaxMessageBytes;

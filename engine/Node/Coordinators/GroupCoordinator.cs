@@ -12,8 +12,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// Coordinates the groups whose ids fall to partitions of __consumer_offsets that this node leads, from when
-/// it has read all about them until another leads.
+/// Coordinates the groups whose ids hash to a __consumer_offsets partition that this node leads. A
+/// partition's groups are served once its log is loaded and until the node loses the leadership.
 /// </summary>
 public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
 {
@@ -35,7 +35,7 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
 
     public GroupTerms Terms { get; }
 
-    /// <summary>Takes up what is led here already, and follows the elections from then on.</summary>
+    /// <summary>Loads the partitions that this node already leads, and watches for leader changes.</summary>
     public void Start()
     {
         _node.Self.RoleWatcher = this;
@@ -47,7 +47,7 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
         Arm();
     }
 
-    /// <summary>The node stops: nothing is written any more, for the logs are about to be closed.</summary>
+    /// <summary>Stops all writes at shutdown, because the logs are about to be closed.</summary>
     public void Stop()
     {
         _isStopped = true;
@@ -59,8 +59,8 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// Which partition of the topic has what is known of a group. Kafka takes 0 for the hash that has no
-    /// positive counterpart.
+    /// Returns the __consumer_offsets partition that stores a group. As in Kafka, the hash int.MinValue maps
+    /// to 0, because its absolute value overflows.
     /// </summary>
     public static int PartitionOf(string groupId, int count) =>
         JavaHash(groupId) is var hash && hash == int.MinValue ? 0 : Math.Abs(hash) % count;
@@ -86,7 +86,8 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// Consumers share what is new; what was committed for a topic that is deleted goes with it.
+    /// Deletes the committed offsets of deleted topics, and notifies consumer groups of created, expanded and
+    /// deleted topics.
     /// </summary>
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
@@ -105,7 +106,10 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
         }
     }
 
-    /// <summary>The partition that has the group; null with an error where it is not served (yet).</summary>
+    /// <summary>
+    /// Returns the partition that stores the group. Returns null and an error if this node is not the
+    /// coordinator or is still loading.
+    /// </summary>
     internal GroupPartition? Find(string groupId, out ErrorCode error)
     {
         error = ErrorCode.NotCoordinator;
@@ -119,11 +123,17 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
         return null;
     }
 
-    /// <summary>The same for what changes the group, which has to be committed.</summary>
+    /// <summary>
+    /// Finds the partition for a request that changes the group. Also fails, with COORDINATOR_NOT_AVAILABLE,
+    /// if too few replicas are in sync to commit the change.
+    /// </summary>
     internal GroupPartition? FindToChange(string groupId, out ErrorCode error) =>
         ToChange(Find(groupId, out error), ref error);
 
-    /// <summary>The same for what takes a group with a name. Offsets are kept for one without too.</summary>
+    /// <summary>
+    /// Like <see cref="Find"/>, but rejects an empty group id. Offsets can be stored under an empty group id,
+    /// so not every request uses this check.
+    /// </summary>
     internal GroupPartition? FindNamed(string groupId, out ErrorCode error)
     {
         if (groupId.Length > 0)
@@ -138,16 +148,16 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     internal GroupPartition? FindNamedToChange(string groupId, out ErrorCode error) =>
         ToChange(FindNamed(groupId, out error), ref error);
 
-    /// <summary>Those that are loaded.</summary>
+    /// <summary>The partitions that have finished loading.</summary>
     internal IEnumerable<GroupPartition> Loaded => _partitions.Values.Where(static one => one.IsLoaded);
 
     private IEnumerable<GroupPartition> Changeable => Loaded.Where(static one => one.MayChange());
 
-    /// <summary>Whether some groups that fall to this node are still being loaded.</summary>
+    /// <summary>Whether any partition that this node leads is still loading.</summary>
     internal bool IsLoading =>
         _partitions.Values.Any(static one => one is { IsLoaded: false, IsBroken: false });
 
-    /// <summary>Time to look for offsets that nobody needs any more.</summary>
+    /// <summary>Expires offsets, once per offsets.retention.check.interval.ms.</summary>
     void IWork.Run(long token)
     {
         foreach (var partition in Changeable)
@@ -169,7 +179,7 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
 
     private void Arm() => _node.Shard.SetTimer(_node.Shard.Now.PlusMs(_checkMs), this, 0);
 
-    /// <summary>As String.hashCode of Java, which decides where a group is.</summary>
+    /// <summary>Computes Java's String.hashCode, which Kafka uses to map a group to a partition.</summary>
     private static int JavaHash(string text)
     {
         var hash = 0;

@@ -11,8 +11,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// The groups of one partition of __consumer_offsets that this node leads: loads them from its log, and gives
-/// them their records, their time and their timers.
+/// Hosts the groups of one __consumer_offsets partition that this node leads. Loads the groups from the log,
+/// writes their records, and provides their clock and timers.
 /// </summary>
 internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineSink<string>
 {
@@ -26,7 +26,10 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     private readonly DeadlineQueue<string> _due;
     private readonly WireWriter _scratch;
     private bool _isClosed;
-    private bool _isBehind = true;    // nobody has looked at what is due since all could change last
+
+    // Set while timers and topic changes are skipped, during loading or while writes are blocked. All groups
+    // must then catch up before the next write.
+    private bool _isBehind = true;
 
     public GroupPartition(NodeContext node, Partition partition, GroupTerms terms)
     {
@@ -41,10 +44,13 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
 
     public GroupTable Groups { get; private set; }
 
-    /// <summary>Nothing is answered before: a group would seem to have no offsets.</summary>
+    /// <summary>
+    /// Whether the log is loaded. Requests are rejected until then, because a group could appear to have no
+    /// offsets.
+    /// </summary>
     public bool IsLoaded { get; private set; }
 
-    /// <summary>Its log cannot be read: nothing is known of its groups until another node leads.</summary>
+    /// <summary>Whether loading failed. The groups are then unavailable until the leader changes.</summary>
     public bool IsBroken { get; private set; }
 
     public Instant Now => _shard.Now;
@@ -54,9 +60,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     public IGroupTopics Topics { get; }
 
     /// <summary>
-    /// False while too few replicas are in sync: what is written could not be committed, and would hold up
-    /// whoever asks about any of the groups after it. Afterwards all is looked at as after a load: members
-    /// could not be heard, and topics may have changed.
+    /// Returns false while too few replicas are in sync. A record could not be committed then, and would
+    /// delay every later response for this partition. When writes resume, the groups catch up as after a
+    /// load, because members could not renew their sessions and topics may have changed.
     /// </summary>
     public bool MayChange()
     {
@@ -73,7 +79,10 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         return true;
     }
 
-    /// <summary>Reads the log, unless it cannot be read, or another node leads by then.</summary>
+    /// <summary>
+    /// Loads the groups and starts serving them, unless the log is unreadable or this node has lost the
+    /// leadership meanwhile.
+    /// </summary>
     public async EngineTask Load()
     {
         var log = _partition.Log;
@@ -86,7 +95,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         }
         if (problem is not null && _partition.Log != log)
         {
-            Groups = new GroupTable(_terms, this);    // it has moved to another log directory meanwhile
+            Groups = new GroupTable(_terms, this);    // the log has moved to another directory: start over
             await Load();
             return;
         }
@@ -99,10 +108,12 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         _writer.Begin(end);
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
-        OnDeadline("");    // no group's, or that without a name: nothing is due in it
+
+        // Start the groups' timers through MayChange. If a group has the empty id, nothing is due in it.
+        OnDeadline("");
     }
 
-    /// <summary>Another node coordinates these groups.</summary>
+    /// <summary>Stops coordinating these groups and fails their pending requests.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -113,7 +124,8 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     }
 
     /// <summary>
-    /// Calls back when all that is known now is committed: nobody may see what could still be lost.
+    /// Calls back when the current state is committed, because clients must not see state that can still be
+    /// lost.
     /// </summary>
     public void WhenVisible(Action<ErrorCode> callback) => _writer.After(callback);
 

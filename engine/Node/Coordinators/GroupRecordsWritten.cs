@@ -7,12 +7,14 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// Groups have changed, and say so in their log: an offset was committed, a generation assigned, a group
-/// forgotten. The records are appended soon, in the order of these facts.
+/// Reports that the coordinator queued records, for example for an offset commit, an assignment or a group
+/// deletion. The records are appended shortly afterwards, in the order of these events.
 /// </summary>
-/// <param name="Partition">Of __consumer_offsets.</param>
-/// <param name="Records">Appended together.</param>
-/// <param name="Groups">As they are with the change; not to be kept.</param>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Records">The records, which are appended atomically.</param>
+/// <param name="Groups">
+/// The live groups, with the change applied. Listeners must not keep the reference.
+/// </param>
 public readonly record struct GroupRecordsWritten(
     TopicPartition Partition, IReadOnlyList<GroupRecord> Records, GroupTable Groups) : ITraceEvent
 {

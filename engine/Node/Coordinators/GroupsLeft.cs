@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>This node does not coordinate the groups of a partition any more, or never came to it.</summary>
+/// <summary>Reports that this node stopped coordinating or loading the groups of a partition.</summary>
 public readonly record struct GroupsLeft(TopicPartition Partition) : ITraceEvent
 {
     public string Name => "groups-left";

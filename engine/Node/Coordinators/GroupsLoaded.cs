@@ -3,9 +3,9 @@ using Testbed.Node.Groups;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>This node coordinates the groups of a partition of __consumer_offsets from now on.</summary>
-/// <param name="Partition">The partition.</param>
-/// <param name="Groups">As they are now; not to be kept.</param>
+/// <summary>Reports that this node has loaded a partition and now coordinates its groups.</summary>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Groups">The live groups. Listeners must not keep the reference.</param>
 public readonly record struct GroupsLoaded(TopicPartition Partition, GroupTable Groups) : ITraceEvent
 {
     public string Name => "groups-loaded";

@@ -2,9 +2,9 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>What a coordinator knows, as its log says it.</summary>
+/// <summary>The state of a coordinator, which is rebuilt by replaying its log.</summary>
 public interface ICoordinatorState
 {
-    /// <summary>A record of the log, while that is loaded; a value of null takes away.</summary>
+    /// <summary>Called for each record while the log is loading. A null value is a tombstone.</summary>
     void Replay(ICoordinatorKey key, ICoordinatorValue? value);
 }

@@ -4,11 +4,11 @@ using Testbed.Node.Groups;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>Somebody may commit offsets for a group, and is about to.</summary>
-/// <param name="Group">The group's id.</param>
-/// <param name="MemberId">Empty for somebody who is no member.</param>
-/// <param name="Generation">The member's generation or epoch; negative for somebody who is no member.</param>
-/// <param name="Partitions">Of which they are.</param>
+/// <summary>Reports that an offset commit passed the membership check and is about to be written.</summary>
+/// <param name="Group">The group id.</param>
+/// <param name="MemberId">The member id; empty if the client is not a group member.</param>
+/// <param name="Generation">The generation or member epoch; negative if the client is not a member.</param>
+/// <param name="Partitions">The partitions whose offsets are committed.</param>
 public readonly record struct OffsetCommitAccepted(
     string Group, string MemberId, int Generation, IReadOnlyList<TopicIdPartition> Partitions) : ITraceEvent
 {

@@ -9,7 +9,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>Makes __consumer_offsets when the first group asks for its coordinator.</summary>
+/// <summary>Creates __consumer_offsets when a client first looks for a group coordinator.</summary>
 internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
 {
     private const string Factor = "offsets.topic.replication.factor";
@@ -19,7 +19,9 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
 
     private bool _isAsking;
 
-    /// <summary>Why the topic could not be made, for people; null when nothing is known against it.</summary>
+    /// <summary>
+    /// The controller's error message for the last creation attempt; null if there is none.
+    /// </summary>
     public string? Problem { get; private set; }
 
     public void Ensure()
@@ -54,8 +56,8 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
     }
 
     /// <summary>
-    /// The range of offsets.topic.segment.bytes begins below that of segment.bytes. Without a topic for the
-    /// offsets no group would work.
+    /// Returns offsets.topic.segment.bytes, raised to the minimum of segment.bytes. A lower value is valid
+    /// for the broker setting, but topic creation would fail and no group would work.
     /// </summary>
     private int SegmentBytes()
     {
@@ -66,8 +68,9 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
     }
 
     /// <summary>
-    /// Kafka's default of three suits no cluster of one or two brokers; what somebody has set is kept to. The
-    /// topic is made only once: where there may be more brokers, they are given time to come.
+    /// Returns an explicitly configured replication factor unchanged. Otherwise caps Kafka's default of three
+    /// at the number of brokers, so that small clusters work. If more brokers may still register, waits
+    /// briefly for them first, because the topic is created only once.
     /// </summary>
     private async EngineTask<int> ReplicationFactor()
     {

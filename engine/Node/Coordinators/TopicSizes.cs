@@ -5,14 +5,14 @@ using Testbed.Node.Groups;
 namespace Testbed.Node.Coordinators;
 
 /// <summary>
-/// Tells topics that are new or have grown from those whose leaders or replicas have changed, which happens
-/// all the time and is nothing to consumers.
+/// Tracks partition counts to detect new and expanded topics. This filters out leader and replica changes,
+/// which are frequent and do not affect group assignments.
 /// </summary>
 internal sealed class TopicSizes(IGroupTopics topics)
 {
     private readonly SortedDictionary<Uuid, int> _partitions = [];
 
-    /// <summary>Those of the topics that are there, and not as they were.</summary>
+    /// <summary>Returns the given topics that are new or whose partition count has changed.</summary>
     public IReadOnlyCollection<GroupTopic> Changed(IReadOnlyCollection<Uuid> candidates)
     {
         var changed = new List<GroupTopic>();

@@ -2,22 +2,24 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>One group: who is in it, and how far it has read.</summary>
+/// <summary>A group with its members and its committed offsets.</summary>
 public sealed class Group(string id, IGroupMembers members, IGroupHost host)
 {
     private Instant _wokenBy = Instant.Never;
 
     public string Id { get; } = id;
 
-    /// <summary>They can come to share by another protocol.</summary>
+    /// <summary>The members. This object is replaced when the group migrates to the other protocol.</summary>
     public IGroupMembers Members { get; set; } = members;
 
     public GroupOffsets Offsets { get; } = new();
 
-    /// <summary>Nothing was ever written of it, or all that was is gone.</summary>
+    /// <summary>Whether the group has no records, because none was written or all were deleted.</summary>
     public bool IsVoid => Members.IsVoid && Offsets.Count == 0;
 
-    /// <summary>Has <see cref="OnTime"/> called as early as something may be due.</summary>
+    /// <summary>
+    /// Schedules <see cref="OnTime"/> for the next deadline, unless an earlier timer is set.
+    /// </summary>
     public void Arm()
     {
         var next = Members.NextDeadline;
@@ -28,7 +30,9 @@ public sealed class Group(string id, IGroupMembers members, IGroupHost host)
         }
     }
 
-    /// <summary>Later ones than are needed by now change nothing.</summary>
+    /// <summary>
+    /// Handles expired deadlines. A stale timer, which fires before the currently scheduled time, is ignored.
+    /// </summary>
     public void OnTime()
     {
         if (host.Now < _wokenBy)
@@ -39,7 +43,7 @@ public sealed class Group(string id, IGroupMembers members, IGroupHost host)
         Members.OnTime();
     }
 
-    /// <summary>Which offsets may go, and when.</summary>
+    /// <summary>Returns the rule that decides which of the group's offsets have expired by now.</summary>
     public OffsetExpiry Expiry(long retentionMs) => new(host.WallMs, retentionMs)
     {
         EmptySinceMs = Members.IsEmpty ? Members.EmptySinceMs : -1,

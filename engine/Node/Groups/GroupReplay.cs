@@ -5,12 +5,12 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Makes groups of the records of their log: the same ones that wrote it, those aside that are between two
-/// generations, whose members join anew.
+/// Rebuilds groups from the records of a __consumer_offsets partition. A classic rebalance in progress is not
+/// in the log, so the members of such a group must rejoin.
 /// </summary>
 public sealed class GroupReplay(GroupTable table, GroupTerms terms, IGroupHost host)
 {
-    /// <summary>A value of null takes away.</summary>
+    /// <summary>Replays one record. A null value is a tombstone.</summary>
     public void Add(ICoordinatorKey key, ICoordinatorValue? value)
     {
         switch (key)
@@ -26,7 +26,7 @@ public sealed class GroupReplay(GroupTable table, GroupTerms terms, IGroupHost h
                 {
                     Add(consumer, key, value);
                 }
-                break;    // of kinds of groups that are not coordinated here yet
+                break;    // records of group types that are not supported yet are ignored
         }
     }
 
@@ -44,7 +44,10 @@ public sealed class GroupReplay(GroupTable table, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>What takes members away is not of those that share by the other protocol since.</summary>
+    /// <summary>
+    /// Replays a membership record. A tombstone is ignored if the group has already migrated to the other
+    /// protocol.
+    /// </summary>
     private void Add(string id, GroupMetadataValue? value)
     {
         if (value is null && table.Find(id)?.Members is not ClassicMembers)

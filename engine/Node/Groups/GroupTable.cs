@@ -7,8 +7,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// All groups of one partition of __consumer_offsets, from their first record to their last. Who asks for
-/// what is the requests' matter.
+/// Holds all groups of one __consumer_offsets partition, and creates, expires and deletes them. Routes
+/// ConsumerGroupHeartbeat requests, topic changes and timers to the groups. Other requests go through
+/// <see cref="Classic"/> and <see cref="Offsets"/>.
 /// </summary>
 public sealed class GroupTable
 {
@@ -26,10 +27,10 @@ public sealed class GroupTable
         Offsets = new OffsetRequests(this, host);
     }
 
-    /// <summary>By id.</summary>
+    /// <summary>The groups, sorted by group id.</summary>
     public IReadOnlyCollection<Group> All => _groups.Values;
 
-    /// <summary>Takes the records of the log while it is loaded.</summary>
+    /// <summary>Replays the records while the partition is loading.</summary>
     public GroupReplay Replay { get; }
 
     public ClassicRequests Classic { get; }
@@ -59,7 +60,7 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>Topics are new, have changed, or some have gone.</summary>
+    /// <summary>Notifies the consumer groups that topics were created, expanded or deleted.</summary>
     public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed)
     {
         foreach (var group in All.ToList())
@@ -72,7 +73,10 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>All records are there.</summary>
+    /// <summary>
+    /// Restarts the groups' timeouts and catches up with topic changes. Called after the log is loaded, and
+    /// when writes resume after too few replicas were in sync.
+    /// </summary>
     public void OnLoaded()
     {
         foreach (var group in _groups.Values)
@@ -83,7 +87,10 @@ public sealed class GroupTable
         Offsets.OnLoaded();
     }
 
-    /// <summary>Another node has the groups: whoever waits here looks for it.</summary>
+    /// <summary>
+    /// Called when this node stops being the coordinator. Fails pending JoinGroup and SyncGroup requests, so
+    /// that the clients look for the new coordinator.
+    /// </summary>
     public void OnLeft()
     {
         foreach (var group in _groups.Values)
@@ -92,7 +99,7 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>Time for what a group has waited for.</summary>
+    /// <summary>Called when a timer of the group fires.</summary>
     public void OnTime(string groupId)
     {
         if (Find(groupId) is { } group)
@@ -102,7 +109,7 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>Takes a group without members away, with its offsets.</summary>
+    /// <summary>Deletes an empty group and its offsets.</summary>
     public void Delete(Group group, Action<ErrorCode> whenCommitted)
     {
         Invariant.Assert(group.Members.IsEmpty);
@@ -111,7 +118,10 @@ public sealed class GroupTable
         _host.Write(group.Members.Delete(), whenCommitted);
     }
 
-    /// <summary>Drops offsets that have outlived offsets.retention.minutes, and groups without any.</summary>
+    /// <summary>
+    /// Deletes offsets that have exceeded offsets.retention.minutes, and empty groups that have no offsets
+    /// left.
+    /// </summary>
     public void Expire()
     {
         foreach (var group in _groups.Values.ToList())
@@ -128,7 +138,7 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>A new group begins with offsets only.</summary>
+    /// <summary>Returns the group, creating it as an empty classic group if it does not exist.</summary>
     internal Group FindOrAdd(string id)
     {
         if (Find(id) is not { } group)
@@ -139,7 +149,10 @@ public sealed class GroupTable
         return group;
     }
 
-    /// <summary>Something has become of the group.</summary>
+    /// <summary>
+    /// Called after a group has changed. Downgrades the group to the classic protocol if due. Then removes
+    /// the group if it has no state left, or schedules its next timer.
+    /// </summary>
     internal void Settle(Group group)
     {
         _protocols.Settle(group);
@@ -149,6 +162,9 @@ public sealed class GroupTable
         }
     }
 
-    /// <summary>All there is to do while the log is loaded: nothing is due before it all is there.</summary>
+    /// <summary>
+    /// Removes the group if it has no state left. Replay calls this instead of <see cref="Settle"/>, because
+    /// no timer or downgrade may run before the whole log is loaded.
+    /// </summary>
     internal bool DropIfVoid(Group group) => group.IsVoid && _groups.Remove(group.Id);
 }

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What a broker asks of groups; group.* of its settings.</summary>
+/// <summary>The broker settings that apply to all groups.</summary>
 public sealed record GroupTerms
 {
     /// <summary>group.min.session.timeout.ms.</summary>
@@ -22,16 +22,20 @@ public sealed record GroupTerms
     /// <summary>group.consumer.max.size.</summary>
     public int ConsumersMax { get; init; } = int.MaxValue;
 
-    /// <summary>group.consumer.assignors: the first is taken where members do not ask for one.</summary>
+    /// <summary>
+    /// group.consumer.assignors. The first entry is used if no member requests an assignor.
+    /// </summary>
     public IReadOnlyList<string> Assignors { get; init; } = [Groups.Assignors.Default, "range"];
 
     /// <summary>
-    /// group.consumer.migration.policy: a consumer may join a classic group, which becomes a consumer group.
+    /// Whether a classic group with members may become a consumer group when a KIP-848 member joins
+    /// (group.consumer.migration.policy).
     /// </summary>
     public bool CanUpgrade { get; init; } = true;
 
     /// <summary>
-    /// The same the other way: when the last consumer leaves members that speak the classic protocol only.
+    /// Whether a consumer group becomes a classic group when only classic members remain
+    /// (group.consumer.migration.policy).
     /// </summary>
     public bool CanDowngrade { get; init; } = true;
 

@@ -2,5 +2,5 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What groups need to know of a topic: the number of its partitions beside its names.</summary>
+/// <summary>The topic metadata that groups need: name, id and partition count.</summary>
 public sealed record GroupTopic(string Name, Uuid Id, int Partitions);

@@ -6,32 +6,32 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What groups need of the node that coordinates them.</summary>
+/// <summary>The services that the coordinator provides to groups: time, topics, timers and the log.</summary>
 public interface IGroupHost
 {
     Instant Now { get; }
 
-    /// <summary>By the clock on the wall, in milliseconds since 1970.</summary>
+    /// <summary>The wall-clock time in milliseconds since the Unix epoch.</summary>
     long WallMs { get; }
 
     IGroupTopics Topics { get; }
 
-    /// <summary>What a consumer group is asked for now; settings may change.</summary>
+    /// <summary>Returns the current settings of a consumer group, which can change at run time.</summary>
     ConsumerTerms TermsOf(string groupId);
 
-    /// <summary>Never given twice.</summary>
+    /// <summary>Returns a new unique id.</summary>
     Uuid NewId();
 
-    /// <summary>Has <see cref="GroupTable.OnTime"/> called then.</summary>
+    /// <summary>Schedules a call of <see cref="GroupTable.OnTime"/> at the given time.</summary>
     void WakeBy(string groupId, Instant at);
 
     /// <summary>
-    /// Appends the records together, and calls back when they and all before them are committed; with an
-    /// error when this node is not the coordinator any more. What is written is part of the state from then
-    /// on.
+    /// Appends the records atomically, and calls back when they and all earlier records are committed. The
+    /// callback gets an error if this node is no longer the coordinator. The state in memory includes the
+    /// change immediately, before the commit.
     /// </summary>
     void Write(IReadOnlyList<GroupRecord> records, Action<ErrorCode> whenCommitted);
 
-    /// <summary>As members of the classic protocol get it, its version first.</summary>
+    /// <summary>Serializes an assignment for a classic member, prefixed with its version.</summary>
     ReadOnlyMemory<byte> Encode(ConsumerProtocolAssignment assignment);
 }

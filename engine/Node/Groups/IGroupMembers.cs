@@ -6,41 +6,48 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// The members of one group, by the protocol that they share by. Consumers of the classic protocol may be in
-/// either kind.
+/// The membership of one group, implemented once for classic groups and once for consumer groups (KIP-848).
+/// Both group types can contain consumers that use the classic protocol.
 /// </summary>
 public interface IGroupMembers
 {
-    /// <summary>`classic` or `consumer`: Kafka's word, which clients see.</summary>
+    /// <summary>The group type that clients see: `classic` or `consumer`.</summary>
     string GroupType { get; }
 
-    /// <summary>`consumer`, `connect`, ...; empty for a group that only keeps offsets.</summary>
+    /// <summary>`consumer`, `connect`, ...; empty for a group that only stores offsets.</summary>
     string ProtocolType { get; }
 
-    /// <summary>Kafka's name, which clients see.</summary>
+    /// <summary>Kafka's name of the group state, which clients see.</summary>
     string StateName { get; }
 
     bool IsEmpty { get; }
 
-    /// <summary>Members are joining anew: it is not known yet what will be read.</summary>
+    /// <summary>Whether members are rejoining, so that their subscriptions are not known yet.</summary>
     bool IsRebalancing { get; }
 
-    /// <summary>Nothing was ever written of them, or all that was is gone.</summary>
+    /// <summary>
+    /// Whether there are no membership records, because none was written or all were deleted.
+    /// </summary>
     bool IsVoid { get; }
 
-    /// <summary>Since when nobody is in the group, by the clock on the wall; -1 when not known.</summary>
+    /// <summary>The wall-clock time at which the group became empty; -1 if unknown.</summary>
     long EmptySinceMs { get; }
 
-    /// <summary>Something has to be looked at by then, at the latest.</summary>
+    /// <summary>The latest time at which <see cref="OnTime"/> must run next.</summary>
     Instant NextDeadline { get; }
 
-    /// <summary>Topics that members read; null when they do not say so in a known way.</summary>
+    /// <summary>
+    /// Returns the subscribed topics, or null if a member's metadata has an unknown format.
+    /// </summary>
     IReadOnlySet<string>? Subscribed();
 
-    /// <summary>All records are there: sessions begin anew, as nobody could be heard of.</summary>
+    /// <summary>
+    /// Called after the group is loaded or migrated, and when blocked writes resume. Restarts all sessions,
+    /// because the members may have been unable to renew them.
+    /// </summary>
     void OnLoaded();
 
-    /// <summary>Looks for what has taken too long.</summary>
+    /// <summary>Called by the group's timer to handle expired deadlines.</summary>
     void OnTime();
 
     void Join(JoinWish wish, Action<JoinAnswer> reply);
@@ -49,15 +56,21 @@ public interface IGroupMembers
 
     ErrorCode Heartbeat(string memberId, string? instanceId, int generation);
 
-    /// <summary>What came of each, in their order.</summary>
+    /// <summary>Handles LeaveGroup. Returns one error code per member, in request order.</summary>
     IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving);
 
-    /// <summary>Whether a commit counts: a member's where it is now, or anybody's where nobody is.</summary>
+    /// <summary>
+    /// Validates the sender of an OffsetCommit request. A member needs a valid generation or epoch. A client
+    /// that is not a member may commit only if the group is empty.
+    /// </summary>
     ErrorCode CheckCommit(CommitWish wish);
 
-    /// <summary>Whether a member is told of offsets: only where it is now.</summary>
+    /// <summary>
+    /// Validates the sender of an OffsetFetch request. A member that identifies itself must send its current
+    /// epoch.
+    /// </summary>
     ErrorCode CheckFetch(string memberId, int epoch);
 
-    /// <summary>Takes them away.</summary>
+    /// <summary>Returns the tombstones that delete the group's membership records.</summary>
     IReadOnlyList<GroupRecord> Delete();
 }

@@ -3,13 +3,13 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>The topics there are now.</summary>
+/// <summary>Gives groups access to the topics that currently exist.</summary>
 public interface IGroupTopics
 {
-    /// <summary>Grows with each change of the cluster's metadata.</summary>
+    /// <summary>A number that increases with each change of the cluster metadata.</summary>
     long Version { get; }
 
-    /// <summary>By name.</summary>
+    /// <summary>The topics, sorted by name.</summary>
     IEnumerable<GroupTopic> All { get; }
 
     GroupTopic? Find(string name);

@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A partition by its topic's id: a topic that is made anew is another.</summary>
+/// <summary>
+/// Identifies a partition by topic id, so that a recreated topic counts as a different one.
+/// </summary>
 public readonly record struct TopicIdPartition(Uuid Topic, int Partition) : IComparable<TopicIdPartition>
 {
     public int CompareTo(TopicIdPartition other)

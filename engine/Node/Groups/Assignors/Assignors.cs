@@ -3,13 +3,14 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>The ways to share partitions that a broker knows (group.consumer.assignors).</summary>
+/// <summary>The server-side assignors that the broker supports (group.consumer.assignors).</summary>
 public static class Assignors
 {
     public const string Default = "uniform";
 
     /// <summary>
-    /// Gives to each member, in the input's order, what it is to have. Null for an unknown name.
+    /// Returns the named assignor, or null for an unknown name. An assignor returns the target assignment of
+    /// each member, in input order.
     /// </summary>
     public static Func<AssignorInput, IReadOnlyList<SortedSet<TopicIdPartition>>>? Find(string name) =>
         name switch

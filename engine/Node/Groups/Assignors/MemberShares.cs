@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Who has what while it is being shared. Members with the same subscription are in one pool, by what they
-/// have: so whoever has least is found at once.
+/// The assignment that <see cref="UniformAssignor"/> is building. Members with the same subscription form a
+/// pool, sorted by partition count, so that the least loaded member is quick to find.
 /// </summary>
 internal sealed class MemberShares
 {
@@ -39,12 +39,12 @@ internal sealed class MemberShares
         }
     }
 
-    /// <summary>By member, in the input's order.</summary>
+    /// <summary>The partitions assigned to each member, in input order.</summary>
     public IReadOnlyList<SortedSet<TopicIdPartition>> Parts => _parts;
 
     public int ReadersOf(Uuid topic) => _poolsOf[topic].Sum(pool => _pools[pool].Count);
 
-    /// <summary>The member had it before.</summary>
+    /// <summary>Assigns a partition to its previous owner, unless it is already assigned.</summary>
     public void Keep(TopicIdPartition partition, int member)
     {
         if (!_owners.ContainsKey(partition))
@@ -53,7 +53,7 @@ internal sealed class MemberShares
         }
     }
 
-    /// <summary>To the reader of the topic that has least.</summary>
+    /// <summary>Assigns a partition that has no owner to the least loaded subscriber of its topic.</summary>
     public void GiveIfFree(TopicIdPartition partition)
     {
         if (!_owners.ContainsKey(partition))
@@ -62,7 +62,10 @@ internal sealed class MemberShares
         }
     }
 
-    /// <summary>Moves it when that leaves both members closer to each other than before.</summary>
+    /// <summary>
+    /// Moves the partition to the least loaded subscriber if that member has at least two partitions fewer
+    /// than the owner. Returns true if the partition moved.
+    /// </summary>
     public bool MoveIfUneven(TopicIdPartition partition)
     {
         var from = _owners[partition];

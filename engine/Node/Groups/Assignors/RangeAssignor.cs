@@ -5,7 +5,8 @@ using System.Linq;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Gives each reader of a topic a range of its partitions: topics with as many partitions are shared alike.
+/// Assigns each subscriber of a topic a contiguous range of its partitions. Topics with the same partition
+/// count and the same subscribers are assigned identically.
 /// </summary>
 public static class RangeAssignor
 {
@@ -14,7 +15,8 @@ public static class RangeAssignor
         var parts = input.Members.Select(static _ => new SortedSet<TopicIdPartition>()).ToList();
         var names = input.Members.Select(static member => member.InstanceId ?? member.Id).ToList();
         var order = Enumerable.Range(0, input.Members.Count)
-            .OrderBy(index => input.Members[index].InstanceId is null)    // instances stay, so they are first
+            // Static members sort first, because their ids survive a restart.
+            .OrderBy(index => input.Members[index].InstanceId is null)
             .ThenBy(index => names[index], StringComparer.Ordinal)
             .ToList();
         var readers = new SortedDictionary<string, (GroupTopic Topic, List<int> Members)>(
@@ -42,7 +44,10 @@ public static class RangeAssignor
         return parts;
     }
 
-    /// <summary>The first ones get one more where it does not come out even.</summary>
+    /// <summary>
+    /// Returns the index of the subscriber that gets the partition. If the partitions do not divide evenly,
+    /// the first subscribers get one more each.
+    /// </summary>
     private static int ReaderOf(int partition, int partitions, int readers)
     {
         var (each, more) = Math.DivRem(partitions, readers);

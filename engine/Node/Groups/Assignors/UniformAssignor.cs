@@ -4,7 +4,8 @@ using System.Linq;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Gives members as many partitions each as their subscriptions allow, and moves no more than that takes.
+/// Spreads partitions over the members as evenly as their subscriptions allow. A partition stays with its
+/// previous owner unless balancing requires a move.
 /// </summary>
 public static class UniformAssignor
 {
@@ -20,7 +21,7 @@ public static class UniformAssignor
         {
             Keep(input, member, shares);
         }
-        // Topics with few readers first: others can make up for them.
+        // Assign topics with few subscribers first, because the other topics can then even out the load.
         foreach (var topic in topics.Values.OrderBy(topic => shares.ReadersOf(topic.Id)))
         {
             for (var partition = 0; partition < topic.Partitions; partition++)
@@ -30,7 +31,8 @@ public static class UniformAssignor
         }
         while (Balance(topics.Values, shares))
         {
-            // A move makes room for others where members read different topics. Each evens out, so it ends.
+            // If subscriptions differ, one move can enable another. The loop ends because every move reduces
+            // the imbalance.
         }
         return shares.Parts;
     }

@@ -7,8 +7,8 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Members that agree on a leader, who assigns partitions, or whatever they share, to all of them: the
-/// classic protocol. What changes its generations is <see cref="Rebalance"/>'s.
+/// The state of a group that uses the classic protocol, in which a leader member assigns partitions or other
+/// resources to all members. <see cref="Rebalance"/> advances the generation.
 /// </summary>
 public sealed class ClassicGroup(string id)
 {
@@ -19,32 +19,33 @@ public sealed class ClassicGroup(string id)
 
     public ClassicState State { get; set; }
 
-    /// <summary>Counts the generations of members.</summary>
+    /// <summary>The generation id, which each rebalance increments.</summary>
     public int Generation { get; set; }
 
-    /// <summary>`consumer`, `connect`, ...; null for a group that only keeps offsets.</summary>
+    /// <summary>`consumer`, `connect`, ...; null for a group that only stores offsets.</summary>
     public string? ProtocolType { get; set; }
 
-    /// <summary>How the generation is assigned; null without members.</summary>
+    /// <summary>The protocol (assignor) chosen for this generation; null if the group is empty.</summary>
     public string? Protocol { get; set; }
 
     /// <summary>
-    /// Member id of whoever assigns; null without members, and when they are to choose one at once.
+    /// The member id of the group leader. Null if the group is empty or must rebalance immediately to elect a
+    /// leader.
     /// </summary>
     public string? Leader { get; set; }
 
-    /// <summary>When the state changed last, by the clock on the wall.</summary>
+    /// <summary>The wall-clock time at which the current generation began; -1 if unknown.</summary>
     public long StateSinceMs { get; set; } = -1;
 
-    /// <summary>As its log has it; null before the first record.</summary>
+    /// <summary>The group's latest record in the log; null before the first record.</summary>
     internal GroupMetadataValue? Recorded { get; set; }
 
-    /// <summary>In the order in which they came.</summary>
+    /// <summary>The members, in the order in which they joined.</summary>
     public IReadOnlyCollection<ClassicMember> Members => _members.Values;
 
     public ClassicMember? Find(string memberId) => _members.GetValueOrDefault(memberId);
 
-    /// <summary>The member id that an instance has now; null when there is none.</summary>
+    /// <summary>Returns the current member id of a static member, or null if it is unknown.</summary>
     public string? MemberOf(string instanceId) => _byInstance.GetValueOrDefault(instanceId);
 
     public void Add(ClassicMember member)
@@ -70,7 +71,10 @@ public sealed class ClassicGroup(string id)
         }
     }
 
-    /// <summary>An instance came back as another process: it keeps its place under a new id.</summary>
+    /// <summary>
+    /// Gives a restarted static member a new member id. The member keeps its position in the join order and
+    /// its leadership.
+    /// </summary>
     public void Rename(ClassicMember member, string memberId)
     {
         var index = _members.IndexOf(member.Id);
@@ -85,7 +89,8 @@ public sealed class ClassicGroup(string id)
     }
 
     /// <summary>
-    /// Whether such a member can be in the group: of its type, and with a protocol that all others know.
+    /// Returns whether a joining member is compatible with the group. The member must have the group's
+    /// protocol type and offer a protocol that all members support.
     /// </summary>
     public bool Takes(string protocolType, IReadOnlyList<MemberProtocol> protocols) =>
         protocolType.Length > 0
@@ -93,7 +98,7 @@ public sealed class ClassicGroup(string id)
         && (_members.Count == 0
             || (protocolType == ProtocolType && protocols.Any(protocol => IsKnownToAll(protocol.Name))));
 
-    /// <summary>The protocol that most members like best of those that all know.</summary>
+    /// <summary>Returns the protocol that most members prefer among those that all support.</summary>
     public string ChooseProtocol()
     {
         var votes = new SortedDictionary<string, int>(StringComparer.Ordinal);
@@ -105,14 +110,17 @@ public sealed class ClassicGroup(string id)
         return votes.MaxBy(static vote => vote.Value).Key;
     }
 
-    /// <summary>Whether a member of this generation says so.</summary>
+    /// <summary>Checks that a request comes from a member of the current generation.</summary>
     public ErrorCode Check(string memberId, string? instanceId, int generation)
     {
         var error = Check(memberId, instanceId);
         return error == ErrorCode.None && generation != Generation ? ErrorCode.IllegalGeneration : error;
     }
 
-    /// <summary>An instance that another process has taken over is fenced (KIP-345).</summary>
+    /// <summary>
+    /// Checks that a request comes from a member. A static member is fenced if another process has taken over
+    /// its instance id (KIP-345).
+    /// </summary>
     public ErrorCode Check(string memberId, string? instanceId)
     {
         if (instanceId is null)

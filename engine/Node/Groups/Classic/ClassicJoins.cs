@@ -6,8 +6,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Who may join a classic group, and whether that takes another generation (JoinGroup; KIP-345, KIP-394,
-/// KIP-814).
+/// Handles JoinGroup for a classic group. Decides whether the member may join and whether the join needs a
+/// rebalance (KIP-345, KIP-394, KIP-814).
 /// </summary>
 public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupTerms terms, IGroupHost host)
 {
@@ -62,7 +62,9 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         }
     }
 
-    /// <summary>Begins with the client's name, which is cut if it leaves no room.</summary>
+    /// <summary>
+    /// Builds a member id from the client id or instance id, truncated if too long, and a UUID.
+    /// </summary>
     private string NewMemberId(string name) =>
         $"{name[..int.Min(name.Length, Limits.MemberNameMaxLength)]}-{host.NewId()}";
 
@@ -98,8 +100,9 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     }
 
     /// <summary>
-    /// The instance is another process now. Where it says the same as before, nothing has to be shared anew;
-    /// unless a partition is nobody's, as this one was to give it up, and tell when it has (KIP-429).
+    /// Replaces a static member with its restarted process. A stable group does not rebalance if the
+    /// subscription is unchanged and every partition is assigned. An unassigned partition may be one that the
+    /// old process had to revoke, and only another rebalance assigns it (KIP-429).
     /// </summary>
     private void Replace(ClassicMember member, JoinWish wish, string memberId, Action<JoinAnswer> reply)
     {
@@ -115,8 +118,8 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         group.Rename(member, memberId);
         if (!isSame)
         {
-            // Whoever coordinates next would take the former process for the instance. The part that is
-            // written is for what that one has read.
+            // Persist the new member id, or the next coordinator would accept the old process. Reuse the last
+            // record, because the stored assignment belongs to the old subscription.
             if (ClassicRecords.Rename(group, formerId, memberId) is { } record)
             {
                 host.Write([record], static _ => { });
@@ -130,12 +133,13 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         var answer = rebalance.AnswerTo(member);
         if (wasLeader)
         {
-            // Who cannot skip the assignment must not take itself for the leader, and assign.
+            // A client that does not support SkipAssignment must not learn that it is the leader. Otherwise
+            // it would compute a new assignment.
             answer = wish.CanSkipAssignment
                 ? answer with { SkipsAssignment = true }
                 : answer with { Leader = formerId, Members = [] };
         }
-        // The new id has to be known to whoever coordinates next.
+        // Respond only after the new member id is committed, because the next coordinator must know it.
         host.Write(
             [ClassicRecords.Write(group)],
             error => reply(error == ErrorCode.None ? answer : new JoinAnswer(error, memberId)));
@@ -162,14 +166,17 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         JoinNext(member, reply);
     }
 
-    /// <summary>A group that was loaded can be larger than is allowed now.</summary>
+    /// <summary>
+    /// Returns whether the member fits into the next generation. A group loaded from the log can exceed the
+    /// current group.max.size.
+    /// </summary>
     private bool HasPlace(ClassicMember member) =>
         member.Joining is not null
         || group.Members.Count(static one => one.Joining is not null) < terms.MembersMax;
 
     private void JoinNext(ClassicMember member, Action<JoinAnswer> reply)
     {
-        // Who asks again waits for the newer answer.
+        // Fail the member's earlier JoinGroup, if any, because the client now waits for this one.
         member.Answer(new JoinAnswer(ErrorCode.UnknownMemberId, member.Id));
         member.Joining = reply;
         if (group.State == ClassicState.PreparingRebalance)

@@ -23,25 +23,25 @@ public sealed class ClassicMember
 
     public required IReadOnlyList<MemberProtocol> Protocols { get; set; }
 
-    /// <summary>Its part of the generation, by the leader; opaque.</summary>
+    /// <summary>The opaque assignment that the group leader sent for this member.</summary>
     public ReadOnlyMemory<byte> Assignment { get; set; }
 
-    /// <summary>Waits for the next generation.</summary>
+    /// <summary>Completes the member's pending JoinGroup request; null if there is none.</summary>
     public Action<JoinAnswer>? Joining { get; set; }
 
-    /// <summary>Waits for its part of this generation.</summary>
+    /// <summary>Completes the member's pending SyncGroup request; null if there is none.</summary>
     public Action<SyncAnswer>? Syncing { get; set; }
 
-    /// <summary>It has asked for its part of this generation.</summary>
+    /// <summary>Whether the member has sent SyncGroup in this generation.</summary>
     public bool HasSynced { get; set; }
 
-    /// <summary>Unless it is heard of, it is out by then.</summary>
+    /// <summary>The time at which the member's session expires unless it is renewed.</summary>
     public Instant Deadline { get; private set; }
 
-    /// <summary>An answer is owed to it: it cannot be heard of meanwhile.</summary>
+    /// <summary>Whether the member waits for a response. A waiting member cannot send heartbeats.</summary>
     public bool IsWaiting => Joining is not null || Syncing is not null;
 
-    /// <summary>It was heard of: its session begins anew.</summary>
+    /// <summary>Restarts the session timeout.</summary>
     public void Renew(Instant now) => Deadline = now.PlusMs(SessionTimeoutMs);
 
     public ReadOnlyMemory<byte> MetadataFor(string protocol) =>
@@ -51,8 +51,9 @@ public sealed class ClassicMember
         MemberProtocol.AreSame(Protocols, protocols);
 
     /// <summary>
-    /// Whether another process of the instance would read the same topics in the same ways. Consumers say
-    /// what they have too, and a new process has nothing.
+    /// Returns whether the given protocols have the same names and subscribed topics as this member's.
+    /// Comparing the bytes would not work, because they also list owned partitions, and a restarted consumer
+    /// owns none.
     /// </summary>
     public bool ReadsSame(IReadOnlyList<MemberProtocol> protocols) =>
         Protocols.Count == protocols.Count
@@ -61,7 +62,7 @@ public sealed class ClassicMember
             && Subscription.TopicsOf(pair.Second.Metadata) is { } other
             && own.Order(StringComparer.Ordinal).SequenceEqual(other.Order(StringComparer.Ordinal)));
 
-    /// <summary>Nothing is owed to it any more.</summary>
+    /// <summary>Completes the member's pending request of this kind, if there is one.</summary>
     public void Answer(JoinAnswer answer)
     {
         var joining = Joining;

@@ -7,8 +7,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Members that one of them assigns to: the classic protocol, composed. A group that only keeps offsets is
-/// one without members.
+/// Serves the members of a classic group. Handles SyncGroup, Heartbeat and LeaveGroup, validates offset
+/// commits, and passes JoinGroup to <see cref="ClassicJoins"/>. A group that only stores offsets is a classic
+/// group without members.
 /// </summary>
 public sealed class ClassicMembers : IGroupMembers
 {
@@ -68,7 +69,7 @@ public sealed class ClassicMembers : IGroupMembers
         {
             member.Renew(_host.Now);
         }
-        // With a lower group.max.size than before, those stay who join first.
+        // If group.max.size was lowered, the rebalance keeps the members that rejoin first.
         if (Group is { Leader: null, Members.Count: > 0 } || Group.Members.Count > _membersMax)
         {
             _rebalance.Begin();
@@ -77,7 +78,7 @@ public sealed class ClassicMembers : IGroupMembers
 
     public void OnTime() => _rebalance.OnTime();
 
-    /// <summary>Nothing comes of what members wait for here: they are told why.</summary>
+    /// <summary>Fails all pending JoinGroup and SyncGroup requests with the given error.</summary>
     public void Dismiss(ErrorCode error)
     {
         foreach (var member in Group.Members)
@@ -118,7 +119,9 @@ public sealed class ClassicMembers : IGroupMembers
             reply(AnswerTo(member));
             return;
         }
-        member.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));    // asked again: the newer counts
+
+        // Fail the member's earlier SyncGroup, if any, because this request replaces it.
+        member.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));
         member.Syncing = reply;
         if (member.Id == Group.Leader)
         {
@@ -140,9 +143,10 @@ public sealed class ClassicMembers : IGroupMembers
     }
 
     /// <summary>
-    /// Takes members out at their own wish, or an administrator's, who names instances (KIP-345).
+    /// Handles LeaveGroup from a member, or from an administrator who removes static members by instance id
+    /// (KIP-345).
     /// </summary>
-    /// <returns>What came of each, in their order.</returns>
+    /// <returns>One error code per member, in request order.</returns>
     public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
     {
         var errors = new List<ErrorCode>();
@@ -180,7 +184,7 @@ public sealed class ClassicMembers : IGroupMembers
     {
         if (wish.Generation < 0 && IsEmpty)
         {
-            return ErrorCode.None;    // of who reads partitions of its own choice, perhaps as an instance
+            return ErrorCode.None;    // a consumer with manual assignment, which may have an instance id
         }
         var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
         if (error != ErrorCode.None)
@@ -193,11 +197,12 @@ public sealed class ClassicMembers : IGroupMembers
             : ErrorCode.None;
     }
 
-    /// <summary>Members of this protocol do not say who they are.</summary>
+    /// <summary>Always succeeds, because classic members do not identify themselves in OffsetFetch.</summary>
     public ErrorCode CheckFetch(string memberId, int epoch) => ErrorCode.None;
 
     /// <summary>
-    /// What makes a group last that has neither members nor offsets: it begins to count its generations.
+    /// Moves a group without members and offsets to generation 1, so that it continues to exist. Returns the
+    /// record to write.
     /// </summary>
     public GroupRecord Keep()
     {
@@ -213,7 +218,8 @@ public sealed class ClassicMembers : IGroupMembers
         && (wish.Protocol ?? Group.Protocol) == Group.Protocol;
 
     /// <summary>
-    /// The assignment counts once it is committed: the next coordinator must know what members were told.
+    /// Writes the leader's assignment and completes the pending SyncGroup requests once the record is
+    /// committed. The next coordinator must know every assignment that a member has received.
     /// </summary>
     private void Assign(IReadOnlyDictionary<string, ReadOnlyMemory<byte>> assignments)
     {
@@ -226,7 +232,7 @@ public sealed class ClassicMembers : IGroupMembers
         {
             if (Group.Generation != generation || Group.State != ClassicState.CompletingRebalance)
             {
-                return;    // who waited has been told to join anew
+                return;    // the waiting members have already been told to rejoin
             }
             if (error == ErrorCode.None)
             {

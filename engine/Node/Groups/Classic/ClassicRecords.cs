@@ -3,10 +3,13 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A classic group as its record has it: between rebalances only.</summary>
+/// <summary>
+/// Converts a classic group to and from its GroupMetadata record. The record holds the result of a rebalance,
+/// never a rebalance in progress.
+/// </summary>
 public static class ClassicRecords
 {
-    private const short Version = 3;    // Kafka writes no newer one
+    private const short Version = 3;    // the highest version that Kafka writes
 
     public static GroupRecord Write(ClassicGroup group)
     {
@@ -23,8 +26,8 @@ public static class ClassicRecords
     }
 
     /// <summary>
-    /// The last record, of a generation that may be over, with another id of one member; null when that one
-    /// is not in it.
+    /// Returns the group's latest record with one member id replaced, or null if the record lacks that
+    /// member. The record may describe an earlier generation.
     /// </summary>
     public static GroupRecord? Rename(ClassicGroup group, string formerId, string memberId)
     {

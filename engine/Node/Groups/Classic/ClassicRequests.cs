@@ -5,7 +5,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What clients of the classic protocol ask for, of either kind of group.</summary>
+/// <summary>
+/// Routes JoinGroup, SyncGroup, Heartbeat and LeaveGroup requests to their group, which can be a classic
+/// group or a consumer group (KIP-848).
+/// </summary>
 public sealed class ClassicRequests(GroupTable groups, ProtocolChange protocols, GroupTerms terms)
 {
     public void Join(string groupId, JoinWish wish, Action<JoinAnswer> reply)
@@ -42,7 +45,7 @@ public sealed class ClassicRequests(GroupTable groups, ProtocolChange protocols,
         groups.Find(groupId)?.Members.Heartbeat(memberId, instanceId, generation)
             ?? ErrorCode.UnknownMemberId;
 
-    /// <summary>What came of each, in their order.</summary>
+    /// <summary>Handles LeaveGroup. Returns one error code per member, in request order.</summary>
     public IReadOnlyList<ErrorCode> Leave(
         string groupId, IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
     {

@@ -1,17 +1,17 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>Where a classic group is between two generations; Kafka's names, which clients see.</summary>
+/// <summary>The state of a classic group. The names are Kafka's and are visible to clients.</summary>
 public enum ClassicState
 {
-    /// <summary>Without members; committed offsets may keep it.</summary>
+    /// <summary>The group has no members, but may still have committed offsets.</summary>
     Empty = 0,
 
-    /// <summary>Members are asked to join anew.</summary>
+    /// <summary>The coordinator waits for the members to rejoin.</summary>
     PreparingRebalance,
 
-    /// <summary>A generation is there; its leader has not said yet who gets what.</summary>
+    /// <summary>A new generation has begun, and the coordinator waits for the leader's assignment.</summary>
     CompletingRebalance,
 
-    /// <summary>Every member knows what it has.</summary>
+    /// <summary>The leader's assignment is committed and available to every member.</summary>
     Stable,
 }

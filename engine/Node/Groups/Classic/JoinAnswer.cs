@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What a member hears of the generation that it is in.</summary>
+/// <summary>The content of a JoinGroup response.</summary>
 public sealed record JoinAnswer(ErrorCode Error, string MemberId)
 {
     public int Generation { get; init; } = -1;
@@ -12,12 +12,12 @@ public sealed record JoinAnswer(ErrorCode Error, string MemberId)
 
     public string? Protocol { get; init; }
 
-    /// <summary>Member id of whoever assigns.</summary>
+    /// <summary>The member id of the group leader.</summary>
     public string Leader { get; init; } = "";
 
-    /// <summary>The assignment is to stay as it is.</summary>
+    /// <summary>Tells the leader not to compute a new assignment (KIP-814).</summary>
     public bool SkipsAssignment { get; init; }
 
-    /// <summary>All members, with what they say; only for the leader.</summary>
+    /// <summary>All members with their metadata. Empty unless the response goes to the leader.</summary>
     public IReadOnlyList<JoinedMember> Members { get; init; } = [];
 }

@@ -2,10 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A member that wants to be in the next generation (JoinGroup).</summary>
+/// <summary>The content of a JoinGroup request.</summary>
 public sealed record JoinWish
 {
-    /// <summary>Empty for one that has none yet.</summary>
+    /// <summary>The member id; empty if the client has none yet.</summary>
     public required string MemberId { get; init; }
 
     /// <summary>group.instance.id (KIP-345); null for a dynamic member.</summary>
@@ -21,12 +21,15 @@ public sealed record JoinWish
 
     public required string ProtocolType { get; init; }
 
-    /// <summary>The one it likes best first.</summary>
+    /// <summary>The protocols that the member supports, in order of preference.</summary>
     public required IReadOnlyList<MemberProtocol> Protocols { get; init; }
 
-    /// <summary>It comes again with the id that it is told (KIP-394).</summary>
+    /// <summary>
+    /// Whether the client handles MEMBER_ID_REQUIRED by joining again with the id from that response
+    /// (KIP-394).
+    /// </summary>
     public bool NeedsKnownId { get; init; }
 
-    /// <summary>Told to, it leaves the assignment as it is (KIP-814).</summary>
+    /// <summary>Whether the client supports SkipAssignment in the response (KIP-814).</summary>
     public bool CanSkipAssignment { get; init; }
 }

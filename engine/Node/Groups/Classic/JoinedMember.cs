@@ -2,5 +2,5 @@ using System;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A member as the leader of its generation hears of it.</summary>
+/// <summary>A member as listed in the JoinGroup response to the group leader.</summary>
 public readonly record struct JoinedMember(string Id, string? InstanceId, ReadOnlyMemory<byte> Metadata);

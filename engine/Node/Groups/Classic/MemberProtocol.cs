@@ -3,10 +3,12 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A way to assign that a member knows, and what it says to whoever assigns. Opaque here.</summary>
+/// <summary>
+/// A protocol (assignor) that a member supports, with the member's opaque metadata for the group leader.
+/// </summary>
 public readonly record struct MemberProtocol(string Name, ReadOnlyMemory<byte> Metadata)
 {
-    /// <summary>Whether both say the same, in the same order.</summary>
+    /// <summary>Returns whether both lists have the same names and metadata in the same order.</summary>
     public static bool AreSame(IReadOnlyList<MemberProtocol> some, IReadOnlyList<MemberProtocol> others)
     {
         if (some.Count != others.Count)

@@ -7,20 +7,20 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Brings a classic group from one generation to the next: asks all members to join anew, waits for them,
-/// lets their leader assign, and drops who does not come.
+/// Runs the rebalances of a classic group. Waits for all members to rejoin, starts the next generation, and
+/// removes members that miss a deadline.
 /// </summary>
 public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost host)
 {
     private const int AwayMinMs = 1_000;
 
     private readonly SortedDictionary<string, Instant> _announced = new(StringComparer.Ordinal);
-    private Instant _joinBy = Instant.Never;     // while members are waited for
-    private Instant _joinMaxBy = Instant.Never;    // who comes late cannot put it off any longer
-    private Instant _syncBy = Instant.Never;    // while parts are waited for
-    private bool _isFirst;    // from an empty group: others may be about to come
+    private Instant _joinBy = Instant.Never;     // deadline for the JoinGroup requests
+    private Instant _joinMaxBy = Instant.Never;    // new members can extend _joinBy only up to here
+    private Instant _syncBy = Instant.Never;    // deadline for the SyncGroup requests
+    private bool _isFirst;    // the group was empty, so more members may be about to join
 
-    /// <summary>Something has to be looked at by then, at the latest.</summary>
+    /// <summary>The latest time at which <see cref="OnTime"/> must run next.</summary>
     public Instant NextDeadline
     {
         get
@@ -28,7 +28,8 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
             var next = Instant.Min(_joinBy, _syncBy);
             foreach (var member in group.Members)
             {
-                // Who waits is given a new session with the answer, and nothing else looks after that one.
+                // A member that waits for a response gets a new session with it. No other timer covers that
+                // session, so schedule its earliest end here.
                 next = Instant.Min(
                     next, member.IsWaiting ? host.Now.PlusMs(member.SessionTimeoutMs) : member.Deadline);
             }
@@ -40,22 +41,25 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>Ids that were told to members, who have not come with them yet.</summary>
+    /// <summary>
+    /// The number of pending members, which received an id with MEMBER_ID_REQUIRED but have not joined with
+    /// it yet.
+    /// </summary>
     public int AnnouncedCount => _announced.Count;
 
-    /// <summary>Who has been told this id comes again within its session, or has given up.</summary>
+    /// <summary>Adds a pending member, which expires unless it joins within its session timeout.</summary>
     public void Announce(string memberId, int sessionTimeoutMs) =>
         _announced[memberId] = host.Now.PlusMs(sessionTimeoutMs);
 
-    /// <summary>True when this id was announced.</summary>
+    /// <summary>Removes a pending member. Returns false if the id was not pending.</summary>
     public bool Welcome(string memberId) => _announced.Remove(memberId);
 
-    /// <summary>All members have to join anew.</summary>
+    /// <summary>Starts a rebalance, in which all members must rejoin.</summary>
     public void Begin()
     {
         foreach (var waiting in group.Members.Where(static member => member.IsWaiting))
         {
-            waiting.Renew(host.Now);    // it could not be heard of
+            waiting.Renew(host.Now);    // the member could not send heartbeats while it waited
             waiting.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));
         }
         _syncBy = Instant.Never;
@@ -66,7 +70,10 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         Continue();
     }
 
-    /// <summary>Somebody has come or gone while members are waited for.</summary>
+    /// <summary>
+    /// Completes the join phase if its deadline has passed or all members have rejoined. The first rebalance
+    /// of an empty group always waits for the deadline.
+    /// </summary>
     public void Continue()
     {
         var isWhole = !_isFirst
@@ -78,7 +85,10 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>Another first member: yet others may follow (KIP-134).</summary>
+    /// <summary>
+    /// Called when a new member joins during a rebalance. If the group was empty before, extends the initial
+    /// delay, because more members may follow (KIP-134).
+    /// </summary>
     public void WaitForOthers()
     {
         if (_isFirst)
@@ -88,7 +98,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         Continue();
     }
 
-    /// <summary>A member has its part, or waits for it; the leader says who gets what.</summary>
+    /// <summary>Notes a member's SyncGroup request, and cancels the deadline once all have synced.</summary>
     public void OnSynced(ClassicMember member)
     {
         member.HasSynced = true;
@@ -98,7 +108,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>Takes members out, and has the others share anew.</summary>
+    /// <summary>Removes the members and rebalances the rest of the group.</summary>
     public void Remove(IReadOnlyList<ClassicMember> members)
     {
         foreach (var member in members)
@@ -121,7 +131,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>Looks for what has taken too long.</summary>
+    /// <summary>Enforces the timeouts of pending members, sessions, JoinGroup and SyncGroup.</summary>
     public void OnTime()
     {
         var now = host.Now;
@@ -158,7 +168,8 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
         else if (group.Members.FirstOrDefault(static member => member.Joining is not null) is not { } first)
         {
-            // Only instances that are away: they are given time to come back, if they give none themselves.
+            // Only static members remain, and none has rejoined. Keep waiting, and use a minimum delay
+            // because their rebalance timeouts may be zero.
             _joinBy = host.Now.PlusMs(int.Max(LongestMs(), AwayMinMs));
         }
         else
@@ -167,7 +178,10 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         }
     }
 
-    /// <summary>An instance keeps its place until its session ends.</summary>
+    /// <summary>
+    /// Returns true for a dynamic member that has not rejoined. A static member stays in the group until its
+    /// session expires.
+    /// </summary>
     private static bool IsGone(ClassicMember member) => member is { Joining: null, InstanceId: null };
 
     private void BecomeEmpty()
@@ -205,7 +219,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         group.StateSinceMs = host.WallMs;
     }
 
-    /// <summary>What a member hears of the generation there is.</summary>
+    /// <summary>Builds the member's JoinGroup response for the current generation.</summary>
     public JoinAnswer AnswerTo(ClassicMember member) => new(ErrorCode.None, member.Id)
     {
         Generation = group.Generation,

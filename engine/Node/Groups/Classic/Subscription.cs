@@ -7,15 +7,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// What consumers say to the leader of their group. It is theirs alone; but offsets of topics that are read
-/// must not expire.
+/// Parses the subscriptions and assignments that classic consumers exchange with their group leader. These
+/// bytes are normally opaque to the broker, but it needs them, for example, to keep the offsets of subscribed
+/// topics from expiring.
 /// </summary>
 public static class Subscription
 {
-    /// <summary>Of groups whose members are consumers.</summary>
+    /// <summary>The protocol type of groups whose members are consumers.</summary>
     public const string ProtocolType = "consumer";
 
-    /// <summary>Null when the bytes are no subscription.</summary>
+    /// <summary>Parses member metadata. Returns null if the bytes are not a valid subscription.</summary>
     public static IReadOnlyList<string>? TopicsOf(ReadOnlyMemory<byte> metadata) => Read(metadata)?.Topics;
 
     /// <inheritdoc cref="TopicsOf"/>
@@ -23,8 +24,8 @@ public static class Subscription
         VersionPrefix.ReadOrNull<ConsumerProtocolSubscription>(metadata);
 
     /// <summary>
-    /// Partitions of topics there are that a leader has given to a member; none of one that was given nothing
-    /// yet.
+    /// Returns the partitions in a member's assignment, leaving out topics that do not exist. The set is
+    /// empty if the member has no assignment yet.
     /// </summary>
     public static SortedSet<TopicIdPartition> PartitionsOf(
         ReadOnlyMemory<byte> assignment, IGroupTopics topics) =>
@@ -34,16 +35,16 @@ public static class Subscription
             topics);
 
     /// <summary>
-    /// Whether the leader has told a member its partitions and nothing else. Streams and other custom
-    /// assignors do, and their members cannot do without.
+    /// Returns whether an assignment contains only partitions and no user data. Kafka Streams and other
+    /// custom assignors add user data that their members depend on.
     /// </summary>
     public static bool IsPlainAssignment(ReadOnlyMemory<byte> assignment) => assignment.IsEmpty
         || VersionPrefix.ReadOrNull<ConsumerProtocolAssignment>(assignment)
             is { UserData: null or { Length: 0 } };
 
     /// <summary>
-    /// Whether every partition that members want to read is some member's. True where their leader's words
-    /// are not those of consumers.
+    /// Returns whether every partition of the subscribed topics is assigned to a member. Also returns true if
+    /// an assignment has user data, or if an assignment or subscription cannot be parsed.
     /// </summary>
     public static bool IsAllGiven(ClassicGroup group, IGroupTopics topics)
     {
@@ -65,12 +66,12 @@ public static class Subscription
         return wanted.IsSubsetOf(given);
     }
 
-    /// <summary>What a member says that it has, as far as the topics are there.</summary>
+    /// <summary>Returns the partitions that a member reports as owned, of existing topics only.</summary>
     public static SortedSet<TopicIdPartition> OwnedIn(
         ConsumerProtocolSubscription subscription, IGroupTopics topics) =>
         PartitionsOf(subscription.OwnedPartitions.Select(static one => (one.Topic, one.Partitions)), topics);
 
-    /// <summary>The same partitions by the ids of their topics, as far as those are there.</summary>
+    /// <summary>Converts topic names to topic ids, leaving out topics that do not exist.</summary>
     public static SortedSet<TopicIdPartition> PartitionsOf(
         IEnumerable<(string Topic, List<int> Partitions)> named, IGroupTopics topics) =>
         [
@@ -79,7 +80,7 @@ public static class Subscription
                 : []),
         ];
 
-    /// <summary>What a member is told to read, as leaders tell it.</summary>
+    /// <summary>Builds an assignment in the format that a classic group leader sends.</summary>
     public static ConsumerProtocolAssignment AssignmentOf(
         IEnumerable<TopicIdPartition> partitions, IGroupTopics topics)
     {

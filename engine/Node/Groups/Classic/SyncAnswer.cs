@@ -3,7 +3,7 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What a member hears of its part of the generation.</summary>
+/// <summary>The content of a SyncGroup response.</summary>
 public sealed record SyncAnswer(ErrorCode Error)
 {
     public string? ProtocolType { get; init; }

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A member that asks for its part, and as the leader says who gets what (SyncGroup).</summary>
+/// <summary>The content of a SyncGroup request.</summary>
 public sealed record SyncWish
 {
     public required string MemberId { get; init; }
@@ -12,12 +12,12 @@ public sealed record SyncWish
 
     public required int Generation { get; init; }
 
-    /// <summary>Null where the client does not say.</summary>
+    /// <summary>The protocol type; null if the client did not send it.</summary>
     public string? ProtocolType { get; init; }
 
-    /// <summary>Null where the client does not say.</summary>
+    /// <summary>The protocol name; null if the client did not send it.</summary>
     public string? Protocol { get; init; }
 
-    /// <summary>By member id; empty unless the leader asks.</summary>
+    /// <summary>The assignments by member id. Empty unless the group leader sent the request.</summary>
     public required IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Assignments { get; init; }
 }

@@ -6,8 +6,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Members of a consumer group that speak the classic protocol, as while a group is moved to the newer one
-/// client by client. They join anew when they are to have something else; nobody leads them.
+/// Serves classic-protocol members of a consumer group (KIP-848), for example during a rolling upgrade of the
+/// clients. These members have no group leader. The coordinator tells them to rejoin when their assignment
+/// must change.
 /// </summary>
 internal sealed class ClassicClients(
     ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
@@ -47,7 +48,7 @@ internal sealed class ClassicClients(
         changes.Add(ConsumerRecords.Member(group.Id, member));
         progress.Advance(memberId, owned, known is null || !member.HasSameSubscription(known), changes);
         progress.Sessions.OnDone(memberId);
-        progress.Await(memberId);    // it comes for its part
+        progress.Await(memberId);    // the member must send SyncGroup within its rebalance timeout
         var answer = new JoinAnswer(ErrorCode.None, memberId)
         {
             Generation = group.AssignmentOf(memberId).Epoch,
@@ -108,7 +109,8 @@ internal sealed class ClassicClients(
     }
 
     /// <summary>
-    /// A consumer, with a protocol that all others of its kind know: one may have to lead them again.
+    /// Returns whether the joining member is a consumer and shares a protocol with all other classic members.
+    /// They need a common protocol if the group is downgraded to a classic group.
     /// </summary>
     private bool Takes(JoinWish wish) =>
         wish.ProtocolType == Subscription.ProtocolType
@@ -117,10 +119,13 @@ internal sealed class ClassicClients(
             || member.Id == wish.MemberId
             || member.Classic.Protocols.Any(known => known.Name == protocol.Name)));
 
-    /// <param name="wish">What it wants.</param>
-    /// <param name="former">Who has had the place of the instance.</param>
+    /// <param name="wish">The JoinGroup request.</param>
+    /// <param name="former">
+    /// The member id currently registered for the request's instance id, or null.
+    /// </param>
     /// <param name="hasPartitions">
-    /// It goes on reading some. Who is not known any more has to hear that these are others' now.
+    /// Whether the client reports owned partitions. If its member id is unknown, the client must learn that
+    /// it has lost them.
     /// </param>
     private JoinAnswer? Refusal(JoinWish wish, string? former, bool hasPartitions)
     {
@@ -168,12 +173,16 @@ internal sealed class ClassicClients(
     }
 
     /// <summary>
-    /// It would only learn what it no longer is to have, unless that is what it has to give up first.
+    /// Returns whether the member must rejoin because its assignment is outdated. A member with partitions to
+    /// revoke is exempt, because SyncGroup tells it which partitions those are.
     /// </summary>
     private bool IsBehind(MemberAssignment assignment) =>
         assignment.Epoch < group.AssignmentEpoch && assignment.State != MemberState.UnrevokedPartitions;
 
-    /// <summary>It is to have something else, or what it waits for is free.</summary>
+    /// <summary>
+    /// Returns true if the target assignment is newer than the member's epoch, the member must revoke
+    /// partitions, or a partition that it waits for has been released.
+    /// </summary>
     private bool HasToJoin(string memberId)
     {
         var assignment = group.AssignmentOf(memberId);

@@ -3,9 +3,9 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What a member of a consumer group hears.</summary>
-/// <param name="Error">Why not, if the wish was refused.</param>
-/// <param name="Message">The same for people.</param>
+/// <summary>The content of a ConsumerGroupHeartbeat response.</summary>
+/// <param name="Error">The error code, if the heartbeat was rejected.</param>
+/// <param name="Message">The error message, or null.</param>
 public sealed record ConsumerAnswer(ErrorCode Error, string? Message = null)
 {
     public string? MemberId { get; init; }
@@ -14,6 +14,6 @@ public sealed record ConsumerAnswer(ErrorCode Error, string? Message = null)
 
     public int HeartbeatIntervalMs { get; init; }
 
-    /// <summary>All that it is to have now; null when that is as before.</summary>
+    /// <summary>The member's complete assignment; null if it has not changed.</summary>
     public IReadOnlyCollection<TopicIdPartition>? Assignment { get; init; }
 }

@@ -8,8 +8,9 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// What the records of a consumer group say (KIP-848), and nothing else: it changes only by them, so a replay
-/// gives the same. A compacted log has them in another order, and the end is the same.
+/// The persistent state of a consumer group (KIP-848). The state changes only by applying records, so
+/// replaying the log rebuilds it. A compacted log presents the keys in a different order but yields the same
+/// final state.
 /// </summary>
 public sealed class ConsumerGroup(string id)
 {
@@ -20,26 +21,29 @@ public sealed class ConsumerGroup(string id)
         new(StringComparer.Ordinal);
 
     private readonly SortedDictionary<string, IReadOnlyList<string>> _matches = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<TopicIdPartition, int> _holders = [];    // how many have it
+    private readonly SortedDictionary<TopicIdPartition, int> _holders = [];    // number of owners
 
     public string Id { get; } = id;
 
-    /// <summary>Grows when members, what they read, or topics change; 0 before the first record.</summary>
+    /// <summary>
+    /// The group epoch, which increases when members, subscriptions or subscribed topics change. It is 0
+    /// before the first record.
+    /// </summary>
     public int Epoch { get; private set; }
 
-    /// <summary>Of the topics that members read, as they were in this epoch.</summary>
+    /// <summary>The hash of the subscribed topics' metadata in the current group epoch.</summary>
     public long TopicsHash { get; private set; }
 
-    /// <summary>The epoch for which it was decided who is to have what.</summary>
+    /// <summary>The group epoch for which the target assignment was computed.</summary>
     public int AssignmentEpoch { get; private set; }
 
-    /// <summary>When, by the clock on the wall.</summary>
+    /// <summary>The wall-clock time at which the target assignment was computed.</summary>
     public long AssignedMs { get; private set; }
 
-    /// <summary>In the order of their ids.</summary>
+    /// <summary>The members, sorted by member id.</summary>
     public IReadOnlyCollection<ConsumerMember> Members => _members.Values;
 
-    /// <summary>Topics that match each pattern that members read by.</summary>
+    /// <summary>The matching topic names of each subscribed regular expression.</summary>
     public IReadOnlyCollection<KeyValuePair<string, IReadOnlyList<string>>> Matches => _matches;
 
     public ConsumerState State =>
@@ -48,34 +52,34 @@ public sealed class ConsumerGroup(string id)
         : _members.Keys.All(IsReconciled) ? ConsumerState.Stable
         : ConsumerState.Reconciling;
 
-    /// <summary>Somebody is to have something.</summary>
+    /// <summary>Whether the target assignment contains any partition.</summary>
     public bool HasTargets => _targets.Values.Any(static target => target.Count > 0);
 
     public ConsumerMember? Find(string memberId) => _members.GetValueOrDefault(memberId);
 
-    /// <summary>The member id that an instance has now; null when there is none.</summary>
+    /// <summary>Returns the current member id of a static member, or null if it is unknown.</summary>
     public string? MemberOf(string instanceId) => _byInstance.GetValueOrDefault(instanceId);
 
-    /// <summary>What the member has.</summary>
+    /// <summary>Returns the member's current assignment.</summary>
     public MemberAssignment AssignmentOf(string memberId) =>
         _assignments.GetValueOrDefault(memberId) ?? MemberAssignment.None;
 
-    /// <summary>What the member is to have.</summary>
+    /// <summary>Returns the member's target assignment.</summary>
     public ImmutableSortedSet<TopicIdPartition> TargetOf(string memberId) =>
         _targets.GetValueOrDefault(memberId) ?? [];
 
-    /// <summary>Null for a pattern that nobody has looked up yet.</summary>
+    /// <summary>Returns the topics that match a pattern, or null if it has not been resolved yet.</summary>
     public IReadOnlyList<string>? MatchesOf(string pattern) => _matches.GetValueOrDefault(pattern);
 
-    /// <summary>No record is there, or all that were are taken away.</summary>
+    /// <summary>Whether the group has no records, because none was written or all were deleted.</summary>
     public bool IsVoid => Epoch == 0
         && AssignmentEpoch == 0
         && _members.Count + _assignments.Count + _targets.Count + _matches.Count == 0;
 
-    /// <summary>Some member has it, or has not yet said that it has given it up.</summary>
+    /// <summary>Returns whether the partition is assigned to a member or still pending revocation.</summary>
     public bool IsHeld(TopicIdPartition partition) => _holders.ContainsKey(partition);
 
-    /// <summary>A value of null takes away what has the key.</summary>
+    /// <summary>Applies a record. A null value is a tombstone.</summary>
     public void Apply(ICoordinatorKey key, ICoordinatorValue? value)
     {
         switch (key)
@@ -107,7 +111,7 @@ public sealed class ConsumerGroup(string id)
                 Put(_matches, pattern.RegularExpression, matches?.Topics);
                 break;
             default:
-                break;    // of no consumer group
+                break;    // not a consumer group record
         }
     }
 

@@ -5,7 +5,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Answers the heartbeats of consumers: all that they say and hear (KIP-848).</summary>
+/// <summary>
+/// Handles ConsumerGroupHeartbeat for one group (KIP-848). Validates the member id, instance id and epoch,
+/// then adds, updates or removes the member, and responds with its assignment.
+/// </summary>
 internal sealed class ConsumerHeartbeats(
     ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
 {
@@ -18,13 +21,14 @@ internal sealed class ConsumerHeartbeats(
         }
         var changes = new GroupChanges(group);
         var answer = wish.MemberEpoch < ConsumerWish.Joins ? Leave(wish, changes) : Stay(wish, changes);
-        // Nobody is told what could still be lost.
+        // Respond only after the records are committed, so that the member never sees state that can still be
+        // lost.
         host.Write(changes.Records, error => reply(error == ErrorCode.None
             ? answer
             : new ConsumerAnswer(error, "another broker coordinates the group now")));
     }
 
-    /// <summary>Why the wish cannot be met; null when it can.</summary>
+    /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
     public ConsumerAnswer? Refusal(ConsumerWish wish)
     {
         if (group.Find(wish.MemberId) is null && wish.MemberEpoch == ConsumerWish.Joins)
@@ -76,7 +80,7 @@ internal sealed class ConsumerHeartbeats(
         {
             SendAway(wish.MemberId, changes);
             progress.Renew(wish.MemberId);
-            progress.Sessions.OnDone(wish.MemberId);    // it has stopped to read
+            progress.Sessions.OnDone(wish.MemberId);    // the member stopped consuming: nothing to revoke
         }
         else
         {
@@ -89,7 +93,9 @@ internal sealed class ConsumerHeartbeats(
         };
     }
 
-    /// <summary>Takes up what the wish says. True when the group has to share anew.</summary>
+    /// <summary>
+    /// Adds or updates the member. Returns true if the group needs a new target assignment.
+    /// </summary>
     private bool Admit(ConsumerWish wish, GroupChanges changes)
     {
         var known = group.Find(wish.MemberId);
@@ -107,7 +113,10 @@ internal sealed class ConsumerHeartbeats(
         return known is null || !member.HasSameSubscription(known);
     }
 
-    /// <summary>An instance that is away keeps what it has until its session ends.</summary>
+    /// <summary>
+    /// Records that a static member has left temporarily. The member keeps its assignment until its session
+    /// expires.
+    /// </summary>
     private void SendAway(string memberId, GroupChanges changes)
     {
         var assignment = group.AssignmentOf(memberId) with
@@ -120,7 +129,6 @@ internal sealed class ConsumerHeartbeats(
         changes.Add(ConsumerRecords.Assignment(group.Id, memberId, assignment));
     }
 
-    /// <summary>The member that a leave is from; null when it is nobody's.</summary>
     private static ConsumerAnswer Unknown(string memberId) => new(
         ErrorCode.UnknownMemberId,
         $"'{memberId}' is not a member of the group: its session may have ended; join again");
@@ -130,8 +138,8 @@ internal sealed class ConsumerHeartbeats(
         var known = group.MemberOf(instance);
         if (wish.MemberEpoch == ConsumerWish.Joins)
         {
-            // The same process that comes again holds its own place. One of the classic protocol does not say
-            // that it stops: it is upgraded by being started anew.
+            // A process may rejoin with its own member id. A classic static member can always be replaced,
+            // because it sends no LeaveGroup when it restarts to upgrade to this protocol.
             return known is null
                 || known == wish.MemberId
                 || group.Find(known)!.Classic is not null
@@ -156,7 +164,8 @@ internal sealed class ConsumerHeartbeats(
     }
 
     /// <summary>
-    /// The epoch before counts while the member has nothing that it should not: it missed the answer.
+    /// Validates the member epoch. The previous epoch is accepted if the member owns only partitions of its
+    /// current assignment, because the member may have missed the last response.
     /// </summary>
     private ConsumerAnswer? RefusalOfEpoch(ConsumerWish wish)
     {

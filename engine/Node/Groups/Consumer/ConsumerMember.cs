@@ -3,9 +3,7 @@ using System.Linq;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>
-/// What a member of a consumer group has said of itself. Never changes; another takes its place.
-/// </summary>
+/// <summary>The immutable metadata and subscription of a consumer group member (KIP-848).</summary>
 public sealed record ConsumerMember(string Id)
 {
     /// <summary>group.instance.id; null for a dynamic member.</summary>
@@ -19,16 +17,18 @@ public sealed record ConsumerMember(string Id)
 
     public int RebalanceTimeoutMs { get; init; }
 
-    /// <summary>Names that it reads; in ordinal order, each once.</summary>
+    /// <summary>The subscribed topic names, in ordinal order and without duplicates.</summary>
     public IReadOnlyList<string> Topics { get; init; } = [];
 
-    /// <summary>It reads topics whose names match, too; empty for none.</summary>
+    /// <summary>
+    /// The regular expression that subscribes to additional topics; empty if there is none.
+    /// </summary>
     public string Pattern { get; init; } = "";
 
-    /// <summary>Who is to assign; null to leave that to the broker.</summary>
+    /// <summary>The preferred server-side assignor; null lets the broker choose.</summary>
     public string? Assignor { get; init; }
 
-    /// <summary>Null unless it speaks the classic protocol.</summary>
+    /// <summary>The member's JoinGroup metadata; null unless it uses the classic protocol.</summary>
     public ClassicClient? Classic { get; init; }
 
     public bool HasSameSubscription(ConsumerMember other) =>

@@ -6,7 +6,10 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Members that the broker assigns to: the protocol of KIP-848, composed.</summary>
+/// <summary>
+/// Serves the members of a consumer group (KIP-848), in which the broker computes the assignment. Connects
+/// heartbeat handling, the target assignment and the support for classic-protocol members.
+/// </summary>
 public sealed class ConsumerMembers : IGroupMembers
 {
     private readonly IGroupHost _host;
@@ -29,7 +32,7 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public ConsumerGroup Group { get; }
 
-    /// <summary>Who assigns.</summary>
+    /// <summary>The name of the server-side assignor in use.</summary>
     public string Assignor => _targets.Assignor;
 
     public string GroupType => "consumer";
@@ -40,12 +43,15 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public bool IsEmpty => Group.Members.Count == 0;
 
-    /// <summary>Never: what each reads is known from its first heartbeat on.</summary>
+    /// <summary>Always false, because a member's subscription is known from its first heartbeat.</summary>
     public bool IsRebalancing => false;
 
     public bool IsVoid => Group.IsVoid;
 
-    /// <summary>That nobody is to have anything was decided when the last one went.</summary>
+    /// <summary>
+    /// The time of the last target assignment, which was computed after the last member left; -1 if the group
+    /// has members.
+    /// </summary>
     public long EmptySinceMs => IsEmpty ? Group.AssignedMs : -1;
 
     public Instant NextDeadline
@@ -59,7 +65,7 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public IReadOnlySet<string> Subscribed() => _subscriptions.AllNames();
 
-    /// <summary>Why a heartbeat would be refused; null when it would not.</summary>
+    /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
     public ConsumerAnswer? Refusal(ConsumerWish wish) => _heartbeats.Refusal(wish);
 
     public void Heartbeat(ConsumerWish wish, Action<ConsumerAnswer> reply) =>
@@ -68,10 +74,10 @@ public sealed class ConsumerMembers : IGroupMembers
     public void OnLoaded()
     {
         _progress.OnLoaded();
-        OnTopicsChanged([.. _host.Topics.All]);    // they may have changed meanwhile
+        OnTopicsChanged([.. _host.Topics.All]);    // topics may have changed since the last record
     }
 
-    /// <summary>Topics are new, have changed, or some have gone.</summary>
+    /// <summary>Updates the group after topics were created, expanded or deleted.</summary>
     public void OnTopicsChanged(IReadOnlyCollection<GroupTopic> changed) =>
         Change(changes => _targets.OnTopicsChanged(changed, changes));
 
@@ -84,7 +90,7 @@ public sealed class ConsumerMembers : IGroupMembers
     public ErrorCode Heartbeat(string memberId, string? instanceId, int generation) =>
         _classics.Heartbeat(memberId, instanceId, generation);
 
-    /// <summary>Takes out members of either protocol.</summary>
+    /// <summary>Handles LeaveGroup, which can remove members of either protocol.</summary>
     public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
     {
         var gone = new SortedSet<string>(StringComparer.Ordinal);
@@ -106,8 +112,8 @@ public sealed class ConsumerMembers : IGroupMembers
     }
 
     /// <summary>
-    /// The epoch of the member counts, and each since it got all the partitions that it commits for
-    /// (KIP-1251).
+    /// Accepts a commit with the current member epoch. Also accepts an older epoch if the member has owned
+    /// all partitions of the commit since that epoch (KIP-1251).
     /// </summary>
     public ErrorCode CheckCommit(CommitWish wish)
     {
@@ -140,7 +146,7 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public IReadOnlyList<GroupRecord> Delete() => [.. ConsumerRecords.Delete(Group)];
 
-    /// <summary>Members of the classic protocol know an epoch as their generation.</summary>
+    /// <summary>Returns the error for a wrong epoch. Classic members see the epoch as a generation.</summary>
     private static ErrorCode OtherEpoch(ConsumerMember member) =>
         member.Classic is null ? ErrorCode.StaleMemberEpoch : ErrorCode.IllegalGeneration;
 

@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What there is of a consumer group, as its records have it.</summary>
+/// <summary>Converts the state of a consumer group (KIP-848) to and from its log records.</summary>
 public static class ConsumerRecords
 {
     public static GroupRecord Epoch(string group, int epoch, long topicsHash) => new(
@@ -73,7 +73,7 @@ public static class ConsumerRecords
             Timestamp = host.WallMs,
         });
 
-    /// <summary>Takes all away that there is of a member.</summary>
+    /// <summary>Returns the tombstones for all records of a member.</summary>
     public static IEnumerable<GroupRecord> DeleteMember(string group, string memberId) =>
     [
         new(new ConsumerGroupCurrentMemberAssignmentKey { GroupId = group, MemberId = memberId }, null),
@@ -84,7 +84,10 @@ public static class ConsumerRecords
     public static GroupRecord DeleteMatches(string group, string pattern) =>
         new(new ConsumerGroupRegularExpressionKey { GroupId = group, RegularExpression = pattern }, null);
 
-    /// <summary>Takes the group away; the last record is the one that says that it was there.</summary>
+    /// <summary>
+    /// Returns the tombstones for the group. ConsumerGroupMetadata is deleted last, because that record
+    /// represents the group itself.
+    /// </summary>
     public static IEnumerable<GroupRecord> Delete(ConsumerGroup group) =>
     [
         .. group.Members.SelectMany(member => DeleteMember(group.Id, member.Id)),
@@ -93,7 +96,7 @@ public static class ConsumerRecords
         new(new ConsumerGroupMetadataKey { GroupId = group.Id }, null),
     ];
 
-    /// <summary>The consumer group that a key is of; null for a key of something else.</summary>
+    /// <summary>Returns the group id in a consumer group key, or null for any other key.</summary>
     public static string? GroupOf(ICoordinatorKey key) => key switch
     {
         ConsumerGroupMetadataKey of => of.GroupId,
@@ -102,7 +105,8 @@ public static class ConsumerRecords
         ConsumerGroupTargetAssignmentMemberKey of => of.GroupId,
         ConsumerGroupCurrentMemberAssignmentKey of => of.GroupId,
         ConsumerGroupRegularExpressionKey of => of.GroupId,
-        _ => null,    // ConsumerGroupPartitionMetadata, too: brokers before Kafka 4.1 kept topics in it
+        // This includes ConsumerGroupPartitionMetadata, where Kafka before 4.1 stored topic metadata.
+        _ => null,
     };
 
     public static ConsumerMember? Read(
@@ -166,7 +170,10 @@ public static class ConsumerRecords
             }),
     ];
 
-    /// <summary>Brokers before Kafka 4.3 do not say since when: then it is the member's epoch.</summary>
+    /// <summary>
+    /// Reads partitions with their assignment epochs. Kafka before 4.3 does not write these epochs, so they
+    /// default to the member epoch.
+    /// </summary>
     private static ImmutableSortedDictionary<TopicIdPartition, int> Read(
         List<ConsumerGroupCurrentMemberAssignmentValueTopicPartitions> topics, int epoch)
     {

@@ -5,25 +5,26 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>
-/// Until when members of a consumer group have to be heard of, or do what they are asked to.
-/// </summary>
+/// <summary>Tracks the session timeouts and rebalance timeouts of a consumer group's members.</summary>
 internal sealed class ConsumerSessions
 {
     private readonly SortedDictionary<string, Instant> _heardBy = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, Instant> _doneBy = new(StringComparer.Ordinal);
 
-    /// <summary>The first of them; never when there is none.</summary>
+    /// <summary>The earliest deadline, or <see cref="Instant.Never"/> if there is none.</summary>
     public Instant NextDeadline =>
         _heardBy.Values.Concat(_doneBy.Values).DefaultIfEmpty(Instant.Never).Min();
 
-    /// <summary>The member is there: its session begins anew.</summary>
+    /// <summary>Sets the time at which the member's session expires.</summary>
     public void Renew(string memberId, Instant heardBy) => _heardBy[memberId] = heardBy;
 
-    /// <summary>The member was asked for something. Asked for the same again, it has no more time.</summary>
+    /// <summary>
+    /// Sets the deadline for the member to revoke partitions, rejoin or sync. An existing deadline is not
+    /// extended.
+    /// </summary>
     public void Await(string memberId, Instant doneBy) => _doneBy.TryAdd(memberId, doneBy);
 
-    /// <summary>The member has done what it was asked to.</summary>
+    /// <summary>Cancels the member's rebalance timeout.</summary>
     public void OnDone(string memberId) => _doneBy.Remove(memberId);
 
     public void Forget(string memberId)
@@ -32,7 +33,7 @@ internal sealed class ConsumerSessions
         _doneBy.Remove(memberId);
     }
 
-    /// <summary>Members whose time is up.</summary>
+    /// <summary>Returns the members whose session timeout or rebalance timeout has expired.</summary>
     public IReadOnlyCollection<string> Late(Instant now) => new SortedSet<string>(
         _heardBy.Concat(_doneBy).Where(one => one.Value <= now).Select(static one => one.Key),
         StringComparer.Ordinal);

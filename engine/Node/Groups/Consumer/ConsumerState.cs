@@ -1,14 +1,14 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>The state of a consumer group; Kafka's names, which clients see.</summary>
+/// <summary>The state of a consumer group. The names are Kafka's and are visible to clients.</summary>
 public enum ConsumerState
 {
     Empty = 0,
 
-    /// <summary>Who is to have what is older than the last change of members or topics.</summary>
+    /// <summary>The target assignment is older than the group epoch.</summary>
     Assigning,
 
-    /// <summary>Some member does not have yet what it is to have.</summary>
+    /// <summary>At least one member has not reached its target assignment.</summary>
     Reconciling,
 
     Stable,

@@ -1,10 +1,11 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>What a broker asks of one consumer group; consumer.* of the group's settings.</summary>
-/// <param name="SessionTimeoutMs">Who is not heard of for so long is out.</param>
-/// <param name="HeartbeatIntervalMs">How often members are to say that they are there.</param>
+/// <summary>The effective consumer.* settings of one consumer group.</summary>
+/// <param name="SessionTimeoutMs">A member that sends no heartbeat for this long is removed.</param>
+/// <param name="HeartbeatIntervalMs">The interval at which members should send heartbeats.</param>
 /// <param name="AssignmentIntervalMs">
-/// Least time between two decisions on who is to have what: members that come together share one.
+/// The minimum time between two target assignments, so that one assignment covers members that join at about
+/// the same time.
 /// </param>
 public readonly record struct ConsumerTerms(
     int SessionTimeoutMs, int HeartbeatIntervalMs, int AssignmentIntervalMs);

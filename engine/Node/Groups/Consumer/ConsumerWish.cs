@@ -3,11 +3,11 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// What a member says in a heartbeat (ConsumerGroupHeartbeat). Null is for what is as it was before.
+/// The content of a ConsumerGroupHeartbeat request. A null field is unchanged since the previous heartbeat.
 /// </summary>
 public sealed record ConsumerWish
 {
-    /// <summary>An instance that comes back soon.</summary>
+    /// <summary>The member epoch with which a static member leaves temporarily.</summary>
     public const int LeavesForAWhile = MemberAssignment.AwayEpoch;
 
     public const int Leaves = -1;
@@ -16,7 +16,9 @@ public sealed record ConsumerWish
 
     public required string MemberId { get; init; }
 
-    /// <summary>Where the member is; or <see cref="Joins"/>, or that it leaves.</summary>
+    /// <summary>
+    /// The member's epoch, or <see cref="Joins"/>, <see cref="Leaves"/> or <see cref="LeavesForAWhile"/>.
+    /// </summary>
     public required int MemberEpoch { get; init; }
 
     /// <summary>group.instance.id; null for a dynamic member.</summary>
@@ -32,15 +34,17 @@ public sealed record ConsumerWish
 
     public IReadOnlyList<string>? Topics { get; init; }
 
-    /// <summary>In the syntax of RE2.</summary>
+    /// <summary>The subscribed regular expression, in RE2 syntax.</summary>
     public string? Pattern { get; init; }
 
     public string? Assignor { get; init; }
 
-    /// <summary>What it has, by its own account.</summary>
+    /// <summary>The partitions that the member reports as owned.</summary>
     public SortedSet<TopicIdPartition>? Owned { get; init; }
 
-    /// <summary>It says everything: it has missed an answer, or may have.</summary>
+    /// <summary>
+    /// Whether this is a full heartbeat, which a member sends when it joins or may have missed a response.
+    /// </summary>
     public bool IsFull =>
         MemberEpoch == Joins
         || (RebalanceTimeoutMs is not null && (Topics ?? (object?)Pattern) is not null && Owned is not null);

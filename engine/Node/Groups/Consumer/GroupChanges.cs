@@ -3,7 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// The records of one step. The group takes each as it is added: it is always what its log says.
+/// Collects the records of one operation on a consumer group. Each record is applied to the group as it is
+/// added, so that the state in memory always matches the records.
 /// </summary>
 internal sealed class GroupChanges(ConsumerGroup group)
 {

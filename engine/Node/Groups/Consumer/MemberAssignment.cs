@@ -2,33 +2,39 @@ using System.Collections.Immutable;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>What a member of a consumer group has now. Never changes; another takes its place.</summary>
+/// <summary>The immutable current assignment of a consumer group member.</summary>
 public sealed record MemberAssignment
 {
-    /// <summary>The epoch of an instance that is away for a while (KIP-848).</summary>
+    /// <summary>The epoch of a static member that has left temporarily (KIP-848).</summary>
     public const int AwayEpoch = -2;
 
-    /// <summary>Of a member that has just come.</summary>
+    /// <summary>The empty assignment of a new member.</summary>
     public static MemberAssignment None { get; } = new();
 
     public int Epoch { get; init; }
 
-    /// <summary>The one before: the answer that told of the newer one may have been lost.</summary>
+    /// <summary>
+    /// The previous member epoch, kept because the response with the new epoch may be lost.
+    /// </summary>
     public int PreviousEpoch { get; init; }
 
     public MemberState State { get; init; }
 
     /// <summary>
-    /// Each with the epoch in which the member got it: offsets committed since then count (KIP-1251).
+    /// The assigned partitions, each with the epoch in which it was assigned. Offset commits from that epoch
+    /// on are accepted (KIP-1251).
     /// </summary>
     public ImmutableSortedDictionary<TopicIdPartition, int> Assigned { get; init; } =
         ImmutableSortedDictionary<TopicIdPartition, int>.Empty;
 
-    /// <summary>To be given up: nobody else gets them until the member says that they are.</summary>
+    /// <summary>
+    /// The partitions pending revocation. No other member gets them until this member acknowledges the
+    /// revocation.
+    /// </summary>
     public ImmutableSortedDictionary<TopicIdPartition, int> Revoking { get; init; } =
         ImmutableSortedDictionary<TopicIdPartition, int>.Empty;
 
-    /// <summary>The same in another epoch.</summary>
+    /// <summary>Returns this assignment, moved to the given member epoch.</summary>
     public MemberAssignment In(int epoch) =>
         epoch == Epoch ? this : this with { Epoch = epoch, PreviousEpoch = Epoch };
 }

@@ -6,19 +6,22 @@ using Testbed.Foundation;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Brings the members of a consumer group to what they are to have, each a step whenever it is heard of.
+/// Moves the members of a consumer group toward their target assignments, one step per heartbeat, and
+/// maintains their timeouts.
 /// </summary>
 internal sealed class MemberProgress(
     ConsumerGroup group, Subscriptions subscriptions, TargetAssignment targets, IGroupHost host)
 {
-    /// <summary>Until when members have to be heard of.</summary>
+    /// <summary>The members' session timeouts and rebalance timeouts.</summary>
     public ConsumerSessions Sessions { get; } = new();
 
-    /// <summary>A member is heard of.</summary>
-    /// <param name="memberId">Of the member.</param>
-    /// <param name="owned">What it has, by its own account; null when it does not say.</param>
-    /// <param name="hasChanged">It is new, or reads other topics than before.</param>
-    /// <param name="changes">Takes what becomes of it.</param>
+    /// <summary>Updates the target assignment if due, reconciles the member and renews its session.</summary>
+    /// <param name="memberId">The member that sent a heartbeat or JoinGroup request.</param>
+    /// <param name="owned">
+    /// The partitions that the member reports as owned; null if it did not send them.
+    /// </param>
+    /// <param name="hasChanged">Whether the member is new or has changed its subscription.</param>
+    /// <param name="changes">Collects the resulting records.</param>
     public void Advance(
         string memberId, IReadOnlySet<TopicIdPartition>? owned, bool hasChanged, GroupChanges changes)
     {
@@ -44,11 +47,13 @@ internal sealed class MemberProgress(
     public void Renew(string memberId) => Sessions.Renew(memberId, host.Now.PlusMs(
         group.Find(memberId)?.Classic?.SessionTimeoutMs ?? host.TermsOf(group.Id).SessionTimeoutMs));
 
-    /// <summary>Gives the member its rebalance timeout to do what it was asked to.</summary>
+    /// <summary>Starts the member's rebalance timeout, unless it is already running.</summary>
     public void Await(string memberId) =>
         Sessions.Await(memberId, host.Now.PlusMs(group.Find(memberId)!.RebalanceTimeoutMs));
 
-    /// <summary>Nobody could be heard of while the log was loaded.</summary>
+    /// <summary>
+    /// Restarts all timeouts, because no heartbeats were accepted while the log was loading.
+    /// </summary>
     public void OnLoaded()
     {
         foreach (var member in group.Members)
@@ -72,7 +77,10 @@ internal sealed class MemberProgress(
         }
     }
 
-    /// <summary>A member that has partitions to give up is waited for; others need them.</summary>
+    /// <summary>
+    /// Runs the rebalance timeout while the member has partitions to revoke, because other members wait for
+    /// them.
+    /// </summary>
     private void Watch(string memberId, bool isNew)
     {
         if (isNew)
@@ -85,7 +93,9 @@ internal sealed class MemberProgress(
         }
     }
 
-    /// <summary>Without topics that it has stopped to read since that was decided.</summary>
+    /// <summary>
+    /// Returns the member's target assignment without the topics that the member no longer subscribes to.
+    /// </summary>
     private ImmutableSortedSet<TopicIdPartition> TargetOf(string memberId)
     {
         var topics = new SortedSet<Uuid>(

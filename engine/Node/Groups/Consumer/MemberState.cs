@@ -1,14 +1,14 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>Where a member is on its way to what it is to have; the numbers are in records.</summary>
+/// <summary>The reconciliation state of a member. The numeric values are stored in records.</summary>
 public enum MemberState
 {
-    /// <summary>It has all that it is to have.</summary>
+    /// <summary>The member owns its whole target assignment.</summary>
     Stable = 0,
 
-    /// <summary>It has been asked to give partitions up, and still has them.</summary>
+    /// <summary>The member was told to revoke partitions and has not acknowledged that yet.</summary>
     UnrevokedPartitions,
 
-    /// <summary>Some of what it is to have is still with others.</summary>
+    /// <summary>Other members still own some partitions of this member's target assignment.</summary>
     UnreleasedPartitions,
 }

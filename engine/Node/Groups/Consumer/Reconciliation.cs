@@ -6,20 +6,20 @@ using System.Linq;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// How a member gets from what it has to what it is to have (KIP-848): it gives up first, and gets what
-/// nobody has any more.
+/// Reconciles a member's current assignment with its target assignment (KIP-848). The member first revokes
+/// partitions, and then receives new partitions as their previous owners release them.
 /// </summary>
-/// <param name="Epoch">Of the target.</param>
-/// <param name="Target">What the member is to have.</param>
-/// <param name="Owned">What it has, by its own account; null when it does not say.</param>
-/// <param name="IsHeld">Whether some member has a partition, or is still giving it up.</param>
+/// <param name="Epoch">The epoch of the target assignment.</param>
+/// <param name="Target">The member's target assignment.</param>
+/// <param name="Owned">The partitions that the member reports as owned; null if it did not send them.</param>
+/// <param name="IsHeld">Tells whether a partition is assigned to any member or pending revocation.</param>
 internal sealed record Reconciliation(
     int Epoch,
     ImmutableSortedSet<TopicIdPartition> Target,
     IReadOnlySet<TopicIdPartition>? Owned,
     Func<TopicIdPartition, bool> IsHeld)
 {
-    /// <summary>One step. Gives the same object when there is nothing to do.</summary>
+    /// <summary>Returns the member's next assignment, or the same object if nothing changes.</summary>
     public MemberAssignment Next(MemberAssignment now)
     {
         var isStillRevoking = StillHas(now.Revoking.Keys);

@@ -5,12 +5,12 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Which topics the members of a consumer group read, by name or by pattern.</summary>
+/// <summary>Resolves the subscriptions of a consumer group, by name or by pattern, to topics.</summary>
 internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
 {
     private readonly SortedDictionary<string, TopicPattern> _patterns = new(StringComparer.Ordinal);
 
-    /// <summary>Names that the member reads, whether there is such a topic or not.</summary>
+    /// <summary>Returns the member's subscribed topic names, including topics that do not exist.</summary>
     public SortedSet<string> NamesOf(ConsumerMember member)
     {
         var names = new SortedSet<string>(member.Topics, StringComparer.Ordinal);
@@ -18,11 +18,11 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         return names;
     }
 
-    /// <summary>Topics there are that the member reads, by name.</summary>
+    /// <summary>Returns the existing topics that the member subscribes to, sorted by name.</summary>
     public IReadOnlyList<GroupTopic> TopicsOf(ConsumerMember member) =>
         [.. NamesOf(member).Select(host.Topics.Find).OfType<GroupTopic>()];
 
-    /// <summary>Names that any member reads.</summary>
+    /// <summary>Returns the topic names that at least one member subscribes to.</summary>
     public SortedSet<string> AllNames()
     {
         var names = new SortedSet<string>(StringComparer.Ordinal);
@@ -37,7 +37,9 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         return names;
     }
 
-    /// <summary>Of the topics that members read, with their partitions; 0 for none.</summary>
+    /// <summary>
+    /// Hashes the names, ids and partition counts of the subscribed topics. Returns 0 if none of them exists.
+    /// </summary>
     public long Hash()
     {
         var hash = StableHash.Seed;
@@ -53,7 +55,7 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         return isEmpty ? 0 : unchecked((long)StableHash.Finish(hash));
     }
 
-    /// <summary>Looks up new patterns, and forgets those by which nobody reads any more.</summary>
+    /// <summary>Resolves new patterns and deletes the patterns that no member uses any more.</summary>
     public void OnMembersChanged(GroupChanges changes)
     {
         var used = new SortedSet<string>(
@@ -70,7 +72,7 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         }
     }
 
-    /// <summary>Topics are new, have changed, or some have gone.</summary>
+    /// <summary>Updates the matches of all patterns after topics were created, expanded or deleted.</summary>
     public void OnTopicsChanged(IEnumerable<GroupTopic> changed, GroupChanges changes)
     {
         foreach (var (pattern, _) in group.Matches.ToList())
@@ -95,7 +97,7 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
     {
         if (!_patterns.TryGetValue(pattern, out var parsed))
         {
-            // One that another broker has taken, and is not understood here, matches nothing.
+            // Another broker may have accepted a pattern that this parser rejects. It matches no topic here.
             parsed = TopicPattern.Parse(pattern, out _) ?? TopicPattern.Nothing();
             _patterns.Add(pattern, parsed);
         }

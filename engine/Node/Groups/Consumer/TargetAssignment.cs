@@ -5,17 +5,22 @@ using System.Linq;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Decides who is to have what, when members, their subscriptions or topics have changed; not more often than
-/// the group's interval.
+/// Computes the target assignment (KIP-848) after members, subscriptions or topics change, at most once per
+/// assignment interval.
 /// </summary>
 internal sealed class TargetAssignment(
     ConsumerGroup group, Subscriptions subscriptions, GroupTerms terms, IGroupHost host)
 {
-    /// <summary>The name of the assignor that most members want; the broker's first one otherwise.</summary>
+    /// <summary>
+    /// The name of the assignor that most members prefer. Defaults to the first entry of
+    /// group.consumer.assignors.
+    /// </summary>
     public string Assignor => terms.Assignors.MaxBy(
         name => group.Members.Count(member => member.Assignor == name)) ?? Assignors.Default;
 
-    /// <summary>How long the next decision has to wait; null when there is nothing to decide.</summary>
+    /// <summary>
+    /// The time until the next target assignment is due; null if the current one is up to date.
+    /// </summary>
     public long? WaitMs
     {
         get
@@ -30,14 +35,14 @@ internal sealed class TargetAssignment(
         }
     }
 
-    /// <summary>Members, or what they read, have changed.</summary>
+    /// <summary>Increments the group epoch after members or their subscriptions have changed.</summary>
     public void OnMembersChanged(GroupChanges changes)
     {
         subscriptions.OnMembersChanged(changes);
         changes.Add(ConsumerRecords.Epoch(group.Id, group.Epoch + 1, subscriptions.Hash()));
     }
 
-    /// <summary>Topics are new, have changed, or some have gone; perhaps none that anybody reads.</summary>
+    /// <summary>Increments the group epoch if a subscribed topic was created, expanded or deleted.</summary>
     public void OnTopicsChanged(IEnumerable<GroupTopic> changed, GroupChanges changes)
     {
         subscriptions.OnTopicsChanged(changed, changes);
@@ -47,7 +52,7 @@ internal sealed class TargetAssignment(
         }
     }
 
-    /// <summary>Decides, if it is time to.</summary>
+    /// <summary>Computes a new target assignment if one is due.</summary>
     public void Decide(GroupChanges changes)
     {
         if (WaitMs != 0)
@@ -87,7 +92,10 @@ internal sealed class TargetAssignment(
         return new AssignorInput(members, topics);
     }
 
-    /// <summary>The same for the same subscription only, whatever clients put into names.</summary>
+    /// <summary>
+    /// Returns a key that identifies the member's subscription. Length prefixes keep the key unambiguous for
+    /// any characters in the names.
+    /// </summary>
     private static string KeyOf(ConsumerMember member) => string.Concat(
         member.Topics.Prepend(member.Pattern).Select(static text => $"{text.Length} {text}"));
 }

@@ -4,12 +4,15 @@ using System.Linq;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Members of one protocol as the other one has them, with what they read now.</summary>
+/// <summary>
+/// Converts members and their current assignments between a classic group and a consumer group (KIP-848).
+/// </summary>
 internal static class MemberConversion
 {
     /// <summary>
-    /// What there is of the members, in the epoch that is the classic group's generation. What a cooperative
-    /// member is to give up is still its own until it joins without it (KIP-429).
+    /// Returns the consumer group records for the members of a classic group. The generation becomes the
+    /// epoch. A cooperative member still owns a partition that it must revoke until it rejoins without that
+    /// partition (KIP-429).
     /// </summary>
     public static IEnumerable<GroupRecord> ToConsumers(ClassicGroup group, IGroupHost host)
     {
@@ -45,13 +48,14 @@ internal static class MemberConversion
     }
 
     /// <summary>
-    /// A generation in which everybody has what it had: the last epoch in which a member can have been. It
-    /// has no leader, so that it is over at once, wherever it is loaded: who is in it is told to join anew;
-    /// who is behind, that it has lost what it read.
+    /// Builds a classic group in which every member keeps its assignment. The generation is the highest epoch
+    /// that a member can have reached. The group has no leader, so any coordinator that loads it starts a
+    /// rebalance. Members at that epoch are told to rejoin; members at an older epoch learn that they have
+    /// lost their partitions.
     /// </summary>
     public static ClassicGroup ToClassic(ConsumerGroup group, IGroupHost host)
     {
-        // The group's epoch is that of the change that has left it without consumers.
+        // The removal of the last KIP-848 member incremented the group epoch, hence Epoch - 1 below.
         var reached = group.Members.Max(member => group.AssignmentOf(member.Id).Epoch);
         var classic = new ClassicGroup(group.Id)
         {

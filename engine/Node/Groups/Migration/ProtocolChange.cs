@@ -4,14 +4,14 @@ using Testbed.Wire;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Lets a group share by the other protocol, with its members where they speak both: the online migration of
-/// KIP-848.
+/// Migrates a group between the classic protocol and the consumer protocol, keeping its members if they are
+/// compatible. This is the online migration of KIP-848.
 /// </summary>
 public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
 {
     /// <summary>
-    /// A consumer joins. Null when its group is one of consumers now; otherwise why not: a member that would
-    /// be refused changes nothing for the others.
+    /// Upgrades a classic group when a KIP-848 member joins. Returns null if the group is a consumer group
+    /// afterwards. Otherwise returns the error response and leaves the group unchanged.
     /// </summary>
     public ConsumerAnswer? BeginConsumers(Group group, ConsumerWish wish)
     {
@@ -33,7 +33,8 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
         }
         if (!classic.IsVoid)
         {
-            // Who was waiting for a part is to get one, also when this consumer only takes another's place.
+            // Increment the epoch if a rebalance was in progress. The waiting members need an assignment even
+            // if the joining consumer only replaces a static member.
             var isShared = classic.Group.State is ClassicState.Stable or ClassicState.Empty;
             changes.Add(ConsumerRecords.Epoch(
                 group.Id,
@@ -52,7 +53,7 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
         return null;
     }
 
-    /// <summary>A member of the classic protocol joins: an empty group is one of its kind then.</summary>
+    /// <summary>Converts an empty consumer group to a classic group when a classic member joins.</summary>
     public void BeginClassic(Group group)
     {
         if (group.Members is ConsumerMembers { IsEmpty: true } consumers)
@@ -67,7 +68,10 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
         }
     }
 
-    /// <summary>Where only members of the classic protocol are left, one of them leads again.</summary>
+    /// <summary>
+    /// Downgrades a consumer group that has no records, or that has only classic members left if the
+    /// migration policy allows it.
+    /// </summary>
     public void Settle(Group group)
     {
         if (group.Members is not ConsumerMembers consumers)
@@ -90,7 +94,7 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
         }
     }
 
-    /// <summary>Null when the members can share by the other protocol.</summary>
+    /// <summary>Returns the reason why the group cannot be upgraded, or null if it can.</summary>
     private string? Obstacle(ClassicGroup group) =>
         !terms.CanUpgrade ? "group.consumer.migration.policy does not let it change"
         : group.ProtocolType != Subscription.ProtocolType ? "they are no consumers"

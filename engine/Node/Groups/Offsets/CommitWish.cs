@@ -2,18 +2,18 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Who wants to commit, and for what (OffsetCommit).</summary>
+/// <summary>The sender and the partitions of an OffsetCommit request.</summary>
 public sealed record CommitWish
 {
-    /// <summary>Empty for somebody who is no member.</summary>
+    /// <summary>The member id; empty if the client is not a group member.</summary>
     public required string MemberId { get; init; }
 
     public string? InstanceId { get; init; }
 
-    /// <summary>The member's generation, or its epoch; negative for somebody who is no member.</summary>
+    /// <summary>The generation or member epoch; negative if the client is not a group member.</summary>
     public required int Generation { get; init; }
 
-    /// <summary>The client knows what to do when its epoch is not the member's (version 9).</summary>
+    /// <summary>Whether the client can handle STALE_MEMBER_EPOCH (request version 9 or later).</summary>
     public bool KnowsEpochs { get; init; }
 
     public IReadOnlyList<TopicIdPartition> Partitions { get; init; } = [];

@@ -2,15 +2,20 @@ using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>How far a group has got in a partition.</summary>
-/// <param name="Offset">The next record to be read.</param>
-/// <param name="Epoch">Leader epoch of the record before it, as far as the client knows.</param>
-/// <param name="Metadata">The client's own words.</param>
-/// <param name="CommittedMs">By the clock on the wall.</param>
-/// <param name="TopicId">Zero where that is not known: a topic made anew begins anew where it is.</param>
+/// <summary>The offset that a group has committed for one partition.</summary>
+/// <param name="Offset">The offset of the next record to consume.</param>
+/// <param name="Epoch">The leader epoch of the last consumed record, as reported by the client.</param>
+/// <param name="Metadata">An opaque string from the client.</param>
+/// <param name="CommittedMs">The wall-clock time of the commit.</param>
+/// <param name="TopicId">
+/// The topic id, or zero if unknown. The id keeps a recreated topic from inheriting the offset.
+/// </param>
 public sealed record CommittedOffset(
     long Offset, int Epoch, string Metadata, long CommittedMs, Uuid TopicId)
 {
-    /// <summary>Old clients said how long their commits count; -1 for as long as others do.</summary>
+    /// <summary>
+    /// The wall-clock expiry time if an old client sent its own retention time; -1 for the broker's
+    /// retention.
+    /// </summary>
     public long ExpiresMs { get; init; } = -1;
 }

@@ -11,21 +11,21 @@ public sealed class GroupOffsets
 
     public int Count => _offsets.Count;
 
-    /// <summary>In the order of their partitions.</summary>
+    /// <summary>The offsets, sorted by topic and partition.</summary>
     public IReadOnlyCollection<KeyValuePair<TopicPartition, CommittedOffset>> All => _offsets;
 
-    /// <summary>Null when nothing was committed.</summary>
+    /// <summary>Returns the partition's committed offset, or null if there is none.</summary>
     public CommittedOffset? Find(TopicPartition partition) => _offsets.GetValueOrDefault(partition);
 
     public void Set(TopicPartition partition, CommittedOffset committed) => _offsets[partition] = committed;
 
     public void Remove(TopicPartition partition) => _offsets.Remove(partition);
 
-    /// <summary>Those of these topics.</summary>
+    /// <summary>Returns the partitions of the given topics that have a committed offset.</summary>
     public IReadOnlyList<TopicPartition> Of(IReadOnlySet<Uuid> topics) =>
         [.. _offsets.Where(one => topics.Contains(one.Value.TopicId)).Select(static one => one.Key)];
 
-    /// <summary>Partitions of which nobody has committed anything for too long (KIP-211).</summary>
+    /// <summary>Returns the partitions whose committed offsets have expired (KIP-211).</summary>
     public IReadOnlyList<TopicPartition> Expired(OffsetExpiry expiry) =>
         [.. _offsets.Where(one => expiry.IsDue(one.Key.Topic, one.Value)).Select(static one => one.Key)];
 }

@@ -3,15 +3,20 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>When the offsets of a group may go.</summary>
-/// <param name="NowMs">By the clock on the wall.</param>
-/// <param name="RetentionMs">offsets.retention.minutes.</param>
+/// <summary>Decides whether a committed offset of a group has expired.</summary>
+/// <param name="NowMs">The current wall-clock time.</param>
+/// <param name="RetentionMs">offsets.retention.minutes, in milliseconds.</param>
 public sealed record OffsetExpiry(long NowMs, long RetentionMs)
 {
-    /// <summary>Since when nobody is in the group; -1 for a group that only keeps offsets.</summary>
+    /// <summary>
+    /// The wall-clock time at which the group became empty; -1 if it has members or only stores offsets.
+    /// </summary>
     public long EmptySinceMs { get; init; } = -1;
 
-    /// <summary>Topics that members read: their offsets stay. Null when not known: all stay.</summary>
+    /// <summary>
+    /// The subscribed topics, whose offsets do not expire. Null means that the subscriptions are unknown, so
+    /// no offset expires.
+    /// </summary>
     public IReadOnlySet<string>? Subscribed { get; init; } = new SortedSet<string>();
 
     public bool IsDue(string topic, CommittedOffset committed)

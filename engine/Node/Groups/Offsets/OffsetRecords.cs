@@ -3,7 +3,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Committed offsets as their records have them.</summary>
+/// <summary>Converts committed offsets to and from their __consumer_offsets records.</summary>
 public static class OffsetRecords
 {
     private const short Version = 3;

@@ -6,24 +6,24 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Committing offsets, being told of them, and forgetting them.</summary>
+/// <summary>Commits and deletes offsets for the groups of one __consumer_offsets partition.</summary>
 public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 {
-    /// <summary>Whether a commit counts.</summary>
+    /// <summary>Checks whether the sender may commit offsets for the group.</summary>
     public ErrorCode CheckCommit(string groupId, CommitWish wish) =>
         groups.Find(groupId)?.Members.CheckCommit(wish)
             ?? (wish.Generation < 0 ? ErrorCode.None
                 : wish.KnowsEpochs ? ErrorCode.GroupIdNotFound
                 : ErrorCode.IllegalGeneration);
 
-    /// <summary>Calls back when all offsets are committed.</summary>
+    /// <summary>Stores the offsets, and calls back when all their records are committed in the log.</summary>
     public void Commit(
         string groupId,
         IReadOnlyList<(TopicPartition Partition, CommittedOffset Offset)> offsets,
         Action<ErrorCode> whenCommitted)
     {
         var group = groups.FindOrAdd(groupId);
-        var newest = new SortedDictionary<TopicPartition, CommittedOffset>();    // of a partition named twice
+        var newest = new SortedDictionary<TopicPartition, CommittedOffset>();    // the last duplicate wins
         foreach (var (partition, offset) in offsets)
         {
             newest[partition] = offset;
@@ -41,7 +41,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     }
 
     /// <summary>
-    /// Forgets offsets that somebody wants to be rid of. The group stays, to be deleted or to expire.
+    /// Deletes offsets at a client's request. The group itself remains until it is deleted or expires.
     /// </summary>
     public void Delete(
         Group group, IReadOnlyList<TopicPartition> partitions, Action<ErrorCode> whenCommitted)
@@ -52,14 +52,14 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
         host.Write(kept, whenCommitted);
     }
 
-    /// <summary>Forgets offsets that nobody needs, and the group when it has nothing else.</summary>
+    /// <summary>Deletes obsolete offsets, and also the group if it has no other state.</summary>
     public void Drop(Group group, IReadOnlyList<TopicPartition> partitions)
     {
         Remove(group, partitions);
         groups.Settle(group);
     }
 
-    /// <summary>Topics may have been deleted while nobody had the groups.</summary>
+    /// <summary>Deletes the offsets of topics that were deleted while no coordinator was active.</summary>
     public void OnLoaded()
     {
         var topics = new SortedSet<Uuid>(groups.All
@@ -72,7 +72,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
         }
     }
 
-    /// <summary>Forgets the offsets of topics that are deleted.</summary>
+    /// <summary>Deletes the offsets of the given deleted topics from all groups.</summary>
     public void ForgetTopics(IReadOnlySet<Uuid> deleted)
     {
         foreach (var group in groups.All.ToList())

@@ -1,6 +1,9 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>A set of letters that names of topics can have: ASCII. Others are in none.</summary>
+/// <summary>
+/// A bit set of ASCII characters. Other characters are never in a set, because topic names cannot contain
+/// them.
+/// </summary>
 internal readonly record struct AsciiSet(ulong Low, ulong High)
 {
     private const int Half = 64;
@@ -8,7 +11,7 @@ internal readonly record struct AsciiSet(ulong Low, ulong High)
 
     public static AsciiSet All { get; } = new(ulong.MaxValue, ulong.MaxValue);
 
-    /// <summary>Every letter of the text.</summary>
+    /// <summary>Returns the set of all characters in the string.</summary>
     public static AsciiSet Of(string letters)
     {
         var set = default(AsciiSet);
@@ -19,7 +22,7 @@ internal readonly record struct AsciiSet(ulong Low, ulong High)
         return set;
     }
 
-    /// <summary>Both ends included.</summary>
+    /// <summary>Returns the set of the characters from first to last, inclusive.</summary>
     public static AsciiSet Range(int first, int last)
     {
         var (low, high) = (0UL, 0UL);
@@ -35,7 +38,7 @@ internal readonly record struct AsciiSet(ulong Low, ulong High)
         ? ((Low >> letter) & 1) != 0
         : letter < 2 * Half && ((High >> (letter - Half)) & 1) != 0;
 
-    /// <summary>With each letter in both cases.</summary>
+    /// <summary>Returns this set with each of its letters in both upper and lower case.</summary>
     public AsciiSet Folded()
     {
         var set = this;

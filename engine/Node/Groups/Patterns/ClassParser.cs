@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>Reads what stands for one of several letters: [...] and what follows a backslash.</summary>
+/// <summary>Parses the character classes ([...]) and backslash escapes of a regular expression.</summary>
 internal sealed class ClassParser(PatternText text)
 {
-    /// <summary>The rest of [...], behind its first bracket.</summary>
+    /// <summary>Parses a character class. The opening bracket has already been consumed.</summary>
     public AsciiSet Brackets(bool ignoresCase)
     {
         var isNegated = text.Take("^");
@@ -26,7 +26,7 @@ internal sealed class ClassParser(PatternText text)
         return isNegated ? ~letters : letters;
     }
 
-    /// <summary>What follows a backslash.</summary>
+    /// <summary>Parses an escape sequence. The backslash has already been consumed.</summary>
     public AsciiSet Escape()
     {
         var letter = text.Take();
@@ -87,7 +87,7 @@ internal sealed class ClassParser(PatternText text)
         return first < 0 ? default : AsciiSet.Range(first, last);
     }
 
-    /// <summary>The code of one letter; -1 when it is none.</summary>
+    /// <summary>Returns the code of an escaped character, or -1 if the escape is invalid.</summary>
     private int Literal(char letter)
     {
         switch (letter)
@@ -107,7 +107,7 @@ internal sealed class ClassParser(PatternText text)
             case 'x':
                 return Hexadecimal();
             case '0':
-            case >= '1' and <= '7' when text.Next is >= '0' and <= '7':    // alone it refers back
+            case >= '1' and <= '7' when text.Next is >= '0' and <= '7':    // \1 alone is a backreference
                 return Octal(letter - '0');
             case < (char)128 when letter != PatternText.End && !(LetterClasses.Letters | LetterClasses.Digits)
                 .Contains(letter):
@@ -118,7 +118,7 @@ internal sealed class ClassParser(PatternText text)
         }
     }
 
-    /// <summary>Up to two more digits follow the first.</summary>
+    /// <summary>Parses up to two more digits of an octal escape, given the value of the first.</summary>
     private int Octal(int code)
     {
         for (var i = 0; i < 2 && text.Next is >= '0' and <= '7'; i++)

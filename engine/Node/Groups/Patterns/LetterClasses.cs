@@ -1,6 +1,6 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>Named classes of letters, as far as ASCII has them.</summary>
+/// <summary>The named character classes of regular expressions, restricted to ASCII.</summary>
 internal static class LetterClasses
 {
     private const string Marks = "!\"#%&'()*,-./:;?@[\\]_{}";
@@ -14,7 +14,7 @@ internal static class LetterClasses
 
     public static AsciiSet Spaces { get; } = AsciiSet.Of("\t\n\f\r ");
 
-    /// <summary>`[:name:]` within brackets; null when there is no such class.</summary>
+    /// <summary>Returns the POSIX class `[:name:]`, or null for an unknown name.</summary>
     public static AsciiSet? Posix(string name) => name switch
     {
         "alnum" => Letters | Digits,
@@ -34,7 +34,10 @@ internal static class LetterClasses
         _ => null,
     };
 
-    /// <summary>`\p{name}`: categories of Unicode, and the script of ASCII.</summary>
+    /// <summary>
+    /// Returns the class `\p{name}` for a Unicode category or the Latin script, or null for an unsupported
+    /// name.
+    /// </summary>
     public static AsciiSet? Unicode(string name) => name switch
     {
         "L" or "Latin" => Letters,

@@ -1,20 +1,20 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>What a part of a regular expression asks for.</summary>
+/// <summary>The kind of a node in the syntax tree of a regular expression.</summary>
 internal enum PatternKind
 {
-    /// <summary>All parts, one after the other.</summary>
+    /// <summary>Matches all child nodes in order.</summary>
     Sequence = 0,
 
-    /// <summary>One of the parts.</summary>
+    /// <summary>Matches any one of the child nodes.</summary>
     Choice,
 
-    /// <summary>The one part, several times.</summary>
+    /// <summary>Matches the only child node repeatedly.</summary>
     Repeat,
 
-    /// <summary>One letter.</summary>
+    /// <summary>Matches one character.</summary>
     Letter,
 
-    /// <summary>No letter, but a certain place in the name.</summary>
+    /// <summary>An anchor, which matches a position and consumes no character.</summary>
     Place,
 }

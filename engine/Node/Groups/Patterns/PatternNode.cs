@@ -2,27 +2,28 @@ using System.Collections.Generic;
 
 namespace Testbed.Node.Groups;
 
-/// <summary>A part of a regular expression, read.</summary>
+/// <summary>A node in the syntax tree of a regular expression.</summary>
 internal sealed record PatternNode(PatternKind Kind)
 {
     public const int Unbounded = -1;
 
     public static PatternNode Empty { get; } = new(PatternKind.Sequence);
 
-    /// <summary>Of <see cref="PatternKind.Letter"/>: one of these.</summary>
+    /// <summary>The characters that a <see cref="PatternKind.Letter"/> node accepts.</summary>
     public AsciiSet Letters { get; init; }
 
     /// <summary>
-    /// Of <see cref="PatternKind.Place"/>: A at the beginning, z at the end, b or B by words.
+    /// The position that a <see cref="PatternKind.Place"/> node matches: A for the start, z for the end, b
+    /// for a word boundary, B for no word boundary.
     /// </summary>
     public char Place { get; init; }
 
     public IReadOnlyList<PatternNode> Parts { get; init; } = [];
 
-    /// <summary>Of <see cref="PatternKind.Repeat"/>: how often at least.</summary>
+    /// <summary>The minimum count of a <see cref="PatternKind.Repeat"/> node.</summary>
     public int Min { get; init; }
 
-    /// <summary>At most, or <see cref="Unbounded"/>.</summary>
+    /// <summary>The maximum repeat count, or <see cref="Unbounded"/>.</summary>
     public int Max { get; init; }
 
     public static PatternNode OneOf(AsciiSet letters) => new(PatternKind.Letter) { Letters = letters };

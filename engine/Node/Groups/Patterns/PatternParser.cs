@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Reads regular expressions in the syntax of RE2, which has nothing that takes more than linear time: no
-/// references back, no looking around.
+/// Parses regular expressions in RE2 syntax. RE2 has no backreferences and no lookaround, so matching takes
+/// linear time.
 /// </summary>
 internal sealed class PatternParser(string pattern)
 {
@@ -15,7 +15,7 @@ internal sealed class PatternParser(string pattern)
     private bool _ignoresCase;
     private int _depth;
 
-    /// <summary>Null with a problem, for people, when the text is no such expression.</summary>
+    /// <summary>Returns the syntax tree, or null and an error message if the pattern is invalid.</summary>
     public PatternNode? Parse(out string? problem)
     {
         var node = Choice();
@@ -65,7 +65,7 @@ internal sealed class PatternParser(string pattern)
         {
             return node;
         }
-        _text.Take("?");    // as few as possible: the same for a whole name
+        _text.Take("?");    // a lazy quantifier makes no difference when the whole name must match
         var again = _text.Next;
         if (TakeCounts(out _, out _))
         {
@@ -97,7 +97,7 @@ internal sealed class PatternParser(string pattern)
         }
     }
 
-    /// <summary>{2}, {2,} or {2,3}; anything else in such brackets stands for itself.</summary>
+    /// <summary>Parses {2}, {2,} or {2,3}. Any other text in braces is literal and is not consumed.</summary>
     private bool TakeRange(out int min, out int max)
     {
         var start = _text.Position;
@@ -154,7 +154,7 @@ internal sealed class PatternParser(string pattern)
         else if (_text.Take("?") && !TakeKind())
         {
             _depth--;
-            return PatternNode.Empty;    // flags for the rest of the group around
+            return PatternNode.Empty;    // (?flags) applies to the rest of the enclosing group
         }
         var node = Choice();
         if (!_text.Take(")"))
@@ -166,7 +166,9 @@ internal sealed class PatternParser(string pattern)
         return node;
     }
 
-    /// <summary>What follows `(?`: a name, or flags. False when those are all there is.</summary>
+    /// <summary>
+    /// Parses the group name or flags after `(?`. Returns false for `(?flags)`, which has no body.
+    /// </summary>
     private bool TakeKind()
     {
         if (_text.Take("P<") || _text.Take("<"))
@@ -186,7 +188,7 @@ internal sealed class PatternParser(string pattern)
                     _ignoresCase = isOn;
                     break;
                 case 's' or 'm' or 'U':
-                    break;    // of lines, and of what is found: names of topics have one, and match or not
+                    break;    // no effect: a topic name is one line, and greediness does not matter
                 case '-' when isOn:
                     isOn = false;
                     break;

@@ -3,12 +3,12 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Makes a machine of a pattern (Thompson 1968): built from its end to its beginning, so each state knows
-/// what follows. State 0 is the end.
+/// Compiles a pattern to a nondeterministic finite automaton (Thompson 1968). States are added from the end
+/// of the pattern backwards, so that each state's successor already exists. State 0 is the accepting state.
 /// </summary>
 internal sealed class PatternProgram
 {
-    /// <summary>A name of a topic is looked at by at most so many states a letter.</summary>
+    /// <summary>The maximum number of states, which bounds the work per character of a topic name.</summary>
     public const int StepsMax = 10_000;
 
     private readonly List<PatternStep> _steps = [default];
@@ -16,10 +16,12 @@ internal sealed class PatternProgram
 
     public IReadOnlyList<PatternStep> Steps => _steps;
 
-    /// <summary>The pattern stands for more than can be looked for.</summary>
+    /// <summary>Whether the pattern exceeds the limit on states or on compilation work.</summary>
     public bool IsTooLarge => _steps.Count > StepsMax || _visits > 10 * StepsMax;
 
-    /// <summary>The state in which the node begins, after which comes the next one.</summary>
+    /// <summary>
+    /// Adds the states for a node, leading to state <paramref name="next"/>. Returns the node's start state.
+    /// </summary>
     public int Add(PatternNode node, int next)
     {
         _visits++;

@@ -1,10 +1,13 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>One state of the machine that a pattern becomes.</summary>
-/// <param name="Kind">What leads on: a letter, nothing, or a certain place in the name.</param>
-/// <param name="Letters">Of a state that takes a letter: one of these.</param>
-/// <param name="Next">Index of the next state.</param>
-/// <param name="Other">Where it may go as well; <see cref="Nowhere"/> for a state that has one way.</param>
+/// <summary>One state of the automaton that a pattern is compiled to.</summary>
+/// <param name="Kind">
+/// <see cref="Letter"/> consumes a character and <see cref="Fork"/> consumes none. Any other value is an
+/// anchor, as in <see cref="PatternNode.Place"/>.
+/// </param>
+/// <param name="Letters">The characters that a <see cref="Letter"/> state accepts.</param>
+/// <param name="Next">The index of the next state.</param>
+/// <param name="Other">The second successor of a fork; otherwise <see cref="Nowhere"/>.</param>
 internal readonly record struct PatternStep(char Kind, AsciiSet Letters, int Next, int Other)
 {
     public const char Letter = 'L';

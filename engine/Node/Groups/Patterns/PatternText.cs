@@ -1,13 +1,16 @@
 namespace Testbed.Node.Groups;
 
-/// <summary>The text of a regular expression as it is read. The first problem ends it.</summary>
+/// <summary>
+/// The parser's cursor in a regular expression. The first error moves the cursor to the end, which stops the
+/// parser.
+/// </summary>
 internal sealed class PatternText(string text)
 {
     public const char End = '\0';
 
     public int Position { get; set; }
 
-    /// <summary>For people; null while all is well.</summary>
+    /// <summary>The message of the first error; null if there is none.</summary>
     public string? Problem { get; private set; }
 
     public bool IsAtEnd => Position >= text.Length;
@@ -26,7 +29,10 @@ internal sealed class PatternText(string text)
         return true;
     }
 
-    /// <summary>Up to the mark, which is passed over; null when it does not come.</summary>
+    /// <summary>
+    /// Returns the text before the delimiter and moves past the delimiter. Returns null if the delimiter is
+    /// missing.
+    /// </summary>
     public string? TakeUntil(string mark)
     {
         var end = text.IndexOf(mark, Position, System.StringComparison.Ordinal);
@@ -39,7 +45,10 @@ internal sealed class PatternText(string text)
         return taken;
     }
 
-    /// <summary>A whole number; -1 when there is none, or one too long to be meant.</summary>
+    /// <summary>
+    /// Parses a decimal number, capped at <see cref="PatternParser.RepeatMax"/> + 1. Returns -1 if there is
+    /// no digit.
+    /// </summary>
     public int TakeNumber()
     {
         var start = Position;

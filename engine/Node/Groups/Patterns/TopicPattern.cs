@@ -3,18 +3,18 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// A regular expression in RE2's syntax that names of topics match as a whole (KIP-848). Time grows with the
-/// length of the name only, whatever a client sends.
+/// A regular expression in RE2 syntax that is matched against whole topic names (KIP-848). Matching time is
+/// linear in the length of the name for any pattern that a client sends.
 /// </summary>
 public sealed class TopicPattern
 {
     private readonly IReadOnlyList<PatternStep> _steps;
     private readonly int _start;
-    private readonly long[] _seen;    // by state: the last position of a name in which it was reached
+    private readonly long[] _seen;    // for each state, the last _position at which it was reached
     private readonly Stack<int> _open = new();
     private List<int> _now = [];
     private List<int> _then = [];
-    private long _position;    // counted through all names
+    private long _position;    // keeps counting across names, so _seen never needs clearing
 
     private TopicPattern(IReadOnlyList<PatternStep> steps, int start)
     {
@@ -22,10 +22,12 @@ public sealed class TopicPattern
         _seen = new long[steps.Count];
     }
 
-    /// <summary>Matches no name.</summary>
+    /// <summary>Returns a pattern that matches no name.</summary>
     public static TopicPattern Nothing() => new([default], PatternStep.Nowhere);
 
-    /// <summary>Null with a problem, for people, when the text is no such expression.</summary>
+    /// <summary>
+    /// Compiles a pattern. Returns null and an error message if it is invalid or too large.
+    /// </summary>
     public static TopicPattern? Parse(string text, out string? problem)
     {
         if (new PatternParser(text).Parse(out problem) is not { } node)
@@ -64,7 +66,10 @@ public sealed class TopicPattern
         return _seen[0] == _position && _now.Count > 0;
     }
 
-    /// <summary>Adds the states reached without another letter: they take one, or are the end.</summary>
+    /// <summary>
+    /// Follows all transitions that consume no character (the epsilon closure). Collects the reached states
+    /// that consume a character or accept.
+    /// </summary>
     private void Reach(int state, string name, int at)
     {
         _open.Push(state);
