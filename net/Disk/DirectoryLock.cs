@@ -120,3 +120,23 @@ public sealed class DirectoryLock : IDisposable
         }
     }
 }
+
+/// <summary>
+/// The result of <see cref="DirectoryLock.Acquire"/>. <paramref name="Lock"/> is set only on success.
+/// <paramref name="OwnerProcessId"/> is the other process that holds the lock, or 0 if unknown.
+/// <paramref name="Reason"/> is the operating system's error message.
+/// </summary>
+public readonly record struct DirectoryLockResult(
+    LockStatus Status, DirectoryLock? Lock, int OwnerProcessId, string Reason);
+
+/// <summary>The outcome of an attempt to lock a log directory.</summary>
+public enum LockStatus
+{
+    Acquired,
+
+    /// <summary>Another node on this machine is using the directory.</summary>
+    HeldByOther,
+
+    /// <summary>The directory does not exist or is not writable.</summary>
+    Failed,
+}

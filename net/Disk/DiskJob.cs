@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 using Testbed.Foundation;
 
 namespace Testbed.Net;
@@ -24,4 +25,20 @@ internal sealed class DiskJob<T>(ShardHost shard, EngineOp<T> op, Func<T> execut
         finish?.Invoke(_result);
         op.Complete(_result);
     }
+}
+
+/// <summary>A job for a <see cref="DiskThread"/>.</summary>
+internal interface IDiskJob
+{
+    /// <summary>Called on the disk thread when the job reaches the head of the queue.</summary>
+    void Execute();
+}
+
+/// <summary>
+/// Closes a handle on the disk thread, because the file system does the work of deleting an unlinked file
+/// when it is closed.
+/// </summary>
+internal sealed class CloseJob(SafeHandle handle) : IDiskJob
+{
+    public void Execute() => handle.Dispose();
 }

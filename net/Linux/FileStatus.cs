@@ -30,3 +30,7 @@ internal struct FileStatus
     [FieldOffset(144)]
     public ulong Mount;
 }
+
+/// <summary>struct statx_timestamp; see statx(2).</summary>
+[StructLayout(LayoutKind.Sequential, Size = 16)]
+internal readonly record struct FileTime(long Seconds, uint Nanoseconds);

@@ -99,3 +99,27 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     public static partial int SyncData(SafeFileHandle file);
 }
+
+/// <summary>
+/// struct flock of fcntl(2) on 64-bit systems. The default is a read lock on the whole file.
+/// </summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct FileRangeLock
+{
+    public const short Write = 1;
+    public const short None = 2;
+
+    public short Kind;
+    public short Whence;
+    public long Start;
+    public long Length;       // 0 locks to the end of the file, even as it grows
+    public int ProcessId;     // the lock holder after F_OFD_GETLK; otherwise 0
+}
+
+/// <summary>struct rlimit of getrlimit(2).</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct ResourceLimit
+{
+    public ulong Soft;
+    public ulong Hard;
+}

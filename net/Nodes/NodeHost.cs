@@ -165,3 +165,6 @@ public sealed class NodeHost : IAsyncDisposable
     private static TaskCompletionSource<string?> NewCompletion() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
+
+/// <summary>The result of starting a node: the node, an error message, or neither if cancelled.</summary>
+public readonly record struct NodeStart(NodeHost? Node, string? Problem);

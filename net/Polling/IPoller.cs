@@ -39,3 +39,30 @@ internal interface IPoller : IDisposable
     /// <summary>Returns the owners of all watched sockets.</summary>
     IReadOnlyList<IPollable> Targets();
 }
+
+/// <summary>The owner of a socket that a poller watches.</summary>
+internal interface IPollable
+{
+    /// <summary>
+    /// Called on the shard thread when the socket is ready. The socket's state may have changed since the
+    /// poll, which the next socket call reveals.
+    /// </summary>
+    void OnReady(PollEvents events);
+
+    /// <summary>Called when the shard stops. Closes the socket without notifying the engine.</summary>
+    void Abandon();
+}
+
+/// <summary>The socket events that a poller watches for or reports.</summary>
+[Flags]
+internal enum PollEvents
+{
+    None = 0,
+    Readable = 1,
+    Writable = 2,
+
+    /// <summary>
+    /// The connection was reset or is closed in both directions. Reported even if not requested.
+    /// </summary>
+    Broken = 4,
+}

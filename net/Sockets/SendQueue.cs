@@ -244,3 +244,41 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         };
     }
 }
+
+/// <summary>
+/// A non-empty byte range in a send queue, from either a pooled buffer (lease) or a file, never both. The
+/// piece retains its buffer or file until <see cref="LetGo"/> is called.
+/// </summary>
+internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
+{
+    /// <summary>Returns the range of the buffer without its first <paramref name="skip"/> bytes.</summary>
+    public ArraySegment<byte> BytesFrom(int skip)
+    {
+        Invariant.Assert(Lease is not null);
+        var isArray = MemoryMarshal.TryGetArray<byte>(Lease.Memory, out var whole);
+        Invariant.Assert(isArray);
+        return whole.Slice((int)Start + skip, Count - skip);
+    }
+
+    public void LetGo()
+    {
+        Lease?.Release();
+        File?.EndSend();
+    }
+}
+
+/// <summary>The outcome of one attempt to send.</summary>
+internal enum SendProgress
+{
+    /// <summary>The socket accepted all bytes that were passed to it.</summary>
+    Sent,
+
+    /// <summary>The socket cannot accept more bytes at the moment.</summary>
+    Blocked,
+
+    /// <summary>The connection is broken.</summary>
+    Broken,
+
+    /// <summary>A queued file range could not be read.</summary>
+    FileUnreadable,
+}

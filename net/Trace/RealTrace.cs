@@ -17,3 +17,15 @@ public sealed class RealTrace : ITrace
 
     public void Mark(string name) => Listener?.OnMark(name);
 }
+
+/// <summary>
+/// Receives the trace events and marks (coverage counters) of a real shard, for logging or metrics. It is
+/// called on the shard thread and must not call the engine.
+/// </summary>
+public interface ITraceListener
+{
+    void OnEvent<T>(in T happened)
+        where T : struct, ITraceEvent;
+
+    void OnMark(string name);
+}

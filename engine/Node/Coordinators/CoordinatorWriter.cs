@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -154,4 +155,15 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         _uncommitted.Add(_lastTag, callbacks);
         _partition.Waits.For(_end, isCommitted: true, this, _lastTag);
     }
+}
+
+/// <summary>A list of coordinator records that are appended atomically.</summary>
+/// <param name="Records">The serialized keys and values. A null value is a tombstone.</param>
+/// <param name="WhenCommitted">Called once, when the records are committed or the write fails.</param>
+internal sealed record CoordinatorWrite(
+    IReadOnlyList<(byte[] Key, byte[]? Value)> Records, Action<ErrorCode> WhenCommitted)
+{
+    /// <summary>The total size of the keys and values, without record overhead.</summary>
+    public int SizeBytes { get; } =
+        Records.Sum(static record => record.Key.Length + (record.Value?.Length ?? 0));
 }

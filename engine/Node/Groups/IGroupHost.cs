@@ -35,3 +35,20 @@ public interface IGroupHost
     /// <summary>Serializes an assignment for a classic member, prefixed with its version.</summary>
     ReadOnlyMemory<byte> Encode(ConsumerProtocolAssignment assignment);
 }
+
+/// <summary>Gives groups access to the topics that currently exist.</summary>
+public interface IGroupTopics
+{
+    /// <summary>A number that increases with each change of the cluster metadata.</summary>
+    long Version { get; }
+
+    /// <summary>The topics, sorted by name.</summary>
+    IEnumerable<GroupTopic> All { get; }
+
+    GroupTopic? Find(string name);
+
+    GroupTopic? Find(Uuid id);
+}
+
+/// <summary>The topic metadata that groups need: name, id and partition count.</summary>
+public sealed record GroupTopic(string Name, Uuid Id, int Partitions);

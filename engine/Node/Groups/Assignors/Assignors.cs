@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 
 namespace Testbed.Node.Groups;
 
@@ -20,3 +21,15 @@ public static class Assignors
             _ => null,
         };
 }
+
+/// <summary>The input of an assignor: the group's members and their distinct subscriptions.</summary>
+public sealed record AssignorInput(
+    IReadOnlyList<AssignorMember> Members, IReadOnlyList<IReadOnlyList<GroupTopic>> Subscriptions);
+
+/// <summary>A group member in the input of an assignor.</summary>
+/// <param name="Id">The member id.</param>
+/// <param name="InstanceId">group.instance.id; null for a dynamic member.</param>
+/// <param name="Subscription">An index into <see cref="AssignorInput.Subscriptions"/>.</param>
+/// <param name="Target">The member's previous target assignment.</param>
+public sealed record AssignorMember(
+    string Id, string? InstanceId, int Subscription, ImmutableSortedSet<TopicIdPartition> Target);

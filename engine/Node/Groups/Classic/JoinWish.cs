@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
@@ -33,3 +35,25 @@ public sealed record JoinWish
     /// <summary>Whether the client supports SkipAssignment in the response (KIP-814).</summary>
     public bool CanSkipAssignment { get; init; }
 }
+
+/// <summary>The content of a JoinGroup response.</summary>
+public sealed record JoinAnswer(ErrorCode Error, string MemberId)
+{
+    public int Generation { get; init; } = -1;
+
+    public string? ProtocolType { get; init; }
+
+    public string? Protocol { get; init; }
+
+    /// <summary>The member id of the group leader.</summary>
+    public string Leader { get; init; } = "";
+
+    /// <summary>Tells the leader not to compute a new assignment (KIP-814).</summary>
+    public bool SkipsAssignment { get; init; }
+
+    /// <summary>All members with their metadata. Empty unless the response goes to the leader.</summary>
+    public IReadOnlyList<JoinedMember> Members { get; init; } = [];
+}
+
+/// <summary>A member as listed in the JoinGroup response to the group leader.</summary>
+public readonly record struct JoinedMember(string Id, string? InstanceId, ReadOnlyMemory<byte> Metadata);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Wire;
 
 namespace Testbed.Node.Groups;
 
@@ -20,4 +21,14 @@ public sealed record SyncWish
 
     /// <summary>The assignments by member id. Empty unless the group leader sent the request.</summary>
     public required IReadOnlyDictionary<string, ReadOnlyMemory<byte>> Assignments { get; init; }
+}
+
+/// <summary>The content of a SyncGroup response.</summary>
+public sealed record SyncAnswer(ErrorCode Error)
+{
+    public string? ProtocolType { get; init; }
+
+    public string? Protocol { get; init; }
+
+    public ReadOnlyMemory<byte> Assignment { get; init; }
 }

@@ -1,0 +1,101 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Groups;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>Reports that this node has loaded a partition and now coordinates its groups.</summary>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Groups">The live groups. Listeners must not keep the reference.</param>
+public readonly record struct GroupsLoaded(TopicPartition Partition, GroupTable Groups) : ITraceEvent
+{
+    public string Name => "groups-loaded";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("groups", Groups.All.Count);
+    }
+}
+
+/// <summary>Reports that this node stopped coordinating or loading the groups of a partition.</summary>
+public readonly record struct GroupsLeft(TopicPartition Partition) : ITraceEvent
+{
+    public string Name => "groups-left";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+    }
+}
+
+/// <summary>
+/// Reports that a partition of an internal topic could not be loaded, so its groups have no coordinator.
+/// </summary>
+public readonly record struct CoordinatorFailed(TopicPartition Partition, string Reason) : ITraceEvent
+{
+    public string Name => "coordinator-failed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("reason", Reason);
+    }
+}
+
+/// <summary>Reports that an offset commit passed the membership check and is about to be written.</summary>
+/// <param name="Group">The group id.</param>
+/// <param name="MemberId">The member id; empty if the client is not a group member.</param>
+/// <param name="Generation">The generation or member epoch; negative if the client is not a member.</param>
+/// <param name="Partitions">The partitions whose offsets are committed.</param>
+public readonly record struct OffsetCommitAccepted(
+    string Group, string MemberId, int Generation, IReadOnlyList<TopicIdPartition> Partitions) : ITraceEvent
+{
+    public string Name => "offset-commit-accepted";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("group", Group);
+        fields.Add("member", MemberId);
+        fields.Add("generation", Generation);
+    }
+}
+
+/// <summary>
+/// Reports that the coordinator queued records, for example for an offset commit, an assignment or a group
+/// deletion. The records are appended shortly afterwards, in the order of these events.
+/// </summary>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Records">The records, which are appended atomically.</param>
+/// <param name="Groups">
+/// The live groups, with the change applied. Listeners must not keep the reference.
+/// </param>
+public readonly record struct GroupRecordsWritten(
+    TopicPartition Partition, IReadOnlyList<GroupRecord> Records, GroupTable Groups) : ITraceEvent
+{
+    public string Name => "group-records-written";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("records", string.Join("; ", Records.Select(Describe)));
+    }
+
+    private static string Describe(GroupRecord record) => (record.Key, record.Value) switch
+    {
+        (OffsetCommitKey key, OffsetCommitValue value) =>
+            $"{key.Group} is at {value.Offset} in {key.Topic}-{key.Partition}",
+        (OffsetCommitKey key, _) => $"{key.Group} is nowhere in {key.Topic}-{key.Partition}",
+        (GroupMetadataKey key, GroupMetadataValue value) =>
+            $"{key.Group} is in generation {value.Generation}, of {value.Members.Count}",
+        (GroupMetadataKey key, _) => $"{key.Group} has no members",
+        (var key, null) => $"nothing of type {key.RecordType}",
+        var (key, _) => $"something of type {key.RecordType}",
+    };
+}
