@@ -47,7 +47,7 @@ internal sealed class KeptNumbers : IDisposable
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
-            GiveUp();
+            Disable();
         }
     }
 
@@ -97,11 +97,11 @@ internal sealed class KeptNumbers : IDisposable
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
-            GiveUp();
+            Disable();
         }
     }
 
-    private void GiveUp()
+    private void Disable()
     {
         _file?.Dispose();
         _file = null;

@@ -56,7 +56,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         QueuedCount--;
         Length = length;
         CatchUp();
-        GiveBackIfUnused();
+        ReleaseIfUnused();
     }
 
     /// <summary>Called after an operation has run inline on the shard thread.</summary>
@@ -77,14 +77,14 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     {
         Invariant.Assert(_sends > 0);
         _sends--;
-        GiveBackIfUnused();
+        ReleaseIfUnused();
     }
 
     public void Close()
     {
         Invariant.Assert(!IsClosed);
         IsClosed = true;
-        GiveBackIfUnused();
+        ReleaseIfUnused();
     }
 
     /// <summary>
@@ -98,7 +98,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         }
     }
 
-    private void GiveBackIfUnused()
+    private void ReleaseIfUnused()
     {
         if (IsClosed && _sends == 0 && QueuedCount == 0)
         {

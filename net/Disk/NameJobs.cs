@@ -14,7 +14,7 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
     private const long NoneFreeToken = 0;
     private const long TryAgainToken = 1;
 
-    private readonly Queue<IDiskJob> _undone = [];    // used only by the disk thread
+    private readonly Queue<IDiskJob> _waiting = [];    // used only by the disk thread
     private readonly Reminder _reminder = new();      // used only by the shard thread
 
     /// <summary>Submits a job. Called on the shard thread.</summary>
@@ -23,8 +23,8 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
     /// <summary>Runs the job, or queues it if earlier jobs are waiting. Called on the disk thread.</summary>
     public void Take(IDiskJob job)
     {
-        _undone.Enqueue(job);
-        if (_undone.Count == 1)
+        _waiting.Enqueue(job);
+        if (_waiting.Count == 1)
         {
             Execute();
         }
@@ -35,17 +35,17 @@ internal sealed class NameJobs(ShardHost shard, DiskThread thread, string direct
     {
         try
         {
-            while (_undone.TryPeek(out var first) && shard.Descriptors.HasOneForFile())
+            while (_waiting.TryPeek(out var first) && shard.Descriptors.HasOneForFile())
             {
                 first.Execute();
-                _undone.Dequeue();
+                _waiting.Dequeue();
             }
         }
         catch (Exception error) when (DiskFailures.IsLackOfDescriptors(error))
         {
             // Another thread took the free descriptors, or the system-wide limit is reached. Retry later.
         }
-        if (_undone.Count > 0)
+        if (_waiting.Count > 0)
         {
             shard.Post(this, NoneFreeToken);
         }

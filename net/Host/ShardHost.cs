@@ -238,7 +238,7 @@ public sealed class ShardHost : IShard
     private void Turn()
     {
         RunQueue();
-        RingTimers();
+        FireTimers();
         _network.FlushDirty();
         var ready = _poller.Wait(WaitMs());
         _inbox.BeAwake();
@@ -253,11 +253,11 @@ public sealed class ShardHost : IShard
 
     private void RunQueue()
     {
-        for (var room = NetLimits.UnitsPerTurn; room > 0 && _inbox.TryTake(out var arrived); room--)
+        for (var budget = NetLimits.UnitsPerTurn; budget > 0 && _inbox.TryTake(out var arrived); budget--)
         {
             _queue.Enqueue(arrived);
         }
-        for (var room = NetLimits.UnitsPerTurn; room > 0 && _queue.TryDequeue(out var item); room--)
+        for (var budget = NetLimits.UnitsPerTurn; budget > 0 && _queue.TryDequeue(out var item); budget--)
         {
             BeginUnit();
             item.Work.Run(item.Token);
@@ -272,7 +272,7 @@ public sealed class ShardHost : IShard
     /// Fires the timers that are due. The loop is bounded, so that callbacks that set new timers cannot
     /// prolong the iteration indefinitely.
     /// </summary>
-    private void RingTimers()
+    private void FireTimers()
     {
         if (_timers.Count == 0)
         {
@@ -280,7 +280,7 @@ public sealed class ShardHost : IShard
         }
         BeginUnit();
         var now = Now;
-        for (var room = _timers.Count; room > 0 && !_isStopping && _timers.NextDue <= now; room--)
+        for (var budget = _timers.Count; budget > 0 && !_isStopping && _timers.NextDue <= now; budget--)
         {
             _timers.TryPop(out _, out var item);
             BeginUnit();

@@ -16,9 +16,9 @@ internal static class Btrfs
     /// <summary>Returns the UUID of the file system, or null if the directory is not on Btrfs.</summary>
     public static Guid? IdOf(string directory)
     {
-        Span<byte> answer = stackalloc byte[InformationBytes];
-        return Ask(directory, LinuxCalls.BtrfsInformation, answer)
-            ? new Guid(answer.Slice(IdPosition, IdBytes), bigEndian: true)
+        Span<byte> buffer = stackalloc byte[InformationBytes];
+        return Ask(directory, LinuxCalls.BtrfsInformation, buffer)
+            ? new Guid(buffer.Slice(IdPosition, IdBytes), bigEndian: true)
             : null;
     }
 
@@ -28,17 +28,17 @@ internal static class Btrfs
     /// </summary>
     public static ulong? SubvolumeOf(string directory)
     {
-        Span<byte> answer = stackalloc byte[LookupBytes];
-        MemoryMarshal.Write(answer[InodePosition..], InodeOfRoot);
-        return Ask(directory, LinuxCalls.BtrfsLookup, answer) ? MemoryMarshal.Read<ulong>(answer) : null;
+        Span<byte> buffer = stackalloc byte[LookupBytes];
+        MemoryMarshal.Write(buffer[InodePosition..], InodeOfRoot);
+        return Ask(directory, LinuxCalls.BtrfsLookup, buffer) ? MemoryMarshal.Read<ulong>(buffer) : null;
     }
 
-    private static bool Ask(string directory, uint request, Span<byte> answer)
+    private static bool Ask(string directory, uint request, Span<byte> buffer)
     {
         try
         {
             using var handle = LinuxFiles.OpenToRead(directory);
-            return LinuxCalls.Ask(handle, request, ref answer[0]) == 0;
+            return LinuxCalls.Ask(handle, request, ref buffer[0]) == 0;
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {

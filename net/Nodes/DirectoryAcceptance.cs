@@ -26,7 +26,7 @@ public static class DirectoryAcceptance
         {
             if (OperatingSystem.IsLinux())
             {
-                LetDiskSpeak(directory);
+                EvictFromPageCache(directory);
             }
             File.WriteAllBytes(Path.Combine(directory, FailedDirectories.AcceptedFile), []);
             return null;
@@ -41,7 +41,7 @@ public static class DirectoryAcceptance
     /// Evicts all files from the page cache. Syncs each file first, because the kernel does not evict dirty
     /// pages.
     /// </summary>
-    private static void LetDiskSpeak(string directory)
+    private static void EvictFromPageCache(string directory)
     {
         foreach (var path in Directory.EnumerateFiles(directory, "*", SearchOption.AllDirectories))
         {

@@ -100,7 +100,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     public void ResumeReading()
     {
         _isPaused = false;
-        TellPoller();
+        UpdateInterest();
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
         else
         {
-            TellPoller();
+            UpdateInterest();
         }
     }
 
@@ -165,7 +165,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
                 break;
             case SendProgress.Blocked:
                 _isBlocked = true;
-                TellPoller();
+                UpdateInterest();
                 break;
             case SendProgress.Broken:
                 End(BrokenReason());
@@ -205,7 +205,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
 
     private void Receive()
     {
-        for (var room = NetLimits.ReceivesPerTurn; room > 0 && IsReading && !_isClosed; room--)
+        for (var budget = NetLimits.ReceivesPerTurn; budget > 0 && IsReading && !_isClosed; budget--)
         {
             _shard.BeginUnit();
             var buffer = _sink!.ReceiveBuffer().Span;
@@ -236,13 +236,13 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     private void OnPeerEnded()
     {
         _hasPeerEnded = true;
-        TellPoller();
+        UpdateInterest();
         _shard.Post(this, PeerEndedToken);
     }
 
     private void OnAllSent()
     {
-        TellPoller();
+        UpdateInterest();
         if (_hasPeerEnded)
         {
             End(CloseReason.Remote);
@@ -265,7 +265,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         (IsReading ? PollEvents.Readable : PollEvents.None)
         | (_isBlocked ? PollEvents.Writable : PollEvents.None);
 
-    private void TellPoller()
+    private void UpdateInterest()
     {
         var wanted = Wanted();
         if (_slot >= 0 && wanted != _interest)

@@ -16,7 +16,7 @@ namespace Testbed.Node.Coordinators;
 /// </summary>
 internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineSink<string>
 {
-    private const long HeldUpMs = 1_000;
+    private const long BlockedRetryMs = 1_000;
 
     private readonly NodeContext _node;
     private readonly IShard _shard;
@@ -29,7 +29,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
 
     // Set while timers and topic changes are skipped, during loading or while writes are blocked. All groups
     // must then catch up before the next write.
-    private bool _isBehind = true;
+    private bool _needsCatchUp = true;
 
     public GroupPartition(NodeContext node, Partition partition, GroupTerms terms)
     {
@@ -68,12 +68,12 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     {
         if (!_partition.HasEnoughInSync)
         {
-            _isBehind = true;
+            _needsCatchUp = true;
             return false;
         }
-        if (_isBehind)
+        if (_needsCatchUp)
         {
-            _isBehind = false;
+            _needsCatchUp = false;
             Groups.OnLoaded();
         }
         return true;
@@ -180,7 +180,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         }
         else
         {
-            _due.Add(Now.PlusMs(HeldUpMs), row);
+            _due.Add(Now.PlusMs(BlockedRetryMs), row);
         }
     }
 

@@ -14,10 +14,10 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
 {
     private const string Factor = "offsets.topic.replication.factor";
     private const int TimeoutMs = 30_000;
-    private const int PatienceMs = 5_000;
-    private const int LookMs = 100;
+    private const int BrokerWaitMs = 5_000;
+    private const int PollMs = 100;
 
-    private bool _isAsking;
+    private bool _isCreating;
 
     /// <summary>
     /// The controller's error message for the last creation attempt; null if there is none.
@@ -26,18 +26,18 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
 
     public void Ensure()
     {
-        if (!_isAsking && node.Image.Topic(GroupCoordinator.Topic) is null)
+        if (!_isCreating && node.Image.Topic(GroupCoordinator.Topic) is null)
         {
-            _isAsking = true;
-            _ = Make();
+            _isCreating = true;
+            _ = Create();
         }
     }
 
-    private async EngineTask Make()
+    private async EngineTask Create()
     {
         var values = node.Settings.Values;
         var factor = await ReplicationFactor();
-        var wish = new CreateTopicsRequestCreatableTopic
+        var creatable = new CreateTopicsRequestCreatableTopic
         {
             Name = GroupCoordinator.Topic,
             NumPartitions = values.Int("offsets.topic.num.partitions"),
@@ -49,10 +49,10 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
                 Config("segment.bytes", SegmentBytes().ToString(CultureInfo.InvariantCulture)),
             ],
         };
-        var answer = await controller.Ask<CreateTopicsResponse>(
-            new CreateTopicsRequest { Topics = [wish] }, TimeoutMs);
-        Problem = answer?.Topics[0].ErrorMessage;
-        _isAsking = false;
+        var response = await controller.Ask<CreateTopicsResponse>(
+            new CreateTopicsRequest { Topics = [creatable] }, TimeoutMs);
+        Problem = response?.Topics[0].ErrorMessage;
+        _isCreating = false;
     }
 
     /// <summary>
@@ -79,10 +79,10 @@ internal sealed class OffsetsTopic(NodeContext node, ControllerLink controller)
         {
             return factor;
         }
-        var deadline = node.Shard.Now.PlusMs(DecidesAlone ? 0 : PatienceMs);
+        var deadline = node.Shard.Now.PlusMs(DecidesAlone ? 0 : BrokerWaitMs);
         while (node.Image.Brokers.Count() < factor && node.Shard.Now < deadline)
         {
-            await node.Shard.Delay(LookMs);
+            await node.Shard.Delay(PollMs);
         }
         return Math.Min(factor, node.Image.Brokers.Count());
     }

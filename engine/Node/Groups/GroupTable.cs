@@ -39,20 +39,20 @@ public sealed class GroupTable
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
 
-    public void ConsumerHeartbeat(string groupId, ConsumerWish wish, Action<ConsumerAnswer> reply)
+    public void ConsumerHeartbeat(string groupId, ConsumerWish request, Action<ConsumerAnswer> reply)
     {
-        var isJoining = wish.MemberEpoch == ConsumerWish.Joins;
+        var isJoining = request.MemberEpoch == ConsumerWish.Joins;
         var group = isJoining ? FindOrAdd(groupId) : Find(groupId);
         var refusal = group is null || (!isJoining && group.Members is not ConsumerMembers)
             ? new ConsumerAnswer(ErrorCode.GroupIdNotFound, $"there is no consumer group '{groupId}'")
-            : _protocols.BeginConsumers(group, wish);
+            : _protocols.BeginConsumers(group, request);
         if (refusal is not null)
         {
             reply(refusal);
         }
         else
         {
-            ((ConsumerMembers)group!.Members).Heartbeat(wish, reply);
+            ((ConsumerMembers)group!.Members).Heartbeat(request, reply);
         }
         if (group is not null)
         {

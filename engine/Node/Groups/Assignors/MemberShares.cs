@@ -11,7 +11,7 @@ namespace Testbed.Node.Groups;
 internal sealed class MemberShares
 {
     private readonly AssignorInput _input;
-    private readonly List<SortedSet<TopicIdPartition>> _parts;
+    private readonly List<SortedSet<TopicIdPartition>> _assignments;
     private readonly List<SortedSet<(int Count, int Member)>> _pools;    // by subscription
     private readonly SortedDictionary<Uuid, List<int>> _poolsOf = [];    // by topic
     private readonly SortedDictionary<TopicIdPartition, int> _owners = [];
@@ -19,7 +19,7 @@ internal sealed class MemberShares
     public MemberShares(AssignorInput input)
     {
         _input = input;
-        _parts = [.. input.Members.Select(static _ => new SortedSet<TopicIdPartition>())];
+        _assignments = [.. input.Members.Select(static _ => new SortedSet<TopicIdPartition>())];
         _pools = [.. input.Subscriptions.Select(static _ => new SortedSet<(int, int)>())];
         for (var member = 0; member < input.Members.Count; member++)
         {
@@ -40,7 +40,7 @@ internal sealed class MemberShares
     }
 
     /// <summary>The partitions assigned to each member, in input order.</summary>
-    public IReadOnlyList<SortedSet<TopicIdPartition>> Parts => _parts;
+    public IReadOnlyList<SortedSet<TopicIdPartition>> Parts => _assignments;
 
     public int ReadersOf(Uuid topic) => _poolsOf[topic].Sum(pool => _pools[pool].Count);
 
@@ -49,7 +49,7 @@ internal sealed class MemberShares
     {
         if (!_owners.ContainsKey(partition))
         {
-            Give(partition, member);
+            Assign(partition, member);
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class MemberShares
     {
         if (!_owners.ContainsKey(partition))
         {
-            Give(partition, LeastOf(partition.Topic));
+            Assign(partition, LeastOf(partition.Topic));
         }
     }
 
@@ -70,24 +70,24 @@ internal sealed class MemberShares
     {
         var from = _owners[partition];
         var to = LeastOf(partition.Topic);
-        if (_parts[from].Count - _parts[to].Count < 2)
+        if (_assignments[from].Count - _assignments[to].Count < 2)
         {
             return false;
         }
         var pool = _pools[_input.Members[from].Subscription];
-        pool.Remove((_parts[from].Count, from));
-        _parts[from].Remove(partition);
-        pool.Add((_parts[from].Count, from));
-        Give(partition, to);
+        pool.Remove((_assignments[from].Count, from));
+        _assignments[from].Remove(partition);
+        pool.Add((_assignments[from].Count, from));
+        Assign(partition, to);
         return true;
     }
 
-    private void Give(TopicIdPartition partition, int member)
+    private void Assign(TopicIdPartition partition, int member)
     {
         var pool = _pools[_input.Members[member].Subscription];
-        pool.Remove((_parts[member].Count, member));
-        _parts[member].Add(partition);
-        pool.Add((_parts[member].Count, member));
+        pool.Remove((_assignments[member].Count, member));
+        _assignments[member].Add(partition);
+        pool.Add((_assignments[member].Count, member));
         _owners[partition] = member;
     }
 

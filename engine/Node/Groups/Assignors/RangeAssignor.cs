@@ -12,7 +12,7 @@ public static class RangeAssignor
 {
     public static IReadOnlyList<SortedSet<TopicIdPartition>> Assign(AssignorInput input)
     {
-        var parts = input.Members.Select(static _ => new SortedSet<TopicIdPartition>()).ToList();
+        var assignments = input.Members.Select(static _ => new SortedSet<TopicIdPartition>()).ToList();
         var names = input.Members.Select(static member => member.InstanceId ?? member.Id).ToList();
         var order = Enumerable.Range(0, input.Members.Count)
             // Static members sort first, because their ids survive a restart.
@@ -37,18 +37,18 @@ public static class RangeAssignor
         {
             for (var partition = 0; partition < topic.Partitions; partition++)
             {
-                parts[members[ReaderOf(partition, topic.Partitions, members.Count)]]
+                assignments[members[SubscriberOf(partition, topic.Partitions, members.Count)]]
                     .Add(new TopicIdPartition(topic.Id, partition));
             }
         }
-        return parts;
+        return assignments;
     }
 
     /// <summary>
     /// Returns the index of the subscriber that gets the partition. If the partitions do not divide evenly,
     /// the first subscribers get one more each.
     /// </summary>
-    private static int ReaderOf(int partition, int partitions, int readers)
+    private static int SubscriberOf(int partition, int partitions, int readers)
     {
         var (each, more) = Math.DivRem(partitions, readers);
         var inLarger = more * (each + 1);

@@ -11,54 +11,54 @@ namespace Testbed.Node.Groups;
 /// </summary>
 public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupTerms terms, IGroupHost host)
 {
-    public void Join(JoinWish wish, Action<JoinAnswer> reply)
+    public void Join(JoinWish request, Action<JoinAnswer> reply)
     {
-        if (!group.Takes(wish.ProtocolType, wish.Protocols))
+        if (!group.Takes(request.ProtocolType, request.Protocols))
         {
-            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, wish.MemberId));
+            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, request.MemberId));
         }
-        else if (wish.MemberId.Length == 0)
+        else if (request.MemberId.Length == 0)
         {
-            JoinNew(wish, reply);
+            JoinNew(request, reply);
         }
-        else if (rebalance.Welcome(wish.MemberId))
+        else if (rebalance.Welcome(request.MemberId))
         {
-            Admit(wish, wish.MemberId, reply);
+            Admit(request, request.MemberId, reply);
         }
-        else if (group.Check(wish.MemberId, wish.InstanceId) is var error && error != ErrorCode.None)
+        else if (group.Check(request.MemberId, request.InstanceId) is var error && error != ErrorCode.None)
         {
-            reply(new JoinAnswer(error, wish.MemberId));
+            reply(new JoinAnswer(error, request.MemberId));
         }
         else
         {
-            JoinAgain(group.Find(wish.MemberId)!, wish, reply);
+            JoinAgain(group.Find(request.MemberId)!, request, reply);
         }
     }
 
-    private void JoinNew(JoinWish wish, Action<JoinAnswer> reply)
+    private void JoinNew(JoinWish request, Action<JoinAnswer> reply)
     {
-        if (wish.InstanceId is { } instance)
+        if (request.InstanceId is { } instance)
         {
             var memberId = NewMemberId(instance);
             if (group.MemberOf(instance) is { } known)
             {
-                Replace(group.Find(known)!, wish, memberId, reply);
+                Replace(group.Find(known)!, request, memberId, reply);
             }
             else
             {
-                Admit(wish, memberId, reply);
+                Admit(request, memberId, reply);
             }
             return;
         }
-        var announced = NewMemberId(wish.ClientId);
-        if (wish.NeedsKnownId && HasRoom())
+        var announced = NewMemberId(request.ClientId);
+        if (request.NeedsKnownId && HasCapacity())
         {
-            rebalance.Announce(announced, wish.SessionTimeoutMs);
+            rebalance.Announce(announced, request.SessionTimeoutMs);
             reply(new JoinAnswer(ErrorCode.MemberIdRequired, announced));
         }
         else
         {
-            Admit(wish, announced, reply);
+            Admit(request, announced, reply);
         }
     }
 
@@ -68,25 +68,25 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     private string NewMemberId(string name) =>
         $"{name[..int.Min(name.Length, Limits.MemberNameMaxLength)]}-{host.NewId()}";
 
-    private bool HasRoom() => group.Members.Count + rebalance.AnnouncedCount < terms.MembersMax;
+    private bool HasCapacity() => group.Members.Count + rebalance.AnnouncedCount < terms.MembersMax;
 
-    private void Admit(JoinWish wish, string memberId, Action<JoinAnswer> reply)
+    private void Admit(JoinWish request, string memberId, Action<JoinAnswer> reply)
     {
-        if (!HasRoom())
+        if (!HasCapacity())
         {
             reply(new JoinAnswer(ErrorCode.GroupMaxSizeReached, ""));
             return;
         }
-        group.ProtocolType = group.Members.Count == 0 ? wish.ProtocolType : group.ProtocolType;
+        group.ProtocolType = group.Members.Count == 0 ? request.ProtocolType : group.ProtocolType;
         group.Add(new ClassicMember
         {
             Id = memberId,
-            InstanceId = wish.InstanceId,
-            ClientId = wish.ClientId,
-            ClientHost = wish.ClientHost,
-            SessionTimeoutMs = wish.SessionTimeoutMs,
-            RebalanceTimeoutMs = wish.RebalanceTimeoutMs,
-            Protocols = wish.Protocols,
+            InstanceId = request.InstanceId,
+            ClientId = request.ClientId,
+            ClientHost = request.ClientHost,
+            SessionTimeoutMs = request.SessionTimeoutMs,
+            RebalanceTimeoutMs = request.RebalanceTimeoutMs,
+            Protocols = request.Protocols,
             Joining = reply,
         });
         if (group.State == ClassicState.PreparingRebalance)
@@ -104,14 +104,14 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     /// subscription is unchanged and every partition is assigned. An unassigned partition may be one that the
     /// old process had to revoke, and only another rebalance assigns it (KIP-429).
     /// </summary>
-    private void Replace(ClassicMember member, JoinWish wish, string memberId, Action<JoinAnswer> reply)
+    private void Replace(ClassicMember member, JoinWish request, string memberId, Action<JoinAnswer> reply)
     {
         member.Answer(new JoinAnswer(ErrorCode.FencedInstanceId, member.Id));
         member.Answer(new SyncAnswer(ErrorCode.FencedInstanceId));
         var isStable = group.State == ClassicState.Stable;
         var isConsumer = group.ProtocolType == Subscription.ProtocolType;
         var isSame = isStable
-            && (member.HasSame(wish.Protocols) || (isConsumer && member.ReadsSame(wish.Protocols)))
+            && (member.HasSame(request.Protocols) || (isConsumer && member.ReadsSame(request.Protocols)))
             && (!isConsumer || Subscription.IsAllGiven(group, host.Topics));
         var wasLeader = group.Leader == member.Id;
         var formerId = member.Id;
@@ -124,45 +124,45 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
             {
                 host.Write([record], static _ => { });
             }
-            Update(member, wish);
+            Update(member, request);
             JoinNext(member, reply);
             return;
         }
-        Update(member, wish);
+        Update(member, request);
         member.Renew(host.Now);
-        var answer = rebalance.AnswerTo(member);
+        var response = rebalance.AnswerTo(member);
         if (wasLeader)
         {
             // A client that does not support SkipAssignment must not learn that it is the leader. Otherwise
             // it would compute a new assignment.
-            answer = wish.CanSkipAssignment
-                ? answer with { SkipsAssignment = true }
-                : answer with { Leader = formerId, Members = [] };
+            response = request.CanSkipAssignment
+                ? response with { SkipsAssignment = true }
+                : response with { Leader = formerId, Members = [] };
         }
         // Respond only after the new member id is committed, because the next coordinator must know it.
         host.Write(
             [ClassicRecords.Write(group)],
-            error => reply(error == ErrorCode.None ? answer : new JoinAnswer(error, memberId)));
+            error => reply(error == ErrorCode.None ? response : new JoinAnswer(error, memberId)));
     }
 
-    private void JoinAgain(ClassicMember member, JoinWish wish, Action<JoinAnswer> reply)
+    private void JoinAgain(ClassicMember member, JoinWish request, Action<JoinAnswer> reply)
     {
-        var isSame = member.HasSame(wish.Protocols);
-        var hasPart = group.State == ClassicState.Stable && isSame && group.Leader != member.Id;
-        var missedAnswer = group.State == ClassicState.CompletingRebalance && isSame;
-        if (hasPart || missedAnswer)
+        var isSame = member.HasSame(request.Protocols);
+        var hasAssignment = group.State == ClassicState.Stable && isSame && group.Leader != member.Id;
+        var missedResponse = group.State == ClassicState.CompletingRebalance && isSame;
+        if (hasAssignment || missedResponse)
         {
             member.Renew(host.Now);
             reply(rebalance.AnswerTo(member));
             return;
         }
-        if (!HasPlace(member))
+        if (!FitsInGeneration(member))
         {
             rebalance.Remove([member]);
             reply(new JoinAnswer(ErrorCode.GroupMaxSizeReached, ""));
             return;
         }
-        Update(member, wish);
+        Update(member, request);
         JoinNext(member, reply);
     }
 
@@ -170,7 +170,7 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     /// Returns whether the member fits into the next generation. A group loaded from the log can exceed the
     /// current group.max.size.
     /// </summary>
-    private bool HasPlace(ClassicMember member) =>
+    private bool FitsInGeneration(ClassicMember member) =>
         member.Joining is not null
         || group.Members.Count(static one => one.Joining is not null) < terms.MembersMax;
 
@@ -189,12 +189,12 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         }
     }
 
-    private static void Update(ClassicMember member, JoinWish wish)
+    private static void Update(ClassicMember member, JoinWish request)
     {
-        member.ClientId = wish.ClientId;
-        member.ClientHost = wish.ClientHost;
-        member.SessionTimeoutMs = wish.SessionTimeoutMs;
-        member.RebalanceTimeoutMs = wish.RebalanceTimeoutMs;
-        member.Protocols = wish.Protocols;
+        member.ClientId = request.ClientId;
+        member.ClientHost = request.ClientHost;
+        member.SessionTimeoutMs = request.SessionTimeoutMs;
+        member.RebalanceTimeoutMs = request.RebalanceTimeoutMs;
+        member.Protocols = request.Protocols;
     }
 }

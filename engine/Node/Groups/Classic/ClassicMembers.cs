@@ -150,7 +150,7 @@ public sealed class ClassicMembers : IGroupMembers
     public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
     {
         var errors = new List<ErrorCode>();
-        var gone = new List<ClassicMember>();
+        var removed = new List<ClassicMember>();
         var isForgotten = false;
         foreach (var (memberId, instanceId) in leaving)
         {
@@ -164,15 +164,15 @@ public sealed class ClassicMembers : IGroupMembers
                 continue;
             }
             var member = Group.Find(id);
-            errors.Add(member is not null && gone.Contains(member)
+            errors.Add(member is not null && removed.Contains(member)
                 ? ErrorCode.UnknownMemberId
                 : Group.Check(id, instanceId));
             if (errors[^1] == ErrorCode.None)
             {
-                gone.Add(member!);
+                removed.Add(member!);
             }
         }
-        _rebalance.Remove(gone);
+        _rebalance.Remove(removed);
         if (isForgotten && Group.State == ClassicState.PreparingRebalance)
         {
             _rebalance.Continue();

@@ -11,33 +11,33 @@ namespace Testbed.Node.Groups;
 /// </summary>
 public sealed class ClassicRequests(GroupTable groups, ProtocolChange protocols, GroupTerms terms)
 {
-    public void Join(string groupId, JoinWish wish, Action<JoinAnswer> reply)
+    public void Join(string groupId, JoinWish request, Action<JoinAnswer> reply)
     {
-        if (wish.SessionTimeoutMs < terms.SessionMinMs || wish.SessionTimeoutMs > terms.SessionMaxMs)
+        if (request.SessionTimeoutMs < terms.SessionMinMs || request.SessionTimeoutMs > terms.SessionMaxMs)
         {
-            reply(new JoinAnswer(ErrorCode.InvalidSessionTimeout, wish.MemberId));
+            reply(new JoinAnswer(ErrorCode.InvalidSessionTimeout, request.MemberId));
         }
-        else if (groups.Find(groupId) is null && wish.MemberId.Length > 0)
+        else if (groups.Find(groupId) is null && request.MemberId.Length > 0)
         {
-            reply(new JoinAnswer(ErrorCode.UnknownMemberId, wish.MemberId));
+            reply(new JoinAnswer(ErrorCode.UnknownMemberId, request.MemberId));
         }
         else
         {
             var group = groups.FindOrAdd(groupId);
             protocols.BeginClassic(group);
-            group.Members.Join(wish, reply);
+            group.Members.Join(request, reply);
             groups.Settle(group);
         }
     }
 
-    public void Sync(string groupId, SyncWish wish, Action<SyncAnswer> reply)
+    public void Sync(string groupId, SyncWish request, Action<SyncAnswer> reply)
     {
         if (groups.Find(groupId) is not { } group)
         {
             reply(new SyncAnswer(ErrorCode.UnknownMemberId));
             return;
         }
-        group.Members.Sync(wish, reply);
+        group.Members.Sync(request, reply);
         groups.Settle(group);
     }
 

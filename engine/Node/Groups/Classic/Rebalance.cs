@@ -14,7 +14,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
 {
     private const int AwayMinMs = 1_000;
 
-    private readonly SortedDictionary<string, Instant> _announced = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, Instant> _pending = new(StringComparer.Ordinal);
     private Instant _joinBy = Instant.Never;     // deadline for the JoinGroup requests
     private Instant _joinMaxBy = Instant.Never;    // new members can extend _joinBy only up to here
     private Instant _syncBy = Instant.Never;    // deadline for the SyncGroup requests
@@ -33,7 +33,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
                 next = Instant.Min(
                     next, member.IsWaiting ? host.Now.PlusMs(member.SessionTimeoutMs) : member.Deadline);
             }
-            foreach (var deadline in _announced.Values)
+            foreach (var deadline in _pending.Values)
             {
                 next = Instant.Min(next, deadline);
             }
@@ -45,14 +45,14 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     /// The number of pending members, which received an id with MEMBER_ID_REQUIRED but have not joined with
     /// it yet.
     /// </summary>
-    public int AnnouncedCount => _announced.Count;
+    public int AnnouncedCount => _pending.Count;
 
     /// <summary>Adds a pending member, which expires unless it joins within its session timeout.</summary>
     public void Announce(string memberId, int sessionTimeoutMs) =>
-        _announced[memberId] = host.Now.PlusMs(sessionTimeoutMs);
+        _pending[memberId] = host.Now.PlusMs(sessionTimeoutMs);
 
     /// <summary>Removes a pending member. Returns false if the id was not pending.</summary>
-    public bool Welcome(string memberId) => _announced.Remove(memberId);
+    public bool Welcome(string memberId) => _pending.Remove(memberId);
 
     /// <summary>Starts a rebalance, in which all members must rejoin.</summary>
     public void Begin()
@@ -77,7 +77,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     public void Continue()
     {
         var isWhole = !_isFirst
-            && _announced.Count == 0
+            && _pending.Count == 0
             && group.Members.All(static member => member.Joining is not null);
         if (isWhole || _joinBy <= host.Now)
         {
@@ -135,9 +135,9 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     public void OnTime()
     {
         var now = host.Now;
-        foreach (var (memberId, _) in _announced.Where(one => one.Value <= now).ToList())
+        foreach (var (memberId, _) in _pending.Where(one => one.Value <= now).ToList())
         {
-            _announced.Remove(memberId);
+            _pending.Remove(memberId);
         }
         var isSyncLate = _syncBy <= now;
         Remove([
@@ -158,7 +158,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
 
     private void Complete()
     {
-        foreach (var absent in group.Members.Where(IsGone).ToList())
+        foreach (var absent in group.Members.Where(HasMissedJoin).ToList())
         {
             group.Remove(absent);
         }
@@ -182,7 +182,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     /// Returns true for a dynamic member that has not rejoined. A static member stays in the group until its
     /// session expires.
     /// </summary>
-    private static bool IsGone(ClassicMember member) => member is { Joining: null, InstanceId: null };
+    private static bool HasMissedJoin(ClassicMember member) => member is { Joining: null, InstanceId: null };
 
     private void BecomeEmpty()
     {
@@ -226,10 +226,10 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         ProtocolType = group.ProtocolType,
         Protocol = group.Protocol,
         Leader = group.Leader ?? "",
-        Members = member.Id == group.Leader ? Everybody() : [],
+        Members = member.Id == group.Leader ? AllMembers() : [],
     };
 
-    private List<JoinedMember> Everybody() =>
+    private List<JoinedMember> AllMembers() =>
     [
         .. group.Members.Select(member => new JoinedMember(
             member.Id, member.InstanceId, member.MetadataFor(group.Protocol!))),

@@ -13,66 +13,68 @@ namespace Testbed.Node.Groups;
 internal sealed class ClassicClients(
     ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
 {
-    public void Join(JoinWish wish, Action<JoinAnswer> reply)
+    public void Join(JoinWish request, Action<JoinAnswer> reply)
     {
-        var subscription = wish.Protocols.Count > 0 ? Subscription.Read(wish.Protocols[0].Metadata) : null;
-        if (subscription is null || !Takes(wish))
+        var subscription = request.Protocols.Count > 0
+            ? Subscription.Read(request.Protocols[0].Metadata)
+            : null;
+        if (subscription is null || !IsCompatible(request))
         {
-            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, wish.MemberId));
+            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, request.MemberId));
             return;
         }
-        var former = wish.InstanceId is { } instance ? group.MemberOf(instance) : null;
-        if (Refusal(wish, former, subscription.OwnedPartitions.Count > 0) is { } refusal)
+        var former = request.InstanceId is { } instance ? group.MemberOf(instance) : null;
+        if (Refusal(request, former, subscription.OwnedPartitions.Count > 0) is { } refusal)
         {
             reply(refusal);
             return;
         }
-        var memberId = wish.MemberId.Length > 0 ? wish.MemberId : $"{host.NewId()}";
+        var memberId = request.MemberId.Length > 0 ? request.MemberId : $"{host.NewId()}";
         var known = group.Find(former ?? memberId);
         var member = new ConsumerMember(memberId)
         {
-            InstanceId = wish.InstanceId,
+            InstanceId = request.InstanceId,
             RackId = subscription.RackId,
-            ClientId = wish.ClientId,
-            ClientHost = wish.ClientHost,
-            RebalanceTimeoutMs = wish.RebalanceTimeoutMs,
+            ClientId = request.ClientId,
+            ClientHost = request.ClientHost,
+            RebalanceTimeoutMs = request.RebalanceTimeoutMs,
             Topics = [.. new SortedSet<string>(subscription.Topics, StringComparer.Ordinal)],
-            Classic = new ClassicClient(wish.SessionTimeoutMs, wish.Protocols),
+            Classic = new ClassicClient(request.SessionTimeoutMs, request.Protocols),
         };
         var owned = Subscription.OwnedIn(subscription, host.Topics);
         var changes = new GroupChanges(group);
         if (former is not null && former != memberId)
         {
-            TakePlaceOf(former, memberId, changes);
+            ReplaceStaticMember(former, memberId, changes);
         }
         changes.Add(ConsumerRecords.Member(group.Id, member));
         progress.Advance(memberId, owned, known is null || !member.HasSameSubscription(known), changes);
         progress.Sessions.OnDone(memberId);
         progress.Await(memberId);    // the member must send SyncGroup within its rebalance timeout
-        var answer = new JoinAnswer(ErrorCode.None, memberId)
+        var response = new JoinAnswer(ErrorCode.None, memberId)
         {
             Generation = group.AssignmentOf(memberId).Epoch,
             ProtocolType = Subscription.ProtocolType,
-            Protocol = wish.Protocols[0].Name,
+            Protocol = request.Protocols[0].Name,
         };
         host.Write(
             changes.Records,
-            error => reply(error == ErrorCode.None ? answer : new JoinAnswer(error, memberId)));
+            error => reply(error == ErrorCode.None ? response : new JoinAnswer(error, memberId)));
     }
 
-    public void Sync(SyncWish wish, Action<SyncAnswer> reply)
+    public void Sync(SyncWish request, Action<SyncAnswer> reply)
     {
-        var error = Check(wish.MemberId, wish.InstanceId, wish.Generation);
-        var protocol = group.Find(wish.MemberId)?.Classic?.Protocols[0].Name;
+        var error = Check(request.MemberId, request.InstanceId, request.Generation);
+        var protocol = group.Find(request.MemberId)?.Classic?.Protocols[0].Name;
         if (error == ErrorCode.None
-            && ((wish.ProtocolType ?? Subscription.ProtocolType) != Subscription.ProtocolType
-                || (wish.Protocol ?? protocol) != protocol))
+            && ((request.ProtocolType ?? Subscription.ProtocolType) != Subscription.ProtocolType
+                || (request.Protocol ?? protocol) != protocol))
         {
             error = ErrorCode.InconsistentGroupProtocol;
         }
-        if (error == ErrorCode.None && IsBehind(group.AssignmentOf(wish.MemberId)))
+        if (error == ErrorCode.None && IsOutdated(group.AssignmentOf(request.MemberId)))
         {
-            progress.Await(wish.MemberId);
+            progress.Await(request.MemberId);
             error = ErrorCode.RebalanceInProgress;
         }
         if (error != ErrorCode.None)
@@ -80,16 +82,16 @@ internal sealed class ClassicClients(
             reply(new SyncAnswer(error));
             return;
         }
-        progress.Renew(wish.MemberId);
-        progress.Sessions.OnDone(wish.MemberId);
-        var answer = new SyncAnswer(ErrorCode.None)
+        progress.Renew(request.MemberId);
+        progress.Sessions.OnDone(request.MemberId);
+        var response = new SyncAnswer(ErrorCode.None)
         {
             ProtocolType = Subscription.ProtocolType,
             Protocol = protocol,
             Assignment = host.Encode(Subscription.AssignmentOf(
-                group.AssignmentOf(wish.MemberId).Assigned.Keys, host.Topics)),
+                group.AssignmentOf(request.MemberId).Assigned.Keys, host.Topics)),
         };
-        host.Write([], outcome => reply(outcome == ErrorCode.None ? answer : new SyncAnswer(outcome)));
+        host.Write([], outcome => reply(outcome == ErrorCode.None ? response : new SyncAnswer(outcome)));
     }
 
     public ErrorCode Heartbeat(string memberId, string? instanceId, int generation)
@@ -112,14 +114,14 @@ internal sealed class ClassicClients(
     /// Returns whether the joining member is a consumer and shares a protocol with all other classic members.
     /// They need a common protocol if the group is downgraded to a classic group.
     /// </summary>
-    private bool Takes(JoinWish wish) =>
-        wish.ProtocolType == Subscription.ProtocolType
-        && wish.Protocols.Any(protocol => group.Members.All(member =>
+    private bool IsCompatible(JoinWish request) =>
+        request.ProtocolType == Subscription.ProtocolType
+        && request.Protocols.Any(protocol => group.Members.All(member =>
             member.Classic is null
-            || member.Id == wish.MemberId
+            || member.Id == request.MemberId
             || member.Classic.Protocols.Any(known => known.Name == protocol.Name)));
 
-    /// <param name="wish">The JoinGroup request.</param>
+    /// <param name="request">The JoinGroup request.</param>
     /// <param name="former">
     /// The member id currently registered for the request's instance id, or null.
     /// </param>
@@ -127,31 +129,31 @@ internal sealed class ClassicClients(
     /// Whether the client reports owned partitions. If its member id is unknown, the client must learn that
     /// it has lost them.
     /// </param>
-    private JoinAnswer? Refusal(JoinWish wish, string? former, bool hasPartitions)
+    private JoinAnswer? Refusal(JoinWish request, string? former, bool hasPartitions)
     {
-        if (wish.InstanceId is not null && wish.MemberId.Length > 0 && former != wish.MemberId)
+        if (request.InstanceId is not null && request.MemberId.Length > 0 && former != request.MemberId)
         {
             return new JoinAnswer(
-                former is null ? ErrorCode.UnknownMemberId : ErrorCode.FencedInstanceId, wish.MemberId);
+                former is null ? ErrorCode.UnknownMemberId : ErrorCode.FencedInstanceId, request.MemberId);
         }
-        if (former is not null || group.Find(wish.MemberId) is not null)
+        if (former is not null || group.Find(request.MemberId) is not null)
         {
             return null;
         }
-        if (wish.MemberId.Length > 0 && hasPartitions)
+        if (request.MemberId.Length > 0 && hasPartitions)
         {
-            return new JoinAnswer(ErrorCode.UnknownMemberId, wish.MemberId);
+            return new JoinAnswer(ErrorCode.UnknownMemberId, request.MemberId);
         }
         if (group.Members.Count >= terms.ConsumersMax)
         {
             return new JoinAnswer(ErrorCode.GroupMaxSizeReached, "");
         }
-        return wish is { MemberId: "", InstanceId: null, NeedsKnownId: true }
+        return request is { MemberId: "", InstanceId: null, NeedsKnownId: true }
             ? new JoinAnswer(ErrorCode.MemberIdRequired, $"{host.NewId()}")
             : null;
     }
 
-    private void TakePlaceOf(string former, string memberId, GroupChanges changes)
+    private void ReplaceStaticMember(string former, string memberId, GroupChanges changes)
     {
         var target = group.TargetOf(former);
         var assignment = group.AssignmentOf(former);
@@ -176,7 +178,7 @@ internal sealed class ClassicClients(
     /// Returns whether the member must rejoin because its assignment is outdated. A member with partitions to
     /// revoke is exempt, because SyncGroup tells it which partitions those are.
     /// </summary>
-    private bool IsBehind(MemberAssignment assignment) =>
+    private bool IsOutdated(MemberAssignment assignment) =>
         assignment.Epoch < group.AssignmentEpoch && assignment.State != MemberState.UnrevokedPartitions;
 
     /// <summary>

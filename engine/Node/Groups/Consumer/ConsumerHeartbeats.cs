@@ -12,28 +12,30 @@ namespace Testbed.Node.Groups;
 internal sealed class ConsumerHeartbeats(
     ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
 {
-    public void Heartbeat(ConsumerWish wish, Action<ConsumerAnswer> reply)
+    public void Heartbeat(ConsumerWish request, Action<ConsumerAnswer> reply)
     {
-        if (Refusal(wish) is { } refusal)
+        if (Refusal(request) is { } refusal)
         {
             reply(refusal);
             return;
         }
         var changes = new GroupChanges(group);
-        var answer = wish.MemberEpoch < ConsumerWish.Joins ? Leave(wish, changes) : Stay(wish, changes);
+        var response = request.MemberEpoch < ConsumerWish.Joins
+            ? Leave(request, changes)
+            : JoinOrUpdate(request, changes);
         // Respond only after the records are committed, so that the member never sees state that can still be
         // lost.
         host.Write(changes.Records, error => reply(error == ErrorCode.None
-            ? answer
+            ? response
             : new ConsumerAnswer(error, "another broker coordinates the group now")));
     }
 
     /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
-    public ConsumerAnswer? Refusal(ConsumerWish wish)
+    public ConsumerAnswer? Refusal(ConsumerWish request)
     {
-        if (group.Find(wish.MemberId) is null && wish.MemberEpoch == ConsumerWish.Joins)
+        if (group.Find(request.MemberId) is null && request.MemberEpoch == ConsumerWish.Joins)
         {
-            var isReplacing = wish.InstanceId is { } name && group.MemberOf(name) is not null;
+            var isReplacing = request.InstanceId is { } name && group.MemberOf(name) is not null;
             if (!isReplacing && group.Members.Count >= terms.ConsumersMax)
             {
                 return new ConsumerAnswer(
@@ -41,71 +43,71 @@ internal sealed class ConsumerHeartbeats(
                     $"the group has {terms.ConsumersMax} members, as many as group.consumer.max.size allows");
             }
         }
-        if (wish.InstanceId is { } instance)
+        if (request.InstanceId is { } instance)
         {
-            return RefusalOfInstance(wish, instance);
+            return ValidateInstance(request, instance);
         }
-        if (wish.MemberEpoch == ConsumerWish.Joins)
+        if (request.MemberEpoch == ConsumerWish.Joins)
         {
             return null;
         }
-        return group.Find(wish.MemberId) is null ? Unknown(wish.MemberId) : RefusalOfEpoch(wish);
+        return group.Find(request.MemberId) is null ? Unknown(request.MemberId) : ValidateEpoch(request);
     }
 
-    private ConsumerAnswer Stay(ConsumerWish wish, GroupChanges changes)
+    private ConsumerAnswer JoinOrUpdate(ConsumerWish request, GroupChanges changes)
     {
-        var before = group.AssignmentOf(wish.MemberId).Assigned;
-        var replaced = wish.InstanceId is { } instance ? group.MemberOf(instance) : null;
-        var hasChanged = Admit(wish, changes);
-        if (replaced is not null && replaced != wish.MemberId)
+        var before = group.AssignmentOf(request.MemberId).Assigned;
+        var replaced = request.InstanceId is { } instance ? group.MemberOf(instance) : null;
+        var hasChanged = Admit(request, changes);
+        if (replaced is not null && replaced != request.MemberId)
         {
             progress.Sessions.Forget(replaced);
         }
-        progress.Advance(wish.MemberId, wish.Owned, hasChanged, changes);
-        var now = group.AssignmentOf(wish.MemberId);
+        progress.Advance(request.MemberId, request.Owned, hasChanged, changes);
+        var now = group.AssignmentOf(request.MemberId);
         return new ConsumerAnswer(ErrorCode.None)
         {
-            MemberId = wish.MemberId,
+            MemberId = request.MemberId,
             MemberEpoch = now.Epoch,
             HeartbeatIntervalMs = host.TermsOf(group.Id).HeartbeatIntervalMs,
-            Assignment = wish.IsFull || !now.Assigned.Keys.SequenceEqual(before.Keys)
+            Assignment = request.IsFull || !now.Assigned.Keys.SequenceEqual(before.Keys)
                 ? [.. now.Assigned.Keys]
                 : null,
         };
     }
 
-    private ConsumerAnswer Leave(ConsumerWish wish, GroupChanges changes)
+    private ConsumerAnswer Leave(ConsumerWish request, GroupChanges changes)
     {
-        if (wish.MemberEpoch == ConsumerWish.LeavesForAWhile)
+        if (request.MemberEpoch == ConsumerWish.LeavesForAWhile)
         {
-            SendAway(wish.MemberId, changes);
-            progress.Renew(wish.MemberId);
-            progress.Sessions.OnDone(wish.MemberId);    // the member stopped consuming: nothing to revoke
+            LeaveTemporarily(request.MemberId, changes);
+            progress.Renew(request.MemberId);
+            progress.Sessions.OnDone(request.MemberId);    // the member stopped consuming: nothing to revoke
         }
         else
         {
-            progress.Remove([wish.MemberId], changes);
+            progress.Remove([request.MemberId], changes);
         }
         return new ConsumerAnswer(ErrorCode.None)
         {
-            MemberId = wish.MemberId,
-            MemberEpoch = wish.MemberEpoch,
+            MemberId = request.MemberId,
+            MemberEpoch = request.MemberEpoch,
         };
     }
 
     /// <summary>
     /// Adds or updates the member. Returns true if the group needs a new target assignment.
     /// </summary>
-    private bool Admit(ConsumerWish wish, GroupChanges changes)
+    private bool Admit(ConsumerWish request, GroupChanges changes)
     {
-        var known = group.Find(wish.MemberId);
-        if (wish is { MemberEpoch: ConsumerWish.Joins, InstanceId: { } instance }
+        var known = group.Find(request.MemberId);
+        if (request is { MemberEpoch: ConsumerWish.Joins, InstanceId: { } instance }
             && group.MemberOf(instance) is { } former
-            && former != wish.MemberId)
+            && former != request.MemberId)
         {
-            known = Replace(group.Find(former)!, wish.MemberId, changes);
+            known = Replace(group.Find(former)!, request.MemberId, changes);
         }
-        var member = Updated(known ?? new ConsumerMember(wish.MemberId), wish);
+        var member = Updated(known ?? new ConsumerMember(request.MemberId), request);
         if (known is null || !member.IsSameAs(known))
         {
             changes.Add(ConsumerRecords.Member(group.Id, member));
@@ -117,7 +119,7 @@ internal sealed class ConsumerHeartbeats(
     /// Records that a static member has left temporarily. The member keeps its assignment until its session
     /// expires.
     /// </summary>
-    private void SendAway(string memberId, GroupChanges changes)
+    private void LeaveTemporarily(string memberId, GroupChanges changes)
     {
         var assignment = group.AssignmentOf(memberId) with
         {
@@ -133,15 +135,15 @@ internal sealed class ConsumerHeartbeats(
         ErrorCode.UnknownMemberId,
         $"'{memberId}' is not a member of the group: its session may have ended; join again");
 
-    private ConsumerAnswer? RefusalOfInstance(ConsumerWish wish, string instance)
+    private ConsumerAnswer? ValidateInstance(ConsumerWish request, string instance)
     {
         var known = group.MemberOf(instance);
-        if (wish.MemberEpoch == ConsumerWish.Joins)
+        if (request.MemberEpoch == ConsumerWish.Joins)
         {
             // A process may rejoin with its own member id. A classic static member can always be replaced,
             // because it sends no LeaveGroup when it restarts to upgrade to this protocol.
             return known is null
-                || known == wish.MemberId
+                || known == request.MemberId
                 || group.Find(known)!.Classic is not null
                 || group.AssignmentOf(known).Epoch == MemberAssignment.AwayEpoch
                 ? null
@@ -155,33 +157,33 @@ internal sealed class ConsumerHeartbeats(
             return new ConsumerAnswer(
                 ErrorCode.UnknownMemberId, $"the instance '{instance}' is not in the group; join again");
         }
-        if (known != wish.MemberId)
+        if (known != request.MemberId)
         {
             return new ConsumerAnswer(
                 ErrorCode.FencedInstanceId, $"another consumer is the instance '{instance}' now: '{known}'");
         }
-        return wish.MemberEpoch < 0 ? null : RefusalOfEpoch(wish);
+        return request.MemberEpoch < 0 ? null : ValidateEpoch(request);
     }
 
     /// <summary>
     /// Validates the member epoch. The previous epoch is accepted if the member owns only partitions of its
     /// current assignment, because the member may have missed the last response.
     /// </summary>
-    private ConsumerAnswer? RefusalOfEpoch(ConsumerWish wish)
+    private ConsumerAnswer? ValidateEpoch(ConsumerWish request)
     {
-        var assignment = group.AssignmentOf(wish.MemberId);
-        if (wish.MemberEpoch < 0
-            || wish.MemberEpoch == assignment.Epoch
-            || (wish.MemberEpoch == assignment.PreviousEpoch
-                && wish.MemberEpoch < assignment.Epoch
-                && wish.Owned is { } owned
+        var assignment = group.AssignmentOf(request.MemberId);
+        if (request.MemberEpoch < 0
+            || request.MemberEpoch == assignment.Epoch
+            || (request.MemberEpoch == assignment.PreviousEpoch
+                && request.MemberEpoch < assignment.Epoch
+                && request.Owned is { } owned
                 && owned.All(assignment.Assigned.ContainsKey)))
         {
             return null;
         }
         return new ConsumerAnswer(
             ErrorCode.FencedMemberEpoch,
-            $"the member is in epoch {assignment.Epoch}, not {wish.MemberEpoch}: it has to give up all "
+            $"the member is in epoch {assignment.Epoch}, not {request.MemberEpoch}: it has to give up all "
             + "partitions and join again");
     }
 
@@ -197,18 +199,18 @@ internal sealed class ConsumerHeartbeats(
         return member;
     }
 
-    private static ConsumerMember Updated(ConsumerMember member, ConsumerWish wish) => member with
+    private static ConsumerMember Updated(ConsumerMember member, ConsumerWish request) => member with
     {
-        InstanceId = wish.InstanceId ?? member.InstanceId,
-        RackId = wish.RackId ?? member.RackId,
-        ClientId = wish.ClientId,
-        ClientHost = wish.ClientHost,
-        RebalanceTimeoutMs = wish.RebalanceTimeoutMs ?? member.RebalanceTimeoutMs,
-        Topics = wish.Topics is { } topics
+        InstanceId = request.InstanceId ?? member.InstanceId,
+        RackId = request.RackId ?? member.RackId,
+        ClientId = request.ClientId,
+        ClientHost = request.ClientHost,
+        RebalanceTimeoutMs = request.RebalanceTimeoutMs ?? member.RebalanceTimeoutMs,
+        Topics = request.Topics is { } topics
             ? [.. new SortedSet<string>(topics, StringComparer.Ordinal)]
             : member.Topics,
-        Pattern = wish.Pattern ?? member.Pattern,
-        Assignor = wish.Assignor ?? member.Assignor,
+        Pattern = request.Pattern ?? member.Pattern,
+        Assignor = request.Assignor ?? member.Assignor,
         Classic = null,
     };
 }

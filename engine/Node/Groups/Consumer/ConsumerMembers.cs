@@ -93,7 +93,7 @@ public sealed class ConsumerMembers : IGroupMembers
     /// <summary>Handles LeaveGroup, which can remove members of either protocol.</summary>
     public IReadOnlyList<ErrorCode> Leave(IReadOnlyList<(string MemberId, string? InstanceId)> leaving)
     {
-        var gone = new SortedSet<string>(StringComparer.Ordinal);
+        var removed = new SortedSet<string>(StringComparer.Ordinal);
         var errors = new List<ErrorCode>();
         foreach (var (memberId, instanceId) in leaving)
         {
@@ -104,10 +104,10 @@ public sealed class ConsumerMembers : IGroupMembers
             errors.Add(error);
             if (error == ErrorCode.None)
             {
-                gone.Add(known!);
+                removed.Add(known!);
             }
         }
-        Change(changes => _progress.Remove(gone, changes));
+        Change(changes => _progress.Remove(removed, changes));
         return errors;
     }
 

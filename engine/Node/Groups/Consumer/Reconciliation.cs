@@ -24,22 +24,22 @@ internal sealed record Reconciliation(
     {
         var isStillRevoking = StillHas(now.Revoking.Keys);
         var kept = now.Assigned.RemoveRange(now.Assigned.Keys.Where(one => !Target.Contains(one)));
-        var givenUp = now.Assigned.RemoveRange(kept.Keys);
-        if (isStillRevoking || StillHas(givenUp.Keys))
+        var revoked = now.Assigned.RemoveRange(kept.Keys);
+        if (isStillRevoking || StillHas(revoked.Keys))
         {
-            return givenUp.Count == 0
+            return revoked.Count == 0
                 ? now
                 : now with
                 {
                     State = MemberState.UnrevokedPartitions,
                     Assigned = kept,
-                    Revoking = isStillRevoking ? now.Revoking.AddRange(givenUp) : givenUp,
+                    Revoking = isStillRevoking ? now.Revoking.AddRange(revoked) : revoked,
                 };
         }
         var missing = Target.Except(kept.Keys);
         var free = missing.Where(one => !IsHeld(one) || now.Revoking.ContainsKey(one)).ToList();
         var state = free.Count < missing.Count ? MemberState.UnreleasedPartitions : MemberState.Stable;
-        var isSame = free.Count == 0 && givenUp.Count == 0 && now.Revoking.Count == 0;
+        var isSame = free.Count == 0 && revoked.Count == 0 && now.Revoking.Count == 0;
         return isSame && state == now.State && now.Epoch == Epoch
             ? now
             : now.In(Epoch) with

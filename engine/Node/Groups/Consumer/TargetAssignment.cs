@@ -60,13 +60,13 @@ internal sealed class TargetAssignment(
             return;
         }
         var input = Input();
-        var parts = Assignors.Find(Assignor)!(input);
+        var assignments = Assignors.Find(Assignor)!(input);
         for (var i = 0; i < input.Members.Count; i++)
         {
             var member = input.Members[i];
-            if (!member.Target.SetEquals(parts[i]))
+            if (!member.Target.SetEquals(assignments[i]))
             {
-                changes.Add(ConsumerRecords.Target(group.Id, member.Id, parts[i]));
+                changes.Add(ConsumerRecords.Target(group.Id, member.Id, assignments[i]));
             }
         }
         changes.Add(ConsumerRecords.AssignmentEpoch(group.Id, group.Epoch, host.WallMs));

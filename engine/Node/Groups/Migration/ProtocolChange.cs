@@ -13,7 +13,7 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
     /// Upgrades a classic group when a KIP-848 member joins. Returns null if the group is a consumer group
     /// afterwards. Otherwise returns the error response and leaves the group unchanged.
     /// </summary>
-    public ConsumerAnswer? BeginConsumers(Group group, ConsumerWish wish)
+    public ConsumerAnswer? BeginConsumers(Group group, ConsumerWish request)
     {
         if (group.Members is not ClassicMembers classic)
         {
@@ -35,14 +35,14 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
         {
             // Increment the epoch if a rebalance was in progress. The waiting members need an assignment even
             // if the joining consumer only replaces a static member.
-            var isShared = classic.Group.State is ClassicState.Stable or ClassicState.Empty;
+            var isAssigned = classic.Group.State is ClassicState.Stable or ClassicState.Empty;
             changes.Add(ConsumerRecords.Epoch(
                 group.Id,
-                classic.Group.Generation + (isShared ? 0 : 1),
+                classic.Group.Generation + (isAssigned ? 0 : 1),
                 new Subscriptions(converted, host).Hash()));
         }
         var members = new ConsumerMembers(converted, terms, host);
-        if (members.Refusal(wish) is { } refusal)
+        if (members.Refusal(request) is { } refusal)
         {
             return refusal;
         }

@@ -10,10 +10,10 @@ namespace Testbed.Node.Groups;
 public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 {
     /// <summary>Checks whether the sender may commit offsets for the group.</summary>
-    public ErrorCode CheckCommit(string groupId, CommitWish wish) =>
-        groups.Find(groupId)?.Members.CheckCommit(wish)
-            ?? (wish.Generation < 0 ? ErrorCode.None
-                : wish.KnowsEpochs ? ErrorCode.GroupIdNotFound
+    public ErrorCode CheckCommit(string groupId, CommitWish request) =>
+        groups.Find(groupId)?.Members.CheckCommit(request)
+            ?? (request.Generation < 0 ? ErrorCode.None
+                : request.KnowsEpochs ? ErrorCode.GroupIdNotFound
                 : ErrorCode.IllegalGeneration);
 
     /// <summary>Stores the offsets, and calls back when all their records are committed in the log.</summary>
@@ -77,10 +77,10 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     {
         foreach (var group in groups.All.ToList())
         {
-            var gone = group.Offsets.Of(deleted);
-            if (gone.Count > 0)
+            var obsolete = group.Offsets.Of(deleted);
+            if (obsolete.Count > 0)
             {
-                Drop(group, gone);
+                Drop(group, obsolete);
             }
         }
     }

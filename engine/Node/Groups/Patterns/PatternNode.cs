@@ -28,7 +28,7 @@ internal sealed record PatternNode(PatternKind Kind)
 
     public static PatternNode OneOf(AsciiSet letters) => new(PatternKind.Letter) { Letters = letters };
 
-    public static PatternNode At(char place) => new(PatternKind.Place) { Place = place };
+    public static PatternNode At(char anchor) => new(PatternKind.Place) { Place = anchor };
 }
 
 /// <summary>The kind of a node in the syntax tree of a regular expression.</summary>

@@ -93,10 +93,10 @@ public sealed class TopicPattern
         }
     }
 
-    private static bool IsAt(char place, string name, int at)
+    private static bool IsAt(char anchor, string name, int at)
     {
         var isBorder = IsWord(name, at - 1) != IsWord(name, at);
-        return place switch
+        return anchor switch
         {
             'A' => at == 0,
             'z' => at == name.Length,
