@@ -3,7 +3,7 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// The lines of a schema file above the fields, which are the input of <see cref="CatalogueCode"/>. Compared
+/// The lines of a schema file above the fields, which are the input of CatalogueCode. Compared
 /// by value, so that the catalogue is regenerated only when a heading changes.
 /// </summary>
 internal sealed class MessageHeading : IEquatable<MessageHeading>
