@@ -19,7 +19,7 @@ public static class ConsumerPromises
             var holds = state.Clients[member].Holds;
             if (holds.Common(taken).Count > 0)
             {
-                return $"member {member} has partition {holds.Common(taken).All.First()}, as has another";
+                return $"member {member} is a second owner of partition {holds.Common(taken).All.First()}";
             }
             taken = taken.Union(holds);
         }

@@ -13,8 +13,8 @@ public readonly record struct ConsumerStep(ConsumerStepKind Kind, int Member, in
     {
         ConsumerStepKind.Join => $"member {Member} joins: group epoch {Epoch}",
         ConsumerStepKind.Drop => $"member {Member} is dropped: group epoch {Epoch}",
-        ConsumerStepKind.Heartbeat => $"member {Member} says that it has {Partitions}",
-        ConsumerStepKind.Hear => $"member {Member} hears that it has {Partitions} in epoch {Epoch}",
+        ConsumerStepKind.Heartbeat => $"member {Member} reports that it owns {Partitions}",
+        ConsumerStepKind.Hear => $"member {Member} is assigned {Partitions} in epoch {Epoch}",
         ConsumerStepKind.Send => $"member {Member} sends a commit for {Partitions} in epoch {Epoch}",
         ConsumerStepKind.Accept => $"member {Member} has committed {Partitions}",
         ConsumerStepKind.Refuse => $"member {Member} is refused a commit for {Partitions}",

@@ -34,7 +34,7 @@ internal sealed class Findings
         {
             if (count > PerRuleMax)
             {
-                all.Add(new BrokenPromise(id, $"{count} in all, of which {PerRuleMax} are told"));
+                all.Add(new BrokenPromise(id, $"{count} violations, of which {PerRuleMax} are listed"));
             }
         }
         return all;

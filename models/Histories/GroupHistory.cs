@@ -53,7 +53,7 @@ public sealed class GroupHistory
         var other = _owners[(generation, partition)];
         return new BrokenPromise(
             "G1",
-            $"partition {partition} is one member's in generation {generation} of {_group}: got {member} "
+            $"partition {partition} has two owners in generation {generation} of {_group}: {member} "
                 + $"after {other}");
     }
 
@@ -73,13 +73,13 @@ public sealed class GroupHistory
         {
             return new BrokenPromise(
                 "G5",
-                $"{_group} goes on at {progress.Owed} in partition {partition}: got {first}");
+                $"{_group} must resume at {progress.Owed} in partition {partition}: got {first}");
         }
         if (first > Math.Max(progress.ReadEnd, start))
         {
             return new BrokenPromise(
                 "G10",
-                $"{_group} reads all of partition {partition}: got {first} when {progress.ReadEnd} was next");
+                $"{_group} skips records of partition {partition}: got {first}, expected {progress.ReadEnd}");
         }
         progress.ReadEnd = Math.Max(progress.ReadEnd, next);
         return null;

@@ -101,7 +101,7 @@ public sealed class HistoryJudge
                 {
                     _broken.Add(
                         "inconsistent-offsets",
-                        $"offset {place.Offset} of {name} is told to have {last.Record} and {place.Record}");
+                        $"offset {place.Offset} of {name} was reported for {last.Record} and {place.Record}");
                 }
                 if (_offsets[place.Record.Number] is { } first)
                 {
@@ -145,7 +145,7 @@ public sealed class HistoryJudge
         {
             { FirstPoll: { } poll } => $"{poll} polled it",
             { Sender: { Outcome: Outcome.Ok } sender } => $"{sender} was told that it is stored",
-            _ => $"other records of {record.Sender} were polled, so this one is",
+            _ => $"other records of {record.Sender} were polled, so this one is stored",
         };
         var place = offset is null ? "an unknown offset" : $"offset {offset}";
         _broken.Add(

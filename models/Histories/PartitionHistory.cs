@@ -45,7 +45,7 @@ public sealed class PartitionHistory(string name)
     {
         _failed.Add(record);
         return _seenRecords.Contains(record)
-            ? Broken("aborted-read", $"{record} is said not to be stored, but it has been read")
+            ? Broken("aborted-read", $"{record} was reported as failed, but it has been read")
             : null;
     }
 
@@ -73,7 +73,7 @@ public sealed class PartitionHistory(string name)
         {
             return Broken(
                 "aborted-read",
-                $"{record} was read at offset {offset}, though it is said not to be stored");
+                $"{record} was read at offset {offset}, although its send failed");
         }
         return null;
     }

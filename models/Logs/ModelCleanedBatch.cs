@@ -39,7 +39,7 @@ internal static class ModelCleanedBatch
             : left.Records.Max(static record => record.TimestampMs);
         return left.MaxTimestampMs == latestMs
             ? null
-            : $"the batch at {batch.BaseOffset} is of {left.MaxTimestampMs}, not {latestMs}";
+            : $"the batch at {batch.BaseOffset} has max timestamp {left.MaxTimestampMs}, not {latestMs}";
     }
 
     /// <summary>

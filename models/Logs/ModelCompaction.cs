@@ -50,7 +50,7 @@ public sealed class ModelCompaction
     {
         if (cleanedEnd is { } told && !_cleaning.MappedEnds.Contains(told))
         {
-            return $"compaction has come to {told}, not to {string.Join(" or ", _cleaning.MappedEnds)}";
+            return $"compaction reached {told}, expected {string.Join(" or ", _cleaning.MappedEnds)}";
         }
         var problem = (string?)null;
         foreach (var mappedEnd in cleanedEnd is { } end ? [end] : _cleaning.MappedEnds)
@@ -118,7 +118,7 @@ public sealed class ModelCompaction
         var mustStay = isLast || last.Contains(batch.BaseOffset.Value);
         if (left is null)
         {
-            return mustStay ? $"the batch at {batch.BaseOffset} is missing, the last of its kind" : null;
+            return mustStay ? $"the required last batch at {batch.BaseOffset} is missing" : null;
         }
         if (left.Records.Count == 0 && !mustStay && !_lastBefore.Contains(batch.BaseOffset.Value))
         {

@@ -79,7 +79,7 @@ internal sealed class ModelContent
         var now = ModelKeys.Of(_batches, then, start);
         return known.SequenceEqual(now)
             ? null
-            : $"compaction has changed what keys say: {string.Join("; ", known.Except(now))} has become "
+            : $"compaction changed the latest values: {string.Join("; ", known.Except(now))} has become "
                 + string.Join("; ", now.Except(known));
     }
 

@@ -20,7 +20,7 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         var all = history.Producers;
         if (found.FirstOrDefault(one => all.Find(one.Id) is null) is { } unknown)
         {
-            return $"{unknown} has never been there";
+            return $"{unknown} never wrote to the log";
         }
         foreach (var producer in all.All)
         {
@@ -47,19 +47,19 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
                 || known.Epoch != producer.Epoch
                 || known.Last[^1].BaseOffset != last)
             {
-                return $"of producer {producer.Id} the batch at {last} is not known";
+                return $"the state of producer {producer.Id} lacks the batch at {last}";
             }
         }
         var marker = left.LastOrDefault(batch => batch.Marker is not null && batch.IsOf(producer.Id));
         if (marker is not null
             && (known is null || known.CoordinatorEpoch < marker.Marker!.CoordinatorEpoch))
         {
-            return $"of producer {producer.Id} the marker at {marker.BaseOffset} is not known";
+            return $"the state of producer {producer.Id} lacks the marker at {marker.BaseOffset}";
         }
         if (producer.Last.Count == 0 && marker?.Stamp!.Epoch == producer.Epoch
             && known?.Epoch != producer.Epoch)
         {
-            return $"of producer {producer.Id} epoch {producer.Epoch} is not known";
+            return $"the state of producer {producer.Id} lacks epoch {producer.Epoch}";
         }
         // Compaction may have removed the transaction's first batch because of a marker that was later
         // truncated.
@@ -85,7 +85,7 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         if (!isTrue || known.Last.Zip(known.Last.Skip(1)).Any(static pair =>
             pair.First.EndOffset > pair.Second.BaseOffset))
         {
-            return "a batch is known that was not there";
+            return "the producer state lists a batch that never existed";
         }
         var from = known.Last.Count == Remembered ? known.Last[0].BaseOffset : Offset.Zero;
         var run = left.Where(batch => batch.IsOf(known.Id) && batch.BaseOffset >= from)
@@ -99,6 +99,6 @@ internal sealed class ModelMemory(ModelHistory history, IReadOnlyList<ModelBatch
         }
         return own.Exists(batch => batch.MaxTimestampMs == known.LastTimestampMs)
             ? null
-            : "the last time is that of no batch";
+            : "the last timestamp matches no batch";
     }
 }

@@ -131,7 +131,7 @@ public sealed class QuorumTrace
         node.HighWatermark = end;
         return Committed.StartsWith(log)
             ? null
-            : Judge("K4", node, $"takes for committed what is not, at {log.CommonEnd(Committed)}");
+            : Judge("K4", node, $"treats an uncommitted entry as committed at {log.CommonEnd(Committed)}");
     }
 
     /// <summary>

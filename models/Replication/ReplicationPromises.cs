@@ -46,7 +46,7 @@ public static class ReplicationPromises
 
     private static string? JudgeKnowledge(QuorumLog committed, ReplicationNode node) =>
         node.Log.CommonEnd(committed) < node.HighWatermark
-            ? $"believes committed what is not, at {node.Log.CommonEnd(committed)}"
+            ? $"treats an uncommitted record as committed at {node.Log.CommonEnd(committed)}"
             : null;
 
     /// <summary>

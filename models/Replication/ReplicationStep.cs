@@ -24,8 +24,8 @@ public readonly record struct ReplicationStep(
         ReplicationStepKind.Alter => $"gets ISR {Isr}{Led}",
         ReplicationStepKind.Refuse => $"is refused its ISR",
         ReplicationStepKind.Fence => $"is fenced, and the ISR is {Isr}{Led}",
-        ReplicationStepKind.FenceAll => $"is fenced with all in sync, and the ISR is {Isr}{Led}",
-        ReplicationStepKind.Unfence => $"takes part again, and the ISR is {Isr}{Led}",
+        ReplicationStepKind.FenceAll => $"is fenced with its ISR, and the ISR is {Isr}{Led}",
+        ReplicationStepKind.Unfence => $"is unfenced, and the ISR is {Isr}{Led}",
         _ => $"crashes and starts again with a log that ends at {End}, and the ISR is {Isr}{Led}",
     };
 

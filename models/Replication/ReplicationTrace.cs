@@ -175,7 +175,7 @@ public sealed class ReplicationTrace
         if (!replica.IsLeader || replica.Epoch != epoch)
         {
             return _committed.FirstUnknown(replica, highWatermark) is { } unknown
-                ? Wrong("I12", replica, $"believes committed what is not, at {unknown}")
+                ? Wrong("I12", replica, $"treats an uncommitted record as committed at {unknown}")
                 : null;
         }
         if (highWatermark < replica.HighWatermark)

@@ -18,6 +18,6 @@ public static class OffsetsInOrder
             ? null
             : new BrokenPromise(
                 PromiseId,
-                $"{view.Partition}: start <= last stable <= high watermark <= end: they are {view.Start}, "
+                $"{view.Partition}: start <= last stable <= high watermark <= end fails for {view.Start}, "
                 + $"{view.LastStable}, {view.HighWatermark}, {view.End}");
 }

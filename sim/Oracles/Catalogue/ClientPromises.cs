@@ -12,21 +12,24 @@ internal static class ClientPromises
     [
         PromiseRow.Clients(
             "lost-write",
-            "An acknowledged record is read by whoever reads that far.",
+            "A consumer that reads past an acknowledged record receives it.",
             "clients' histories"),
         PromiseRow.Clients("duplicate", "A record is stored once.", "clients' histories"),
         PromiseRow.Clients(
             "inconsistent-offsets",
-            "An offset shows one record for ever.",
+            "An offset always refers to the same record.",
             "clients' histories"),
         PromiseRow.Clients(
             "aborted-read",
-            "A record that is said not to be stored is never read.",
+            "A record whose send definitely failed is never read.",
             "clients' histories"),
-        PromiseRow.Clients("unsent-read", "What is read was sent, with these bytes.", "clients' histories"),
+        PromiseRow.Clients(
+            "unsent-read",
+            "Every record that is read was sent, with the same bytes.",
+            "clients' histories"),
         PromiseRow.Clients(
             "order",
-            "A producer's records stand in the order in which it sent them.",
+            "A producer's records are stored in the order in which it sent them.",
             "clients' histories"),
         PromiseRow.Clients("sent-twice", "The workload sends each record once.", "clients' histories"),
         PromiseRow.Clients("unseen", "After a run every acknowledged record was read.", "clients' histories"),
@@ -38,34 +41,34 @@ internal static class ClientPromises
             "cycle",
             "No transaction reads, directly or not, from one that reads from it.",
             "clients' histories"),
-        PromiseRow.Clients(
-            "poll-skip",
-            "A consumer leaves out nothing from one poll to the next.",
-            "clients' histories"),
+        PromiseRow.Clients("poll-skip", "A consumer skips no record between polls.", "clients' histories"),
         PromiseRow.Clients(
             "int-poll-skip",
-            "A consumer leaves out nothing within a poll.",
+            "A consumer skips no record within a poll.",
             "clients' histories"),
         PromiseRow.Clients(
             "nonmonotonic-poll",
-            "A consumer gets offsets upwards from one poll to the next.",
+            "A consumer's offsets increase from one poll to the next.",
             "clients' histories"),
         PromiseRow.Clients(
             "int-nonmonotonic-poll",
-            "A consumer gets offsets upwards within a poll.",
+            "A consumer's offsets increase within a poll.",
             "clients' histories"),
         PromiseRow.Clients(
             "nonmonotonic-send",
-            "A producer's records get offsets upwards from one send to the next.",
+            "A producer's offsets increase from one send to the next.",
             "clients' histories"),
         PromiseRow.Clients(
             "int-nonmonotonic-send",
-            "A producer's records get offsets upwards within a send.",
+            "A producer's offsets increase within a send.",
             "clients' histories"),
         PromiseRow.Clients(
             "compacted-value",
-            "The last value of a key is there after compaction, or a later one.",
+            "Compaction keeps the last acknowledged value of a key, or a later value.",
             "clients' histories"),
-        PromiseRow.Clients("refused", "An idempotent producer is not refused.", "clients' histories"),
+        PromiseRow.Clients(
+            "refused",
+            "The broker does not reject an idempotent producer's batches.",
+            "clients' histories"),
     ];
 }

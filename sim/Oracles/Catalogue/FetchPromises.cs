@@ -9,36 +9,39 @@ internal static class FetchPromises
     [
         PromiseRow.Oracle(
             "F1",
-            "Consumers are given only what is committed, and what the answer itself says is readable.",
+            "Consumers receive only committed records, within the offsets that the response reports.",
             "ReadIsCommitted, ConsumerProgram"),
         PromiseRow.Waits(
             "F2",
-            "A reader of committed records hears of every aborted transaction in what it is given.",
+            "A read_committed fetch lists every aborted transaction in the returned records.",
             "transactions"),
         PromiseRow.Clients(
             "F3",
-            "A consumer gets offsets upwards and leaves out nothing that is there.",
+            "A consumer receives increasing offsets and skips no existing record.",
             "int-poll-skip, poll-skip, nonmonotonic-poll"),
         PromiseRow.Oracle(
             "F4",
-            "A fetch with a wrong leader epoch or an earlier topic of the same name is refused.",
+            "A fetch with a wrong leader epoch, or for an earlier topic of the same name, is rejected.",
             "StaleFetches"),
-        PromiseRow.Tests("F5", "A fetch session gives what full fetches would.", "FetchSessionsTests"),
+        PromiseRow.Tests(
+            "F5",
+            "A fetch session returns the same data as full fetches.",
+            "FetchSessionsTests"),
         PromiseRow.Oracle(
             "F6",
-            "What is there can be read: a consumer is refused only an offset that is not.",
+            "Stored records can be read; a fetch offset is rejected only if it is outside the log.",
             "ConsumerProgram, KeyedReader"),
         PromiseRow.Oracle(
             "F7",
-            "Followers give consumers the beginning of what is committed.",
+            "Followers serve consumers a prefix of the committed records.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "F8",
-            "Offsets found by time are those that reading everything would find; the latest is committed.",
+            "Lookups by timestamp match a full scan, and the latest offset covers only committed records.",
             "EndIsCommitted, TimeLookups"),
         PromiseRow.Tests(
             "F9",
-            "A fetch brings at least one whole batch when there is one.",
+            "A fetch returns at least one whole batch if one is available.",
             "FetchSessionsTests"),
     ];
 }

@@ -9,35 +9,38 @@ internal static class GroupPromises
     [
         PromiseRow.Oracle(
             "G1",
-            "A generation of a group has one leader and one assignment, with each partition given once.",
+            "A group generation has one leader and one assignment, with one owner per partition.",
             "OneOwnerInGeneration"),
-        PromiseRow.Oracle("G2", "No two members hold a partition at the same time.", "GivenUpFirst"),
-        PromiseRow.Oracle("G3", "Epochs of groups and members never go back.", "GenerationsRise"),
+        PromiseRow.Oracle("G2", "No two members own a partition at the same time.", "GivenUpFirst"),
+        PromiseRow.Oracle("G3", "Group epochs and member epochs never decrease.", "GenerationsRise"),
         PromiseRow.Oracle(
             "G4",
-            "Who belongs to an older generation changes nothing.",
+            "A member of an older generation cannot change the group or its offsets.",
             "OldGenerationsAreRefused"),
         PromiseRow.Oracle(
             "G5",
-            "A committed offset is there until another one is committed, or it may expire.",
+            "A committed offset is kept until it is replaced or may expire.",
             "OffsetsAreLogged"),
         PromiseRow.Oracle(
             "G6",
-            "A group is what its log says, also after compaction and on another coordinator.",
+            "A group's state matches its log, even after compaction or a coordinator change.",
             "MembersAreLogged"),
         PromiseRow.Oracle(
             "G7",
-            "A coordinator that does not know a group yet says so, and not that it has no offsets.",
+            "A coordinator that has not loaded a group returns an error instead of reporting no offsets.",
             "KnownBeforeTold"),
-        PromiseRow.Oracle("G8", "Offsets expire only when nobody uses them.", "NeededOffsetsStay"),
-        PromiseRow.Waits("G9", "Offsets committed in a transaction count when it commits.", "transactions"),
+        PromiseRow.Oracle("G8", "Offsets expire only when no member uses them.", "NeededOffsetsStay"),
+        PromiseRow.Waits(
+            "G9",
+            "Offsets committed in a transaction take effect when it commits.",
+            "transactions"),
         PromiseRow.Clients(
             "G10",
             "Every record is read by some member, and processed once where that is promised.",
             "clients' histories"),
         PromiseRow.Clients(
             "G11",
-            "A member that keeps the group's time limits stays in the group.",
+            "A member that meets the group's timeouts stays in the group.",
             "clients' histories"),
     ];
 }

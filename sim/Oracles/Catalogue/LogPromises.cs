@@ -9,41 +9,47 @@ internal static class LogPromises
     [
         PromiseRow.Oracle(
             "L1",
-            "A leader gives offsets without gap, from where the log ended.",
+            "A leader assigns consecutive offsets, starting at the log end.",
             "OffsetsHaveNoGap"),
         PromiseRow.Oracle(
             "L2",
-            "Every stored batch has the checksum of its bytes, and one that has not is given to nobody.",
+            "Every stored batch has a valid checksum, and a corrupt batch is never served.",
             "StoredIsSound, SentIsSound"),
-        PromiseRow.Oracle("L3", "Leader epochs rise along the log.", "EpochsNeverGoBack, StoredEpochsRise"),
+        PromiseRow.Oracle(
+            "L3",
+            "Leader epochs never decrease within a log.",
+            "EpochsNeverGoBack, StoredEpochsRise"),
         PromiseRow.Oracle(
             "L4",
-            "Leader epoch and offset name one batch for ever, in the whole cluster.",
+            "A leader epoch and an offset always identify the same batch on all nodes.",
             "EpochNamesOneBatch"),
         PromiseRow.Oracle("L5", "Replicas have the same batches once they are in sync.", "ReplicasAreAlike"),
         PromiseRow.Oracle(
             "L6",
-            "Log start, last stable offset, high watermark and log end stand in this order.",
+            "Log start offset <= last stable offset <= high watermark <= log end offset.",
             "OffsetsInOrder"),
-        PromiseRow.Tests("L7", "An index finds what reading the whole log finds.", "LogModelTests"),
+        PromiseRow.Tests("L7", "An index lookup gives the same result as a full scan.", "LogModelTests"),
         PromiseRow.Clients("L8", "A batch whose append failed is never seen.", "aborted-read"),
         PromiseRow.Oracle(
             "L9",
-            "Bytes given to a write stay as they are until it completes.",
+            "A write's buffer does not change until the write completes.",
             "WriteOperation"),
-        PromiseRow.Oracle("L10", "A replica in sync never cuts what is committed.", "PartitionSteps"),
+        PromiseRow.Oracle("L10", "An in-sync replica never truncates committed records.", "PartitionSteps"),
         PromiseRow.Oracle(
             "P1",
             "The newest record of each key survives compaction as it was sent.",
             "KeyedValues"),
-        PromiseRow.Oracle("P2", "What survives a compaction keeps its offsets.", "SurvivorsKeepPlaces"),
+        PromiseRow.Oracle(
+            "P2",
+            "Compaction does not change the offsets of the records that it keeps.",
+            "SurvivorsKeepPlaces"),
         PromiseRow.Oracle(
             "P3",
-            "Compaction leaves the segment alone that is written to, and records for min.compaction.lag.ms.",
+            "Compaction skips the active segment and records newer than min.compaction.lag.ms.",
             "CleaningLeavesActive, YoungStayWhole"),
         PromiseRow.Oracle(
             "P4",
-            "A deletion stays for delete.retention.ms after compaction has passed it.",
+            "A tombstone is kept for delete.retention.ms after compaction first reaches it.",
             "TombstonesStay"),
         PromiseRow.Waits(
             "P5",
@@ -51,45 +57,49 @@ internal static class LogPromises
             "transactions"),
         PromiseRow.Tests(
             "P6",
-            "A crash amid a compaction leaves the old log or the new one.",
+            "A crash during compaction leaves either the old log or the new log.",
             "CleaningSweepTests"),
-        PromiseRow.Oracle("P7", "Compaction knows of no more than is written.", "CleaningStaysInLog"),
+        PromiseRow.Oracle(
+            "P7",
+            "Compaction never advances beyond the written end of the log.",
+            "CleaningStaysInLog"),
         PromiseRow.Waits(
             "P8",
             "Compaction drops aborted records and never lets one replace a committed one.",
             "transactions"),
         PromiseRow.Oracle(
             "R1",
-            "Retention deletes only what is written, committed, and old enough or too much.",
+            "Retention deletes only written, committed records that exceed the time or size limit.",
             "DeletionStaysInLog, DeletedIsOld"),
         PromiseRow.Oracle(
             "R2",
-            "A log start moves up only: deleted records do not come back.",
+            "The log start offset never decreases, so deleted records do not reappear.",
             "DeletedStaysDeleted, DeletedIsKept"),
         PromiseRow.Tests(
             "R3",
-            "A change of policy deletes nothing that neither the old one nor the new one lets go.",
+            "A policy change deletes no record that both the old and the new policy would keep.",
             "RetentionTests"),
         PromiseRow.Oracle(
             "R4",
-            "The metadata log is only ever shortened behind a snapshot.",
+            "A prefix of the metadata log is deleted only if a snapshot covers it.",
             "SnapshotBeforeLog"),
         PromiseRow.Oracle(
             "S1",
-            "What is acknowledged is stored as safely as its topic asks, and is there after any crash.",
+            "Acknowledged records are stored as durably as their topic requires, and survive crashes.",
             "AcknowledgedIsStored, SyncedIsKept"),
         PromiseRow.Oracle(
             "S2",
-            "A torn tail is cut; damage to what was synced never is.",
+            "Recovery truncates a torn tail, but never synced data that was corrupted.",
             "DamageIsNotCut"),
         PromiseRow.Oracle(
             "S3",
-            "The marker of a clean stop tells the truth and is gone before the next start opens a log.",
+            "The clean shutdown marker exists only for cleanly closed logs, and is removed before "
+                + "the next start opens a log.",
             "CleanMarker"),
         PromiseRow.Oracle(
             "S4",
-            "A log directory that has failed is not used until the next start, after a failed sync until the "
-                + "volume is mounted again.",
+            "A failed log directory is not used until the next start or, after a failed sync, "
+                + "until the volume is remounted.",
             "FailedDirectory"),
         PromiseRow.Oracle(
             "S5",
@@ -97,19 +107,19 @@ internal static class LogPromises
             "ReplacedWhole"),
         PromiseRow.Oracle(
             "S6",
-            "All below a recovery point is on the disk for good, and segments follow without gap.",
+            "All records below a recovery point are durable, and segments have no gaps between them.",
             "RecoveryPoints, SegmentsFollow"),
         PromiseRow.Tests(
             "S7",
-            "Recovery may be interrupted any number of times and comes to the same end.",
+            "Recovery gives the same result however often it is interrupted.",
             "CrashSweepTests"),
         PromiseRow.Oracle(
             "S8",
-            "What was cut off or lost does not come back.",
+            "Truncated or lost records do not reappear.",
             "CutStaysCut, StoredIsAppended"),
         PromiseRow.Oracle(
             "deleted-topic",
-            "A topic that was deleted is gone, and one of the same name is another.",
+            "A deleted topic stays deleted, and a new topic with its name is a different topic.",
             "TopicLifeProgram"),
         PromiseRow.Oracle(
             "S10",
@@ -118,7 +128,7 @@ internal static class LogPromises
             "UnsyncedIsLimited"),
         PromiseRow.Oracle(
             "S11",
-            "A partition's directory names its topic durably before the log in it is used.",
+            "The topic id in a partition's directory is durable before the log is used.",
             "TopicBeforeRecords"),
         PromiseRow.Oracle(
             "S12",
@@ -126,13 +136,14 @@ internal static class LogPromises
             "EpochsBeforeRecovery"),
         PromiseRow.Oracle(
             "S13",
-            "A replica that moves is whole and durable in its new log directory before the old one goes.",
+            "A moved replica is complete and durable in its new log directory before the old copy "
+                + "is deleted.",
             "MovedIsWhole"),
         PromiseRow.Oracle(
             "S14",
-            "Segments go one after another from an end of the log, and from the newer end only above the "
-                + "recovery point.",
+            "Segments are deleted one at a time from either end of the log, and from the newer end "
+                + "only above the recovery point.",
             "LogShrinksAtItsEnds"),
-        PromiseRow.Oracle("S9", "The end of what is written never goes back.", "WrittenNeverGoesBack"),
+        PromiseRow.Oracle("S9", "A write never lowers the written end offset.", "WrittenNeverGoesBack"),
     ];
 }

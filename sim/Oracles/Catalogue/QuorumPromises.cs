@@ -10,30 +10,34 @@ internal static class QuorumPromises
         PromiseRow.Oracle("K1", "An epoch of the quorum has one leader.", "QuorumSteps"),
         PromiseRow.Oracle(
             "K2",
-            "A node votes once in an epoch, and knows it after any crash.",
+            "A node votes once per epoch, and remembers its vote after a crash.",
             "QuorumSteps, VoteIsDurable"),
-        PromiseRow.Oracle("K3", "The quorum's epoch never goes back on any node.", "QuorumSteps"),
+        PromiseRow.Oracle("K3", "The quorum epoch never decreases on any node.", "QuorumSteps"),
         PromiseRow.Oracle(
             "K4",
-            "A new leader has every committed record, and commits only through one of its own.",
+            "A new leader has every committed record, and commits older records only together with "
+                + "a record of its own epoch.",
             "QuorumSteps"),
         PromiseRow.Oracle(
             "K5",
-            "Epoch and offset name one batch of the metadata log for ever.",
+            "An epoch and an offset always identify the same batch of the metadata log.",
             "MetadataIsTheSame, QuorumSteps"),
-        PromiseRow.Oracle("K6", "What the quorum has committed is never cut.", "QuorumSteps"),
+        PromiseRow.Oracle("K6", "Committed metadata records are never truncated.", "QuorumSteps"),
         PromiseRow.Oracle(
             "K7",
             "All nodes apply the same metadata records, once and in order.",
             "MetadataImages"),
-        PromiseRow.Oracle("K8", "A snapshot says what the records before it say.", "MetadataImages"),
+        PromiseRow.Oracle(
+            "K8",
+            "A snapshot gives the same metadata as the records that it covers.",
+            "MetadataImages"),
         PromiseRow.Oracle(
             "K9",
-            "Where the metadata log begins there is a snapshot, durably.",
+            "A durable snapshot covers all records below the start of the metadata log.",
             "SnapshotBeforeLog"),
         PromiseRow.Oracle(
             "K10",
-            "A new controller begins when it has applied everything before it.",
+            "A new controller becomes active only after it has applied all earlier records.",
             "ControllersBegin"),
         PromiseRow.Oracle(
             "K11",
@@ -42,7 +46,7 @@ internal static class QuorumPromises
         PromiseRow.Oracle("K12", "Metadata that cannot be applied stops the node.", "MetadataStops"),
         PromiseRow.Oracle(
             "K13",
-            "Messages of another cluster or directory are refused.",
+            "Messages with a wrong cluster id or directory id are rejected.",
             "StrangerProgram"),
         PromiseRow.Oracle(
             "K14",

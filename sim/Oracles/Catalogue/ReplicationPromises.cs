@@ -21,82 +21,84 @@ internal static class ReplicationPromises
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I4",
-            "What is committed stays so, and no consumer sees a high watermark go back.",
+            "Committed records stay committed, and no consumer sees the high watermark decrease.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I5",
-            "The high watermark is what all replicas in sync have fetched, if they are enough.",
+            "The high watermark covers only records that the whole ISR has fetched, and advances "
+                + "only if the ISR is large enough.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I6",
-            "A record that is acknowledged by all is committed in the epoch it was appended in.",
+            "A record acknowledged with acks=all is committed in the epoch in which it was appended.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I7",
-            "The set of replicas in sync changes only from the state that its leader knew.",
+            "An ISR change applies only to the partition state on which the leader based it.",
             "StaleLeaderProgram"),
         PromiseRow.Oracle(
             "I8",
-            "Only live replicas that have caught up in this epoch join those in sync.",
+            "Only live replicas that have caught up in the current epoch join the ISR.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I9",
-            "The leader is in sync, and who is in sync is a replica.",
+            "The leader is in the ISR, and every ISR member is a replica.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I10",
-            "A broker that comes back from an unclean stop has to catch up again.",
+            "A broker that restarts after an unclean shutdown must catch up again.",
             "LossesAreRemembered"),
         PromiseRow.Clients("I11", "Every acknowledged record is on some replica.", "lost-write"),
         PromiseRow.Oracle(
             "I12",
-            "A follower cuts what its leader does not have before it believes the leader's high watermark.",
+            "A follower truncates diverging records before it adopts the leader's high watermark.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I13",
-            "A replica that may lack committed records leads only where that is allowed.",
+            "A replica that may lack committed records becomes leader only in an allowed unclean election.",
             "PartitionSteps"),
         PromiseRow.Oracle(
             "I14",
-            "Moving a partition puts no replica in sync that has not caught up.",
+            "A reassignment adds no replica to the ISR before it has caught up.",
             "PartitionSteps"),
         PromiseRow.Oracle("C1", "A leader epoch of a partition has one leader.", "BrokersTakePart"),
         PromiseRow.Oracle(
             "C2",
-            "Epochs of leaders, partitions and controllers never go back on any node.",
+            "Leader, partition and controller epochs never decrease on any node.",
             "BrokersTakePart"),
         PromiseRow.Oracle(
-            "C3", "What belongs to a leader epoch changes with the epoch only.", "EpochStateStays"),
+            "C3",
+            "A replica resets its state for a leader epoch only when the epoch changes.",
+            "EpochStateStays"),
         PromiseRow.Oracle(
             "C4",
-            "A broker has a new epoch in each life, and requests of an old one are refused.",
+            "Each incarnation of a broker has a new epoch, and requests with an old epoch are rejected.",
             "BrokersTakePart"),
         PromiseRow.Oracle(
             "C5",
-            "A fenced broker leads nothing and is in sync with nothing.",
+            "A fenced broker is neither a leader nor in the ISR of a partition that has a leader.",
             "BrokersTakePart"),
         PromiseRow.Oracle(
             "C6",
-            "The controller decides on all that it has decided before, and each decision is seen whole.",
+            "Each controller change builds on all earlier changes and becomes visible atomically.",
             "WholeDecisions"),
         PromiseRow.Oracle(
             "C7",
-            "The metadata of a broker is what the committed log says up to its offset.",
+            "A broker's metadata matches the committed log up to the broker's offset.",
             "MetadataImages"),
+        PromiseRow.Oracle("C8", "A replaced controller makes no visible changes.", "QuorumSteps"),
         PromiseRow.Oracle(
-            "C8",
-            "A controller that was replaced changes nothing that anybody sees.",
-            "QuorumSteps"),
-        PromiseRow.Oracle(
-            "C9", "A broker takes part when it knows of its own registration.", "BrokersTakePart"),
+            "C9",
+            "A broker is unfenced only after it has applied its own registration.",
+            "BrokersTakePart"),
         PromiseRow.Oracle(
             "V1",
-            "After all faults every node starts again, and with it its partitions.",
+            "After the last fault, every node restarts and opens its partitions.",
             "BrokerMachine"),
         PromiseRow.Oracle(
             "V2",
-            "After all faults every client comes to the end of its work, in bounded time.",
+            "After the last fault, every client finishes its work in bounded time.",
             "PlanRun, ProducerProgram"),
-        PromiseRow.Oracle("V3", "After all faults every replica comes into sync.", "PlanRun"),
+        PromiseRow.Oracle("V3", "After the last fault, every replica catches up.", "PlanRun"),
     ];
 }

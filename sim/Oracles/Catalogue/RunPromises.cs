@@ -15,18 +15,24 @@ internal static class RunPromises
             "Q2",
             "Replication and controllers are not slowed down by the quotas of clients.",
             "quotas"),
-        PromiseRow.Waits("Q3", "Quotas change when things happen and nothing else.", "quotas"),
-        PromiseRow.Tests("H1", "The same seed is the same run, event by event.", "PlanRunTests"),
+        PromiseRow.Waits("Q3", "Quotas affect only timing.", "quotas"),
+        PromiseRow.Tests("H1", "The same seed produces the same run, event by event.", "PlanRunTests"),
         PromiseRow.Tests(
             "H2",
-            "Nothing in a run knows real time, real chance, or the order of a hash table.",
+            "No run depends on real time, unseeded randomness, or hash table order.",
             "EngineFenceTests, HashTableWalksTests"),
-        PromiseRow.Tests("H3", "Oracles are silent about a sound engine.", "OracleSetTests"),
-        PromiseRow.Tests("H4", "Runs come upon the rare branches that matter.", "PlanRunTests"),
-        PromiseRow.Oracle("assertion", "What the program asserts of itself holds.", "World"),
+        PromiseRow.Tests("H3", "Oracles report no violations for a correct engine.", "OracleSetTests"),
+        PromiseRow.Tests("H4", "Runs reach the important rare branches.", "PlanRunTests"),
+        PromiseRow.Oracle("assertion", "No assertion in the code fails.", "World"),
         PromiseRow.Oracle("no-exception", "No exception escapes a unit of work.", "World"),
-        PromiseRow.Oracle("time-goes-on", "Nothing posts itself for ever without time passing.", "World"),
-        PromiseRow.Tests("run-ends", "A run brings its process neither down nor to a stop.", "SweepTests"),
-        PromiseRow.Tests("same-everywhere", "A plan is the same run in every process.", "SweepTests"),
+        PromiseRow.Oracle(
+            "time-goes-on",
+            "No work item reposts itself endlessly without simulated time advancing.",
+            "World"),
+        PromiseRow.Tests(
+            "run-ends",
+            "A run neither crashes nor hangs the simulator's process.",
+            "SweepTests"),
+        PromiseRow.Tests("same-everywhere", "A plan produces the same run in every process.", "SweepTests"),
     ];
 }

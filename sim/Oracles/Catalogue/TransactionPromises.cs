@@ -9,19 +9,19 @@ internal static class TransactionPromises
     [
         PromiseRow.Oracle(
             "T1",
-            "A producer's records stand in the log once each, in the order of their sequences, "
-                + "and a batch that is sent again is known again.",
+            "A producer's records are stored once each and in sequence order, and a retried batch "
+                + "is recognized as a duplicate.",
             "SequencesHaveNoGap, ProducerProgram"),
-        PromiseRow.Oracle("T2", "What a log knows of producers is what its batches say.", "SnapshotIsOfLog"),
-        PromiseRow.Waits("T3", "A producer that was replaced writes nothing more.", "transactions"),
-        PromiseRow.Waits("T4", "A record joins a transaction only while that one is open.", "transactions"),
+        PromiseRow.Oracle("T2", "A log's producer state matches its batches.", "SnapshotIsOfLog"),
+        PromiseRow.Waits("T3", "A fenced producer cannot write.", "transactions"),
+        PromiseRow.Waits("T4", "A record can be added only to an open transaction.", "transactions"),
         PromiseRow.Waits("T5", "A transaction commits everywhere or nowhere.", "transactions"),
         PromiseRow.Waits("T6", "A marker never decides a later transaction.", "transactions"),
         PromiseRow.Waits(
             "T7",
             "The last stable offset is where the first open transaction begins, and moves on when it ends.",
             "transactions"),
-        PromiseRow.Waits("T8", "A producer id with its epoch is given once.", "transactions"),
+        PromiseRow.Waits("T8", "Each pair of producer id and epoch is issued only once.", "transactions"),
         PromiseRow.Waits(
             "T9",
             "A transaction survives the change of its coordinator as a whole.",

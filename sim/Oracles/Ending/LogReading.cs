@@ -58,7 +58,7 @@ internal sealed class StoredIsSound : IStoredPromise
 
     public string? Judge(in StoredBatchView batch) => batch.Crc == batch.Header.Crc
         ? null
-        : "its checksum is not that of its bytes";
+        : "its checksum does not match its bytes";
 }
 
 /// <summary>Checks that leader epochs never decrease from one stored batch to the next.</summary>
@@ -73,7 +73,7 @@ internal sealed class StoredEpochsRise : IStoredPromise
     {
         var before = _epoch;
         _epoch = batch.Header.Epoch;
-        return _epoch < before ? $"its leader epoch is {_epoch}, behind {before}" : null;
+        return _epoch < before ? $"its leader epoch is {_epoch}, after a batch of epoch {before}" : null;
     }
 }
 

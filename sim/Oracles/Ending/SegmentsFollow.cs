@@ -22,6 +22,6 @@ internal sealed class SegmentsFollow : IStoredPromise
             return $"its segment begins at {batch.SegmentBase}, and the one before ends at {expected}";
         }
         var isRight = batch.IsCompacted ? batch.Header.Base >= expected : batch.Header.Base == expected;
-        return isRight ? null : $"it stands where {expected} is next";
+        return isRight ? null : $"expected base offset {expected}";
     }
 }

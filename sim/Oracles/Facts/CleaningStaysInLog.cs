@@ -12,7 +12,7 @@ internal sealed class CleaningStaysInLog : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogCleaned cleaned && cleaned.CleanedEnd > log.WrittenEnd
-            ? $"compaction stays within the log: it came to {cleaned.CleanedEnd}, "
+            ? $"compaction passed the written end: it reached {cleaned.CleanedEnd}, "
                 + $"with {log.WrittenEnd} written"
             : null;
 }

@@ -17,7 +17,7 @@ internal sealed class CutStaysCut : ILogPromise
         happened is LogOpened opened
         && log.IsOpen
         && opened.EndOffset > Offset.Max(log.End, opened.StartOffset)
-            ? $"what was cut off stays away: the log ended at {log.End}, "
+            ? $"removed records reappeared: the log ended at {log.End}, "
                 + $"and at {opened.EndOffset} after a start"
             : null;
 }

@@ -54,8 +54,8 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
             || lost <= world.Damage.BitsRotten(place.Disk);
         if (!isExcused)
         {
-            var words = $"{opened.Partition}: damage to what was synced is not cut off: the log ends at "
-                + $"{end}, and {lost} groups of batches behind it were synced";
+            var words = $"{opened.Partition}: recovery truncated synced batches: the log ends at "
+                + $"{end}, and {lost} groups of batches above that were synced";
             world.Fail(new BrokenPromise(PromiseId, words), node.Id);
         }
     }

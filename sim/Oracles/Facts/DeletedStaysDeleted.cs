@@ -21,6 +21,6 @@ internal sealed class DeletedStaysDeleted : ILogPromise
     };
 
     private static string? Compare(Offset before, Offset start) => start < before
-        ? $"deleted records stay deleted: the log begins at {start}, and began at {before}"
+        ? $"deleted records reappeared: the log begins at {start}, and began at {before}"
         : null;
 }

@@ -12,6 +12,6 @@ internal sealed class DeletionStaysInLog : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is SegmentsDeleted deleted && deleted.StartOffset > log.WrittenEnd
-            ? $"retention deletes what is written: up to {deleted.StartOffset}, with {log.WrittenEnd} written"
+            ? $"retention passed the written end: up to {deleted.StartOffset}, with {log.WrittenEnd} written"
             : null;
 }

@@ -23,7 +23,7 @@ internal sealed class EpochNamesOneBatch : ILogPromise
         && batch.BaseOffset >= log.Epochs.StartOf(batch.Epoch)
         && batch.BaseOffset < log.Epochs.EndOf(batch.Epoch)
         && !log.Epochs.Has(batch)
-            ? $"an epoch gives an offset once: {batch.Epoch} has given all below "
+            ? $"an offset was reused: epoch {batch.Epoch} assigned all offsets below "
                 + $"{log.Epochs.EndOf(batch.Epoch)}, and {batch.BaseOffset} again"
             : null;
 }

@@ -12,6 +12,6 @@ internal sealed class EpochsNeverGoBack : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is BatchAppended batch && batch.Epoch < log.Epoch
-            ? $"leader epochs never go back: {batch.Epoch} came after {log.Epoch}"
+            ? $"the leader epoch decreased: {batch.Epoch} came after {log.Epoch}"
             : null;
 }

@@ -19,7 +19,7 @@ internal sealed class OffsetsHaveNoGap : ILogPromise
         happened is BatchAppended batch
         && log.IsOpen
         && (batch.BaseOffset < log.End || (batch.BaseOffset > log.End && !MayHaveGaps(batch.Partition)))
-            ? $"offsets are given without gap: {batch.BaseOffset} came where {log.End} was next"
+            ? $"offsets are not consecutive: got {batch.BaseOffset}, expected {log.End}"
             : null;
 
     private static bool MayHaveGaps(TopicPartition partition) => partition.Topic != MetadataQuorum.Topic;

@@ -12,7 +12,7 @@ internal sealed class SyncedIsKept : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogOpened opened && opened.EndOffset < log.SyncedEnd
-            ? $"what was synced is there after a start: the log ends at {opened.EndOffset}, "
+            ? $"synced records were lost in a restart: the log ends at {opened.EndOffset}, "
                 + $"although all below {log.SyncedEnd} was synced"
             : null;
 }

@@ -14,7 +14,7 @@ internal sealed class WrittenNeverGoesBack : ILogPromise
 
     public string? Judge(LogLedger log, ITraceEvent happened) =>
         happened is LogWritten written && (written.EndOffset <= log.WrittenEnd || written.EndOffset > log.End)
-            ? $"what is written goes up to what is appended: {written.EndOffset} after {log.WrittenEnd}, "
+            ? $"the written end offset is out of range: {written.EndOffset} after {log.WrittenEnd}, "
                 + $"with {log.End} appended"
             : null;
 }

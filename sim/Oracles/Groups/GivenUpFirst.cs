@@ -24,8 +24,8 @@ internal sealed class GivenUpFirst : IGroupPromise
                 {
                     if (!owners.TryAdd((topic.TopicId, partition), id))
                     {
-                        return $"{topic.TopicId}-{partition} is {id}'s, and "
-                            + $"{owners[(topic.TopicId, partition)]} has not given it up";
+                        return $"{topic.TopicId}-{partition} is assigned to {id}, but "
+                            + $"{owners[(topic.TopicId, partition)]} has not revoked it";
                     }
                 }
             }

@@ -23,5 +23,5 @@ internal static class KnownBeforeTold
         GroupLedger? ledger, string group, TopicPartition partition, long offset, Instant asked) =>
         ledger?.HasKnown(group, partition, offset, asked) == true
             ? null
-            : $"a client was told that it is at {offset} in {partition}, which its coordinator has not known";
+            : $"a client got committed offset {offset} for {partition}, which the coordinator did not have";
 }

@@ -20,7 +20,7 @@ internal sealed class MembersAreLogged : IGroupPromise
         if (change.Live.Consumers is { } consumers)
         {
             return _text.Of(consumers) != _text.Of(change.After)
-                ? $"its log does not say what its coordinator has in epoch {consumers.Epoch}"
+                ? $"its log differs from the coordinator's state in epoch {consumers.Epoch}"
                 : null;
         }
         if (change.Live.Members is not { } live)

@@ -30,7 +30,7 @@ internal sealed class NeededOffsetsStay : IGroupPromise
             var isThere = committed.TopicId.IsZero || change.IsThere(committed.TopicId);
             if (!kept.Contains(partition) && isThere && WhyNeeded(change, partition, committed) is { } why)
             {
-                return $"its offset in {partition} is forgotten, and {why}";
+                return $"its offset in {partition} was removed, although {why}";
             }
         }
         return null;
@@ -41,20 +41,21 @@ internal sealed class NeededOffsetsStay : IGroupPromise
     {
         if (change.Live.IsRebalancing)
         {
-            return "its members join again";
+            return "the group is rebalancing";
         }
         var readers = change.After.Readers.Concat(change.Live.Readers);
         if (readers.FirstOrDefault(reader => reader.Topics.Contains(partition.Topic)).Id is { } id)
         {
-            return $"{id} reads that";
+            return $"{id} subscribes to the topic";
         }
         if (committed.ExpireTimestamp is >= 0 and var end)
         {
-            return change.NowMs < end ? $"expires in {end - change.NowMs} ms" : null;
+            return change.NowMs < end ? $"it expires in {end - change.NowMs} ms" : null;
         }
         var ageMs = change.NowMs - committed.CommitTimestamp;
-        return ageMs < RetentionMsMin ? $"was committed {ageMs} ms ago"
-            : EmptyForMs(change) is { } emptyMs and < RetentionMsMin ? $"had members {emptyMs} ms ago"
+        return ageMs < RetentionMsMin ? $"it was committed {ageMs} ms ago"
+            : EmptyForMs(change) is { } emptyMs and < RetentionMsMin
+                ? $"the group had members {emptyMs} ms ago"
             : null;
     }
 

@@ -32,7 +32,7 @@ internal static class OldGenerationsAreRefused
         var member = group.Consumers.FirstOrDefault(one => one.Id == id).Has;
         if (member is null || generation > member.MemberEpoch)
         {
-            var place = member is null ? "no member" : "not there yet";
+            var place = member is null ? "not a member" : "still in an earlier epoch";
             return $"{id} commits in epoch {generation}, and is {place}";
         }
         foreach (var partition in accepted.Partitions)

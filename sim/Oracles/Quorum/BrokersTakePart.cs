@@ -55,7 +55,7 @@ public sealed class BrokersTakePart
             var applied = _applied.GetValueOrDefault(broker.Id.Value);
             if (before.IsFenced && !broker.IsFenced && applied.Value <= broker.Epoch)
             {
-                Fail("C9", $"broker {broker.Id} takes part in epoch {broker.Epoch}, and knows the metadata "
+                Fail("C9", $"broker {broker.Id} is unfenced in epoch {broker.Epoch}, but applied metadata "
                     + $"up to {applied} only");
             }
         }
@@ -87,7 +87,7 @@ public sealed class BrokersTakePart
                 && broker.HasOnline(partition.DirectoryOf(id))))
         {
             fail("C5", $"{name} is led by {partition.Leader} with {string.Join(',', partition.Isr)} in sync, "
-                + "and some of them are out");
+                + "but some of them are fenced, shutting down or offline");
         }
         var before = Newest.Topic(topic.Id)?.Partitions.ElementAtOrDefault(partition.Index);
         if (before is null)

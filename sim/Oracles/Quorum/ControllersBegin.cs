@@ -27,7 +27,7 @@ public sealed class ControllersBegin : IOracle
             && (!_starts.TryGetValue(began.Epoch.Value, out var start) || began.Applied <= start)
             && !world.Damage.IsAny)
         {
-            var words = $"the controller of epoch {began.Epoch} decides, and knows the metadata up to "
+            var words = $"the controller of epoch {began.Epoch} is active, but applied metadata up to "
                 + $"{began.Applied} only: its epoch begins at {start}";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }

@@ -66,7 +66,7 @@ public sealed class LossesAreRemembered : IOracle
         {
             if (broker.IsFenced && !world.Damage.IsAny && FirstTrusting(image, broker.Id.Value) is { } name)
             {
-                var words = $"{name} counts on broker {broker.Id}, which lost power and has just come back";
+                var words = $"{name} keeps broker {broker.Id} in its ISR or ELR after an unclean restart";
                 world.Fail(new BrokenPromise(PromiseId, words), node);
             }
         }

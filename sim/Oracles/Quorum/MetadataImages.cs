@@ -26,8 +26,8 @@ public sealed class MetadataImages
         }
         else if (known.Digest != digest && !world.Damage.IsAny)
         {
-            var words = $"nodes with the same metadata log have the same metadata: up to {end} it is not "
-                + $"what node {known.Node} has had";
+            var words = $"the metadata image at offset {end} differs from "
+                + $"the image of node {known.Node} at the same offset";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
     }

@@ -31,7 +31,7 @@ public sealed class MetadataIsTheSame : IOracle
         }
         else if (known.Crc != batch.Crc)
         {
-            var words = $"epoch {batch.Epoch} and offset {batch.BaseOffset} name one batch of the metadata: "
+            var words = $"epoch {batch.Epoch} and offset {batch.BaseOffset} identify two metadata batches: "
                 + $"node {known.Node} had another there";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }

@@ -27,7 +27,7 @@ public sealed class MetadataStops : IOracle
         }
         else if (happened is ControllerBegan)
         {
-            Check(world, node, "decides as controller");
+            Check(world, node, "became the active controller");
         }
     }
 

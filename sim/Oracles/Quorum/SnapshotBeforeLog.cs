@@ -47,7 +47,7 @@ public sealed class SnapshotBeforeLog : IDiskWatcher
             && disk.DurableLength($"{Directory}/{name}") == disk.Contents($"{Directory}/{name}")!.Length);
         if (start > 0 && !hasSnapshot)
         {
-            var words = $"the metadata log begins at {start}, and no snapshot of all before is on the disk";
+            var words = $"the metadata log begins at {start}, but no durable snapshot reaches that offset";
             world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }

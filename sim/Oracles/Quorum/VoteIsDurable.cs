@@ -26,7 +26,7 @@ public sealed class VoteIsDurable : IOracle
         var fields = $"\"leaderEpoch\":{epoch},\"votedId\":{vote},";
         if (!world.Node(node).Disks.Any(disk => HasDurable(disk, fields)))
         {
-            var words = $"epoch {epoch} and the vote for node {vote} count before they are on the disk";
+            var words = $"epoch {epoch} and the vote for node {vote} are used before they are synced";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
     }

@@ -29,7 +29,7 @@ public sealed class WholeDecisions : IOracle
     {
         if (_ends.Count > 0 && !_ends.Contains(image.AppliedEnd.Value) && !world.Damage.IsAny)
         {
-            var words = $"the node has the metadata up to {image.AppliedEnd}, and no decision ends there";
+            var words = $"the node has the metadata up to {image.AppliedEnd}, which is inside a batch";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
     }

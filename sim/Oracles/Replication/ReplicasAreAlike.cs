@@ -51,7 +51,7 @@ internal sealed class ReplicasAreAlike(ReplicaLogs logs, Func<MetadataImage> new
             var other = logs.Of(replica, name).From(start).ToList();
             if (!other.SequenceEqual(leader) && !logs.IsCompacted(name))
             {
-                var words = $"{name}: replicas have the same batches: node {replica} has {other.Count} from "
+                var words = $"{name}: replicas have different batches: node {replica} has {other.Count} from "
                     + $"{start} on, leader {partition.Leader} has {leader.Count}";
                 world.Fail(new BrokenPromise(PromiseId, words), replica);
                 return;

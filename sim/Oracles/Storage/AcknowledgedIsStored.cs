@@ -16,7 +16,7 @@ public sealed class AcknowledgedIsStored(StoredLogs logs)
     {
         if (logs.MissingAnywhere(world, broker, partition, offset) is { } problem)
         {
-            var words = $"{partition}: what is acknowledged is stored: {offset} is not, {problem}";
+            var words = $"{partition}: acknowledged offset {offset} is not stored: {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), broker);
         }
     }

@@ -66,11 +66,11 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         }
         if (request.Kind == DiskRequestKind.Write && disk.Tree.Root.Live.ContainsKey(FileName))
         {
-            Fail(world, disk, $"{request.Path} is written while it is there");
+            Fail(world, disk, $"{request.Path} is written while the marker exists");
         }
         if (_leftOver.Count > 0 && _leftOver.Remove((disk.Node.Value, disk.Name)) && IsThere(disk))
         {
-            Fail(world, disk, $"{request.Path} is opened before it is gone for good");
+            Fail(world, disk, $"{request.Path} is opened before the marker is durably removed");
         }
     }
 
@@ -81,7 +81,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
             && request.Path == Draft
             && Untruth(world.Node(disk.Node), disk) is { } problem)
         {
-            Fail(world, disk, $"it appears {problem}");
+            Fail(world, disk, $"it was created {problem}");
         }
     }
 
@@ -97,7 +97,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         }
         if (FirstUnsynced(disk) is { } path)
         {
-            return $"while a power cut may still take something of {path}";
+            return $"while {path} has unsynced data";
         }
         foreach (var (name, entry) in disk.Tree.Root.Live)
         {
@@ -146,7 +146,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     {
         if (!world.Damage.Has(disk))
         {
-            var words = $"the marker of a clean stop tells the truth: {problem}";
+            var words = $"the clean shutdown marker is wrong: {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }

@@ -16,8 +16,8 @@ public sealed class CleaningLeavesActive : IOracle
             && SegmentNames.Last(place.Directory.Live) is { } newest
             && cleaned.CleanedEnd > newest)
         {
-            var words = $"{cleaned.Partition}: compaction leaves the newest segment alone: it came to "
-                + $"{cleaned.CleanedEnd}, and that one begins at {newest}";
+            var words = $"{cleaned.Partition}: compaction entered the active segment: it reached "
+                + $"{cleaned.CleanedEnd}, and the segment begins at {newest}";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
     }

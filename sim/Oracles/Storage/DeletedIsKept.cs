@@ -25,7 +25,7 @@ internal sealed class DeletedIsKept
         var start = Offset.Max(written, OldestSegment(place));
         if (start < begin)
         {
-            var words = $"{partition}: deleted records stay deleted: a client was told that the log begins "
+            var words = $"{partition}: a deletion is not durable: a client was told that the log begins "
                 + $"at {begin}, and a power cut now would leave it from {start} on";
             world.Fail(new BrokenPromise(DeletedStaysDeleted.PromiseId, words), broker);
         }

@@ -16,7 +16,7 @@ internal sealed class EndIsCommitted(StoredLogs logs)
     {
         if (end > Offset.Zero && logs.MissingAnywhere(world, broker, partition, end - 1) is { } problem)
         {
-            var words = $"{partition}: the latest offset is that of what is committed: a client was told "
+            var words = $"{partition}: the latest offset covers uncommitted records: a client was told "
                 + $"{end}, but {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), broker);
         }

@@ -109,7 +109,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
         _heard.TryGetValue((disk.Node.Value, disk.Name), out var heard) && now > heard;
 
     private static void Fail(World world, NodeId node, string problem) => world.Fail(
-        new BrokenPromise(PromiseId, $"a log directory that has failed is left alone: {problem}"), node);
+        new BrokenPromise(PromiseId, $"a failed log directory is still in use: {problem}"), node);
 
     /// <summary>The node's incarnation and the volume's mount count at the time of a failed sync.</summary>
     private readonly record struct SyncFailure(int Incarnation, int Mounts);

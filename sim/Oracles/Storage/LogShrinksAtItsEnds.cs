@@ -34,12 +34,12 @@ public sealed class LogShrinksAtItsEnds : IDiskWatcher
             .ToList();
         var isOldest = left.TrueForAll(first => first > gone);
         var point = CheckpointLines.Durable(disk, RecoveryPoints.FileName, partition);
-        var problem = !isOldest && left.Exists(first => first > gone) ? "older and newer ones are there"
+        var problem = !isOldest && left.Exists(first => first > gone) ? "older and newer segments exist"
             : !isOldest && point > gone ? $"the recovery point is {point}"
             : null;
         if (problem is not null)
         {
-            var words = $"the segment of {partition} that begins at {gone} goes while {problem}";
+            var words = $"the segment of {partition} that begins at {gone} is deleted while {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }

@@ -31,7 +31,7 @@ public sealed class MovedIsWhole : IDiskWatcher
                 && !world.Damage.Has(other)
                 && Missing(left, moved) is { } problem)
             {
-                var words = $"{name} gets its name in {disk.Name}, and a power cut now would leave {problem}";
+                var words = $"{name} was moved to {disk.Name}, and a power cut now would leave {problem}";
                 world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
             }
         }

@@ -24,7 +24,7 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
     {
         if (logs.MissingAnywhere(world, broker, partition, offset) is { } problem)
         {
-            Fail(world, broker, $"{partition}: a consumer has read {offset}, which is not: {problem}");
+            Fail(world, broker, $"{partition}: a consumer has read {offset}, but {problem}");
         }
     }
 
@@ -49,7 +49,7 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
     }
 
     private static void Fail(World world, NodeId broker, string problem) =>
-        world.Fail(new BrokenPromise(PromiseId, $"consumers read what is committed: {problem}"), broker);
+        world.Fail(new BrokenPromise(PromiseId, $"uncommitted records are readable: {problem}"), broker);
 
     /// <summary>
     /// The directory is named topic-partition, or topic-partition.UUID-future during a move between log

@@ -24,7 +24,7 @@ public sealed class RecoveryPoints : IDiskWatcher
             var walk = new LogWalk(world.Node(disk.Node), name, isDurable: true);
             if (point > Offset.Zero && !walk.Reaches(point - 1))
             {
-                var words = $"all below a recovery point is on the disk for good: that of {name} is {point}, "
+                var words = $"records are not synced: the recovery point of {name} is {point}, "
                     + $"and a power cut now would leave the log up to {walk.End}";
                 world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
             }

@@ -46,7 +46,7 @@ public sealed class ReplacedWhole : IDiskWatcher
     {
         if (!file.IsSynced && !file.IsSyncBroken)
         {
-            Fail(world, disk, $"{path} takes its name with bytes that are not synced");
+            Fail(world, disk, $"{path} was renamed before its content was synced");
         }
         var directory = disk.Tree.FindDirectory(DiskTree.ParentOf(path))!;
         if (!ReferenceEquals(directory.Durable.GetValueOrDefault(DiskTree.NameOf(path)), file))
@@ -84,7 +84,7 @@ public sealed class ReplacedWhole : IDiskWatcher
     {
         if (!world.Damage.Has(disk))
         {
-            var words = $"a file is replaced so that a power cut leaves the old or the new: {problem}";
+            var words = $"a file was not replaced atomically: {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }

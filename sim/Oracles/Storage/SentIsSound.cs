@@ -29,7 +29,7 @@ public sealed class SentIsSound : IOracle, ISendWatcher
             && send.Path.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal)
             && FindCorrupt(send) is { } rotten)
         {
-            var words = $"a damaged batch is given to nobody: {send.Path} is sent with that at byte {rotten}";
+            var words = $"a corrupt batch was sent from byte {rotten} of {send.Path}";
             world.Fail(new BrokenPromise(StoredIsSound.PromiseId, words), disk.Node);
         }
     }

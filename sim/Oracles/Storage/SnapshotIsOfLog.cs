@@ -33,7 +33,7 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
             && !world.Damage.Has(disk)
             && Judge(disk, path, end) is { } problem)
         {
-            var words = $"a snapshot of producers is that of the log before it: {path} {problem}";
+            var words = $"a producer snapshot does not match the log: {path} {problem}";
             world.Fail(new BrokenPromise(PromiseId, words), disk.Node);
         }
     }

@@ -76,7 +76,7 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
 
     private static void Fail(World world, NodeId node, TopicPartition partition, string problem)
     {
-        var words = $"{partition}: unsynced records are few and new: {problem}";
+        var words = $"{partition}: flush.messages or flush.ms was exceeded: {problem}";
         world.Fail(new BrokenPromise(PromiseId, words), node);
     }
 }
