@@ -46,7 +46,7 @@ internal sealed class CleanedWriter(
         Invariant.Assert(batch.BaseOffset >= (_end ?? segmentBase).Value);
         if (batch.SizeInBytes > int.MaxValue - _sizeBytes)
         {
-            return CleanFailure.Of(CleanStatus.Uncleanable, "makes a segment of more than 2 GiB");
+            return CleanFailure.Of(CleanStatus.Uncleanable, "would make the new segment exceed 2 GiB");
         }
         indexes.OnBatch(StoredBatch.Read(batch.Bytes).Span, _sizeBytes);
         _pending.Append(batch.Bytes);

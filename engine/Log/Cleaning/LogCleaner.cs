@@ -176,7 +176,7 @@ public sealed class LogCleaner
         return _swapper.TryClaim(bases)
             ? null
             : CleanFailure.Of(
-                CleanStatus.Overtaken, $"segment {bases[0]} or one behind it has gone meanwhile");
+                CleanStatus.Overtaken, $"segment {bases[0]} or a later one changed during compaction");
     }
 
     private async EngineTask<CleanFailure?> Swap(

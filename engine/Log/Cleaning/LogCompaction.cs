@@ -80,7 +80,7 @@ public sealed class LogCompaction : ISegmentSwapper
         }
         var outcome = _log.IsUsable && !IsHeld
             ? await RunPinned(range, settings, new RemovalRule(nowMs, removableBelow))
-            : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "the log is closed or copied" };
+            : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "log closed or being copied" };
         (_isRunning, _isStopped) = (false, false);
         foreach (var ended in _whenEnded)
         {

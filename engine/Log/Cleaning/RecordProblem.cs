@@ -18,8 +18,8 @@ internal static class RecordProblem
     {
         DecompressStatus.Corrupt => "has compressed records that are damaged",
         DecompressStatus.TooLarge =>
-            $"has records that unpack to more than {Limits.UncompressedMaxBytes} bytes",
-        DecompressStatus.Unavailable => "has a codec that does not exist",
+            $"has records that decompress to more than {Limits.UncompressedMaxBytes} bytes",
+        DecompressStatus.Unavailable => "has an unknown compression codec",
         _ => throw new InvariantException($"{status} is no problem"),
     };
 }

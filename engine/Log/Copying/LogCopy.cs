@@ -68,7 +68,7 @@ public sealed class LogCopy
     {
         if (!await _log.Flush())
         {
-            Problem ??= "the log does not work any more";
+            Problem ??= "the source log is offline or closed";
             return false;
         }
         _hasLock = await _log.Turns.Take();

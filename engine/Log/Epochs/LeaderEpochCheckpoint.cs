@@ -48,7 +48,7 @@ public static class LeaderEpochCheckpoint
         var lines = text.Split('\n');
         if (lines[^1].Length > 0)
         {
-            return "the last line has no end";
+            return "the last line does not end with a newline";
         }
         if (lines[0] != Version)
         {

@@ -106,7 +106,7 @@ public sealed class AbortedTransactionIndex
     {
         if (bytes.Length % EntryBytes != 0)
         {
-            problem = $"{bytes.Length} bytes are no whole number of entries of {EntryBytes}";
+            problem = $"{bytes.Length} bytes are not a multiple of the entry size {EntryBytes}";
             return null;
         }
         var index = new AbortedTransactionIndex();

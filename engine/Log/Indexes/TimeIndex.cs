@@ -90,7 +90,7 @@ public sealed class TimeIndex(Offset segmentBase)
     {
         if (IndexBytes.CountWithoutPadding(bytes.Span, EntryBytes) is not { } count)
         {
-            problem = $"{bytes.Length} bytes are no whole number of entries of {EntryBytes}";
+            problem = $"{bytes.Length} bytes are not a multiple of the entry size {EntryBytes}";
             return null;
         }
         var index = new TimeIndex(segmentBase);

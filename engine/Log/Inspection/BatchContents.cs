@@ -22,8 +22,8 @@ public static class BatchContents
         return status switch
         {
             DecompressStatus.Ok => FlawOf(batch, body),
-            DecompressStatus.Corrupt => "the packed records are damaged",
-            DecompressStatus.TooLarge => $"the records unpack to more than {UnpackedMaxBytes} bytes",
+            DecompressStatus.Corrupt => "the compressed records are damaged",
+            DecompressStatus.TooLarge => $"the records decompress to more than {UnpackedMaxBytes} bytes",
             _ => $"codec {batch.Attributes.CodecId} is not known here",
         };
     }

@@ -70,7 +70,7 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
     private WalkStep Damaged(ReadOnlySpan<byte> window, int size, long rest)
     {
         var crc = StoredBatch.Read(window).Crc;
-        var reason = $"the checksum {crc} is not that of the batch, {Computed(window[..size])}";
+        var reason = $"the checksum {crc} does not match that of the batch, {Computed(window[..size])}";
         return size == rest || BatchCheck.HasHeaderAbove(window[size..], _last)
             ? Advance(WalkKind.DamagedBatch, size, reason)
             : Skip(window, rest, reason);
@@ -115,16 +115,16 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
         var magic = window[MagicPosition];
         if (magic != 2)
         {
-            return magic < 2 ? $"message format {magic} is not read" : $"there is no batch of magic {magic}";
+            return magic < 2 ? $"message format {magic} is not supported" : $"invalid magic {magic}";
         }
         var size = BatchCheck.SizeOf(window);
         return size switch
         {
-            0 => $"there is no batch of length {BinaryPrimitives.ReadInt32BigEndian(window[8..])}",
+            0 => $"invalid batch length {BinaryPrimitives.ReadInt32BigEndian(window[8..])}",
             _ when size > rest => $"the batch has {size} bytes, of which {rest} are there",
-            > BatchMaxBytes => $"a batch of {size} bytes is not read: at most {BatchMaxBytes}",
+            > BatchMaxBytes => $"a batch of {size} bytes exceeds the limit of {BatchMaxBytes}",
             _ when StoredBatch.Read(window) is var batch && batch.EndOffset <= batch.BaseOffset =>
-                $"the batch begins at offset {batch.BaseOffset} and ends before",
+                $"the batch begins at offset {batch.BaseOffset} but has a lower last offset",
             _ => "",
         };
     }
@@ -177,5 +177,5 @@ internal readonly record struct DamageRegion(long Start, long End, string Reason
             ? region with { End = end }
             : new DamageRegion(end - step.SizeBytes, end, step.Reason);
 
-    public override string ToString() => $"bytes {Start} to {End - 1} are no sound batch: {Reason}";
+    public override string ToString() => $"bytes {Start} to {End - 1} are not a valid batch: {Reason}";
 }

@@ -45,7 +45,7 @@ public sealed class FindingList
         }
         else if (count == MaxPerFile + 1)
         {
-            _all.Add(finding with { Text = "there is more of this kind" });
+            _all.Add(finding with { Text = "further findings for this file are omitted" });
         }
     }
 }

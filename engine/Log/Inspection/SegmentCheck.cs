@@ -79,7 +79,7 @@ public sealed class SegmentCheck
         {
             _findings.Problem(
                 _segment.LogFile,
-                $"batch {header.BaseOffset} at {position} is too far from the offset in the name");
+                $"batch {header.BaseOffset} at {position} is too far from the segment's base offset");
         }
         _offsets?.OnBatch(header.Span, position);
         _times?.OnBatch(header.Span);
@@ -95,7 +95,7 @@ public sealed class SegmentCheck
         _damage = null;
         _partition.OnDamage();
         var isTorn = isTail && IsWritten;
-        var prefix = isTorn ? "torn tail, which opening the log cuts, or a running node is writing: " : "";
+        var prefix = isTorn ? "torn tail (recovery truncates it) or a write in progress: " : "";
         _findings.Tell(isTorn, _segment.LogFile, prefix + damage);
     }
 
@@ -134,5 +134,5 @@ public sealed class SegmentCheck
     }
 
     private void TellMissing(string file) =>
-        _findings.Note(file, "is missing; it is made anew when somebody needs it");
+        _findings.Note(file, "is missing; the broker rebuilds it when needed");
 }

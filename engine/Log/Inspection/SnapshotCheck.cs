@@ -81,7 +81,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
         {
             var text = replayed.Find(entry.Id) is { } state
                 ? Difference(entry, state, isExact)
-                : isExact ? "is not in the log before" : "";
+                : isExact ? "is not in the log below this snapshot" : "";
             if (text.Length > 0)
             {
                 findings.Problem(file, $"producer {entry.Id} {text}");
@@ -97,7 +97,7 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
         var isSame = here == there || here == there with { CoordinatorEpoch = -1 };
         var isNewer = here.LastOffset >= there.LastOffset || here.Epoch > there.Epoch;
         var isFine = isExact ? isSame : isNewer;
-        return isFine ? "" : $"has {here} here and {there} by the log before";
+        return isFine ? "" : $"has {here} in the snapshot but {there} in the log";
     }
 
     private static ProducerSummary SummaryOf(ProducerSnapshotEntry entry)

@@ -44,7 +44,7 @@ internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList f
         if (!isWritten && last < _maxTimestampMs)
         {
             findings.Problem(
-                file, $"the latest record, of {_maxTimestampMs}, has no entry; the last is of {last}");
+                file, $"the largest timestamp {_maxTimestampMs} has no entry; the last entry has {last}");
         }
     }
 

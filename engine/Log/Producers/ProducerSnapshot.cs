@@ -124,7 +124,7 @@ public static class ProducerSnapshot
         var crc = BinaryPrimitives.ReadUInt32BigEndian(file[2..]);
         if (Crc32C.Of(file[CrcStart..]) != crc)
         {
-            return $"the checksum {crc} is not that of the content";
+            return $"the checksum {crc} does not match the content";
         }
         var count = BinaryPrimitives.ReadInt32BigEndian(file[CrcStart..]);
         if (count < 0 || count > (file.Length - RowsStart) / SnapshotRow.SizeBytes)
@@ -158,7 +158,7 @@ public static class ProducerSnapshot
             || BinaryPrimitives.ReadInt32BigEndian(section[4..]) is var count && (count <= 0
                 || section.Length != SectionHeadBytes + (long)count * SnapshotBatchRow.SizeBytes))
         {
-            return $"the {section.Length} bytes behind the producers are not known";
+            return $"the {section.Length} bytes after the producers have an unknown format";
         }
         for (var at = SectionHeadBytes; at < section.Length; at += SnapshotBatchRow.SizeBytes)
         {

@@ -51,7 +51,8 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
             if (found.Kind == FindingKind.Damaged)
             {
                 return Damaged(
-                    segment, $"there is no batch at {found.Start} of {_check.Describe(segment)} that can be");
+                    segment,
+                    $"no valid record batch at position {found.Start} of {_check.Describe(segment)}");
             }
             if (found.Kind != FindingKind.NoBatch)
             {

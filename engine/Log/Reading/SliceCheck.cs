@@ -58,7 +58,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
         {
             if (await walker.Peek(end) is not { } batch)
             {
-                return found with { What = "cannot be read or has a size that cannot be" };
+                return found with { What = "cannot be read or has an invalid size" };
             }
             var bytes = await walker.Bytes(batch);
             var latest = epoch == LeaderEpoch.None ? from : found.End;
@@ -69,7 +69,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
             found = new Finding(walker.Position, batch.EndOffset, isOutOfPlace ? Wrong : null);
             if (!BatchCheck.IsBatch(bytes.Span))
             {
-                found = found with { What = "does not have its checksum" };
+                found = found with { What = "has a wrong checksum" };
             }
             if (found.What is not null)
             {

@@ -72,7 +72,7 @@ internal sealed class LogRecovery
         {
             IsShort = true;
             problem = $"directory {Store.Directory} in {Store.Disk.Name} ends at offset {State.EndOffset}, "
-                + $"although it has held all below {from}";
+                + $"although it had reached offset {from}";
         }
         return problem ?? FindJump();
     }
@@ -99,7 +99,7 @@ internal sealed class LogRecovery
             var (baseOffset, sizeBytes, modifiedMs) = _contents.Segments[i];
             if (sizeBytes > int.MaxValue)
             {
-                return $"{_contents.Describe(baseOffset)} has {sizeBytes} bytes, which no segment has";
+                return $"{_contents.Describe(baseOffset)} has {sizeBytes} bytes, too many for a segment";
             }
             var isLast = i == _contents.Segments.Count - 1;
             var end = isLast ? baseOffset : _contents.Segments[i + 1].BaseOffset;

@@ -19,7 +19,7 @@ internal sealed class LogTail(IShard shard, IDisk disk, LogSettings settings, Lo
             switch (await examiner.Run())
             {
                 case TailVerdict.Damaged:
-                    return $"has damaged bytes at {segment.SizeBytes} although a sound batch follows";
+                    return $"has damaged bytes at {segment.SizeBytes} although a valid batch follows";
                 case TailVerdict.Unreadable:
                     return "cannot be read";
                 default:

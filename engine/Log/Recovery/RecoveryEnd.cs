@@ -14,7 +14,7 @@ internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings se
         if (state.EndOffset < opening.RecoveryPoint)
         {
             return $"directory {store.Directory} in {store.Disk.Name} ends at offset {state.EndOffset}, "
-                + $"although all below {opening.RecoveryPoint} was on the disk";
+                + $"although its recovery point is {opening.RecoveryPoint}";
         }
         state.StartOffset = Offset.Min(Offset.Max(state.StartOffset, opening.StartOffset), state.EndOffset);
         state.RecoveryPoint = opening.IsClean ? state.EndOffset : opening.RecoveryPoint;

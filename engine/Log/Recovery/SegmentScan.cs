@@ -74,7 +74,7 @@ internal sealed class SegmentScan(
             if (!segment.IsNear(batch))
             {
                 _impossible = $"has a batch at {segment.SizeBytes} of offset {batch.BaseOffset}, "
-                    + "which is too far from the one in its name";
+                    + "which is too far from the segment's base offset";
                 break;
             }
             Take(segment, batch, bytes[..batch.SizeBytes]);
@@ -91,7 +91,7 @@ internal sealed class SegmentScan(
     private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
         mayHaveGaps && BatchCheck.IsSoundAbove(bytes, segment.BaseOffset - 1)
             ? $"has a batch at {segment.SizeBytes} of offset {StoredBatch.Read(bytes).BaseOffset} "
-                + $"behind one that ends at {Expected}"
+                + $"after a batch that ends at {Expected}"
             : null;
 
     private bool IsNext(ReadOnlySpan<byte> bytes) => mayHaveGaps

@@ -49,7 +49,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
             {
                 status = walker.Status == IoStatus.Ok ? IoStatus.Failed : walker.Status;
                 segment.Damage ??= walker.HasRead
-                    ? $"there is no batch at {walker.Position} of {file.Path} that can be"
+                    ? $"no valid record batch at position {walker.Position} of {file.Path}"
                     : null;
                 break;
             }

@@ -41,7 +41,7 @@ public static class SwapCompletion
         var status = await FileOperations.Run(disk, directory, steps);
         return status == IoStatus.Ok
             ? null
-            : $"what compaction left in {directory} in {disk.Name} cannot be deleted or renamed: {status}";
+            : $"leftover files in {directory} in {disk.Name} cannot be deleted or renamed: {status}";
     }
 
     private static async EngineTask<string?> ReadEnd(

@@ -92,7 +92,7 @@ public static class BatchValidator
                 ErrorCode.CorruptMessage, "The compressed records are damaged"),
             DecompressStatus.TooLarge => BatchRefusal.OfContent(
                 ErrorCode.MessageTooLarge,
-                $"The records unpack to more than {rules.UnpackedMaxBytes} bytes"),
+                $"The records decompress to more than {rules.UnpackedMaxBytes} bytes"),
             DecompressStatus.Unavailable => BatchRefusal.OfContent(
                 ErrorCode.UnsupportedCompressionType,
                 $"Codec {batch.Attributes.CodecId} is not supported here"),
@@ -122,7 +122,7 @@ public static class BatchValidator
         BatchFraming.Partial => Invalid("The record batch is cut short"),
         BatchFraming.Legacy =>
             Invalid($"Message format {records[BatchLayout.Magic]} is not supported, only format 2 is"),
-        BatchFraming.LengthTooSmall => Corrupt("The batch length is less than a batch can have"),
+        BatchFraming.LengthTooSmall => Corrupt("The batch length is below the minimum"),
         BatchFraming.MagicUnknown =>
             Corrupt($"Invalid magic {unchecked((sbyte)records[BatchLayout.Magic])} in the record batch"),
         _ => throw new InvariantException($"{framing} is no reason to refuse a batch"),
@@ -144,7 +144,7 @@ public static class BatchValidator
         {
             BatchFraming.Partial => null,
             BatchFraming.Whole or BatchFraming.Legacy => Invalid("There is more than one record batch"),
-            _ => Corrupt("What follows the record batch is none"),
+            _ => Corrupt("The bytes after the record batch are not a valid batch"),
         };
 
     private static BatchRefusal? RefusalAtAppend(RecordBatch batch, ProduceRules rules)
@@ -152,7 +152,7 @@ public static class BatchValidator
         if (batch.BaseOffset != 0)
         {
             return BatchRefusal.OfContent(
-                ErrorCode.InvalidRecord, $"The base offset of a produced batch is 0, not {batch.BaseOffset}");
+                ErrorCode.InvalidRecord, $"The base offset of the batch must be 0, not {batch.BaseOffset}");
         }
         if (batch.SizeInBytes > rules.MaxMessageBytes)
         {
