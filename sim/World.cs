@@ -244,7 +244,7 @@ public sealed class World
         {
             var max = Options.EventsPerInstantMax;
             var promise = new BrokenPromise(
-                WorldPromises.TimeGoesOn, $"time goes on: no more than {max} events happen at once");
+                WorldPromises.TimeGoesOn, $"virtual time is stuck: more than {max} events at one instant");
             Fail(promise, NodeId.None);
         }
     }
@@ -260,7 +260,7 @@ public sealed class World
             Error = Violation is null ? error : Error;
             var promise = error is InvariantException
                 ? new BrokenPromise(WorldPromises.Assertion, error.Message)
-                : new BrokenPromise(WorldPromises.NoException, $"no exception escapes: {error.Message}");
+                : new BrokenPromise(WorldPromises.NoException, $"unhandled exception: {error.Message}");
             Fail(promise, next.Shard?.Id.Node ?? NodeId.None);
         }
     }

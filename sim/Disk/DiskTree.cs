@@ -113,7 +113,7 @@ internal sealed class DiskTree(int diskIndex, bool ignoresCase)
                     file.PowerCut(contents(file), sectorBytes, isTorn);
                     break;
                 default:
-                    throw new InvariantException("a disk holds files and directories");
+                    throw new InvariantException("an inode is neither a file nor a directory");
             }
         }
     }

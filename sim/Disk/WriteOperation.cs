@@ -34,7 +34,7 @@ internal sealed class WriteOperation : PlainOperation
         if (Checksum() != Crc)
         {
             var where = $"{Request.Path} at {Request.Offset}";
-            var words = $"bytes given to a write do not change before it completes: {where}";
+            var words = $"the buffer of a write changed before the write completed: {where}";
             Shard.World.Fail(new BrokenPromise(WorldPromises.StableBytes, words), Request.Node);
         }
         if (Request.Offset > _file.Node.Length)

@@ -55,7 +55,7 @@ public static class FaultKinds
     ];
 
     public static FaultKind Of(Fault fault) =>
-        Find(fault.Kind) ?? throw new InvariantException($"{fault.Kind} is a kind of fault");
+        Find(fault.Kind) ?? throw new InvariantException($"{fault.Kind} is missing from FaultKinds");
 
     /// <summary>Null when there is no kind of that name.</summary>
     public static FaultKind? Find(string name)

@@ -30,7 +30,7 @@ internal static class FaultCheck
         var fields = PlanText.FieldsOf(fault);
         if (fault.Nodes.Count == 0)
         {
-            yield return "hits nobody";
+            yield return "names no node";
         }
         foreach (var (name, value) in fields)
         {
@@ -98,10 +98,10 @@ internal static class FaultCheck
         var all = plan.Nodes.Select(static node => node.Id).Concat(plan.Clients.Select(static one => one.Id));
         if (side.Count > 0 && all.All(side.Contains))
         {
-            return "has everybody on one side, so nobody is cut off";
+            return "has all nodes and clients on one side, so no link is cut";
         }
         return fault is RefusedConnect refused && plan.Nodes.All(node => node.Id != refused.Node)
-            ? "is for nodes of the cluster: nobody connects to a client"
+            ? "is for nodes of the cluster: clients accept no connections"
             : null;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class FaultConverter : JsonConverter<Fault>
     public override Fault? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var fields = JsonNode.Parse(ref reader) as JsonObject
-            ?? throw new PlanException("A fault is an object.");
+            ?? throw new PlanException("A fault must be a JSON object.");
         var name = fields[Kind] is JsonValue text && text.TryGetValue<string>(out var told) ? told : "";
         var kind = FaultKinds.Find(name)
             ?? throw new PlanException(

@@ -38,17 +38,17 @@ internal static class PlanCheck
     {
         if (plan.DurationMs is < 1 or > DurationMsMax || plan.ConvergeMs is < 1 or > DurationMsMax)
         {
-            yield return $"durationMs and convergeMs are between 1 and {DurationMsMax}.";
+            yield return $"durationMs and convergeMs must be between 1 and {DurationMsMax}.";
         }
         if (plan.Nodes.Count is < 1 or > Plan.NodesMax
             || !plan.Nodes.Any(static node => node.IsBroker)
             || !plan.Nodes.Any(static node => node.IsController))
         {
-            yield return $"nodes: a cluster has 1..{Plan.NodesMax}, a broker and a controller among them.";
+            yield return $"nodes: list 1..{Plan.NodesMax} nodes, including a broker and a controller.";
         }
         if (plan.Nodes.DistinctBy(static node => node.Id).Count() < plan.Nodes.Count)
         {
-            yield return "nodes: each has another id.";
+            yield return "nodes: ids must be unique.";
         }
         foreach (var node in plan.Nodes.Where(static node => node.Id is < 1 or > BrokerIdMax))
         {
@@ -56,7 +56,7 @@ internal static class PlanCheck
         }
         foreach (var node in plan.Nodes.Where(HasWrongDisks))
         {
-            yield return $"nodes: {node.Id} needs a disk, and each has another name, without commas.";
+            yield return $"nodes: {node.Id} needs a disk, and disk names must be unique, without commas.";
         }
         foreach (var node in plan.Nodes.Where(
             static node => node.Roles.Except(["broker", "controller"]).Any()))
@@ -65,12 +65,12 @@ internal static class PlanCheck
         }
         if (plan.Nodes.Any(static node => node.WallOffsetMs is < -DurationMsMax or > DurationMsMax))
         {
-            yield return $"nodes: wallOffsetMs is at most {DurationMsMax}.";
+            yield return $"nodes: wallOffsetMs must be at most {DurationMsMax}.";
         }
         if (plan.Nodes.Any(static node =>
             node.DriftPpm is < -NodeClock.DriftPpmMax or > NodeClock.DriftPpmMax))
         {
-            yield return $"nodes: driftPpm is at most {NodeClock.DriftPpmMax}.";
+            yield return $"nodes: driftPpm must be at most {NodeClock.DriftPpmMax}.";
         }
     }
 
@@ -85,7 +85,7 @@ internal static class PlanCheck
         {
             if (!names.Add(topic.Name))
             {
-                yield return $"topics: {topic.Name} is there twice.";
+                yield return $"topics: {topic.Name} is listed twice.";
             }
             if (TopicNames.Problem(topic.Name) is { } problem)
             {
@@ -94,15 +94,15 @@ internal static class PlanCheck
             var brokers = plan.Nodes.Count(static node => node.IsBroker);
             if (topic.Replicas < 1 || topic.Replicas > brokers)
             {
-                yield return $"topics: {topic.Name} has 1..{brokers} replicas, one a broker.";
+                yield return $"topics: {topic.Name} needs 1..{brokers} replicas, at most one per broker.";
             }
             if (topic.Partitions is < 1 or > PartitionsMax || (topic.IsCompacted && topic.Partitions > 1))
             {
-                yield return $"topics: {topic.Name} has 1..{PartitionsMax} partitions, 1 when compacted.";
+                yield return $"topics: {topic.Name} needs 1..{PartitionsMax} partitions, 1 when compacted.";
             }
             if (topic.IsCompacted && topic.IsDeleted)
             {
-                yield return $"topics: {topic.Name} is compacted or deleted from; no history judges both.";
+                yield return $"topics: {topic.Name} must have cleanup.policy compact or delete, not both.";
             }
         }
     }
@@ -143,16 +143,16 @@ internal static class PlanCheck
                 or OperatorPlan { PauseMsMax: < 1 }
                 or StaleLeaderPlan { PauseMsMax: < 1 } or StrangerPlan { PauseMsMax: < 1 })
             {
-                yield return $"clients: {client.Id} has a number that cannot be.";
+                yield return $"clients: {client.Id} has a number out of range or an empty group.";
             }
             if (client is GroupMemberPlan { Besides: { } other }
                 && (other == client.Topic || plan.Topics.All(topic => topic.Name != other)))
             {
-                yield return $"clients: {client.Id} reads '{other}' besides, which is no other topic.";
+                yield return $"clients: {client.Id} has besides '{other}', which must be another topic.";
             }
             if (client is StaleLeaderPlan or StrangerPlan && plan.Nodes.Count == 1)
             {
-                yield return $"clients: {client.Id} speaks to controllers, and a node alone has no listener "
+                yield return $"clients: {client.Id} calls controllers, but a single node has no listener "
                     + "for them.";
             }
             if (topic is null && !(client is OperatorPlan && client.Topic == GroupCoordinator.Topic))

@@ -31,7 +31,7 @@ public static class PlanText
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {
             // The serializer throws NotSupportedException for a client without "kind".
-            throw new PlanException($"This is no plan: {PlanMistake.Explain(text, error, Options())}");
+            throw new PlanException($"Invalid plan: {PlanMistake.Explain(text, error, Options())}");
         }
     }
 
@@ -117,14 +117,14 @@ public static class PlanText
         IEnumerable<object?> items = [.. plan.Nodes, .. plan.Topics, .. plan.Clients, .. plan.Faults];
         if (items.Contains(null))
         {
-            throw new PlanException("nodes, topics, clients and faults are lists of objects, without null.");
+            throw new PlanException("nodes, topics, clients and faults must be lists without null.");
         }
     }
 
     private static void CheckVersion(string text)
     {
         var fields = Parse(text) as JsonObject
-            ?? throw new PlanException("A plan is a JSON object.");
+            ?? throw new PlanException("A plan must be a JSON object.");
         var version = fields["version"]?.ToString();
         if (version != $"{Plan.CurrentVersion}")
         {

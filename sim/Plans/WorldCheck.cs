@@ -17,7 +17,7 @@ internal static class WorldCheck
         if (disk.SectorBytes.Count == 0
             || disk.SectorBytes.Any(static size => size < 1 || FileNode.PageBytes % size != 0))
         {
-            yield return $"disk: sectorBytes has at least one size, and each divides {FileNode.PageBytes}.";
+            yield return $"disk: sectorBytes needs one or more divisors of {FileNode.PageBytes}.";
         }
         Delay[] delays =
         [
@@ -33,25 +33,25 @@ internal static class WorldCheck
         ];
         if (ticks.Any(static one => one is < 0 or > TicksMax))
         {
-            yield return $"disk, network: times are between 0 and {TicksMax} ticks of 100 ns.";
+            yield return $"disk, network: times must be between 0 and {TicksMax} ticks of 100 ns.";
         }
         if (network.RetransmitTicksMin < 1 || network.RetransmitTicksMax < network.RetransmitTicksMin)
         {
-            yield return "network: retransmitTicksMin is at least 1, and retransmitTicksMax is not below it.";
+            yield return "network: retransmitTicksMin must be between 1 and retransmitTicksMax.";
         }
         if (network.SplitsOutOf8 is < 0 or > 8)
         {
-            yield return "network: splitsOutOf8 is between 0 and 8.";
+            yield return "network: splitsOutOf8 must be between 0 and 8.";
         }
         if (network.WindowBytesMin < WindowBytesLeast || network.WindowBytesMax < network.WindowBytesMin)
         {
-            yield return $"network: windowBytesMin is at least {WindowBytesLeast}, and windowBytesMax is not "
-                + "below it.";
+            yield return $"network: windowBytesMin must be at least {WindowBytesLeast}, and windowBytesMax "
+                + "must not be below it.";
         }
         if (plan.Order is { LateTicksMax: < 0 or > LateTicksLimit } or { ChangesMax: < 0 or > ChangesLimit })
         {
-            yield return $"order: lateTicksMax is between 0 and {LateTicksLimit}, changesMax between 0 and "
-                + $"{ChangesLimit}.";
+            yield return $"order: lateTicksMax must be between 0 and {LateTicksLimit}, changesMax "
+                + $"between 0 and {ChangesLimit}.";
         }
     }
 }

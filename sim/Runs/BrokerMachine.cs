@@ -94,7 +94,7 @@ internal sealed class BrokerMachine : IWork
     {
         if (DiskTroubles == 0 && _cluster.Plan.Promises == PromiseScope.All)
         {
-            var words = $"a node comes back after a crash: {problem}";
+            var words = $"the node failed to start: {problem}";
             _world.Fail(new BrokenPromise(RunPromises.Starts, words), Node.Id);
             return;
         }

@@ -114,10 +114,10 @@ public sealed class PlanRun
     {
         var workers = _plan.Clients.Where(static client => client is ProducerPlan or TunerPlan)
             .Select(static client => client.Id).ToList();
-        Converge(workers, _expected.Done.Contains, "clients bring to an end what they have begun", deadline);
+        Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
         var consumers = _plan.Clients.Where(static client => client is ConsumerPlan or GroupMemberPlan)
             .Select(static client => client.Id).ToList();
-        Converge(consumers, IsCaughtUp, "consumers have read all there is", deadline);
+        Converge(consumers, IsCaughtUp, "a consumer did not catch up", deadline);
         if (World.Now >= _until)
         {
             return;
@@ -129,7 +129,7 @@ public sealed class PlanRun
             readers.Add(id);
             World.AddNode(new NodeId(id), shard => _programs.StartReader(topic, shard));
         }
-        Converge(readers, _expected.Done.Contains, "all logs are read back", deadline);
+        Converge(readers, _expected.Done.Contains, "a topic could not be read back", deadline);
         AwaitReplicas(deadline);
         if (World.Violation is null && World.Now < _until)
         {
@@ -144,7 +144,7 @@ public sealed class PlanRun
         var isDone = World.RunWhile(() => !_oracles.AreReplicasTogether, limit);
         if (!isDone && limit == deadline && World.Violation is null && _plan.Promises == PromiseScope.All)
         {
-            var words = $"within {_plan.ConvergeMs} ms after the last fault all replicas are in sync";
+            var words = $"within {_plan.ConvergeMs} ms after the last fault not all replicas got in sync";
             World.Fail(new BrokenPromise(RunPromises.Replicates, words), NodeId.None);
         }
     }

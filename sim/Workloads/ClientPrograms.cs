@@ -53,7 +53,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
                     Context(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
                 break;
             default:
-                throw new InvariantException($"client {client.Id} has a program");
+                throw new InvariantException($"client {client.Id} has an unknown kind of plan");
         }
     }
 

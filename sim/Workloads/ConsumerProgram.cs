@@ -185,7 +185,7 @@ internal sealed class ConsumerProgram : IFollower
         _client.Ghost.Oracles.OnRead(_client.LeaderOf(partition), partition, last);
         if (last >= readableEnd)
         {
-            var words = $"{partition}: {last} came in an answer that ends what is readable at {readableEnd}";
+            var words = $"{partition}: fetched offset {last} is not below the readable end {readableEnd}";
             _client.Check(new BrokenPromise(ReadIsCommitted.PromiseId, words));
         }
     }
@@ -205,7 +205,7 @@ internal sealed class ConsumerProgram : IFollower
         }
         else if (!_client.Ghost.IsDamaged)
         {
-            var words = $"{partition} can be read from {poll.Next}: got {poll.Error}";
+            var words = $"{partition} could not be read from {poll.Next}: got {poll.Error}";
             _client.Check(new BrokenPromise("F6", words));
         }
         await _client.Shard.Delay(BackoffMs);
@@ -218,13 +218,13 @@ internal sealed class ConsumerProgram : IFollower
         _next[partition] = record.Offset.Value + 1;
         if (record.Offset.Value != expected && !_client.Ghost.IsDamaged)    // a damaged log may be truncated
         {
-            var words = $"offsets have no gap: {record.Offset} came where {expected} was next";
+            var words = $"offsets are not consecutive: read {record.Offset}, expected {expected}";
             _client.Check(new BrokenPromise("F3", words));
             return;
         }
         if (WorkloadRecord.IdentityOf(record) is not { } identity)
         {
-            var words = $"offset {record.Offset} holds a record that was sent";
+            var words = $"offset {record.Offset} holds a record never sent";
             _client.Check(new BrokenPromise("unsent-read", words));
             return;
         }

@@ -42,7 +42,7 @@ internal sealed class DeletedIsOld(Ghost expected) : IOracle
         if (FirstYoung(topic, partition.Partition, deleted.StartOffset.Value, dateMs) is { } young
             && !IsTooMuch(topic.Plan, world.Node(node), deleted))
         {
-            var words = $"{partition}: retention lets go of what is old or too much: it deleted offset "
+            var words = $"{partition}: retention deleted a record too early: offset "
                 + $"{young.Offset}, {dateMs - young.TimestampMs} ms old";
             world.Fail(new BrokenPromise("R1", words), node);
         }

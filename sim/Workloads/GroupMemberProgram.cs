@@ -77,7 +77,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
         client.Shard.Trace.Mark("client.partition-lost");
         var keepsLimits = plan.SlowOneIn == 0 && client.Ghost.IsUndisturbed(plan.Group);
         client.Check(keepsLimits
-            ? new BrokenPromise("G11", $"a member of group {plan.Group} has lost {partitions[0]} to no fault")
+            ? new BrokenPromise("G11", $"a member of group {plan.Group} lost {partitions[0]} without a fault")
             : null);
     }
 
@@ -160,7 +160,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
         {
             // The coordinator treats a commit without a generation as one from a consumer with manual
             // assignment.
-            client.Check(new BrokenPromise("G4", $"who is out of group {plan.Group} has committed for it"));
+            client.Check(new BrokenPromise("G4", $"a non-member committed offsets for group {plan.Group}"));
         }
         foreach (var (partition, next) in offsets)
         {
@@ -187,8 +187,8 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
 
     private BrokenPromise HeldTwice(int partition) => new(
         "G2",
-        $"partition {partition} was another member's of group {plan.Group} before {_since[partition].Member} "
-            + "gave it up, and its commit was accepted");
+        $"partition {partition} had a new owner in group {plan.Group} before {_since[partition].Member} "
+            + "revoked it, and the old owner's commit was accepted");
 
     private bool IsJudged(TopicPartition partition) => partition.Topic == topic.Name;
 

@@ -37,7 +37,7 @@ internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
         }
         if (poll.Error != ErrorCode.None && !client.Ghost.IsDamaged)
         {
-            var words = $"{poll.Partition} can be read from {poll.Next}: got {poll.Error}";
+            var words = $"{poll.Partition} could not be read from {poll.Next}: got {poll.Error}";
             client.Check(new BrokenPromise("F6", words));
             return;
         }
@@ -46,7 +46,7 @@ internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
             client.Check(KeyedRecord.Read(record) is { } read
                 ? topic.Latest.OnRead(read.Key, read.Number)
                     ?? topic.Values.OnRead(read.Key, read.Number, record)
-                : new BrokenPromise("unsent-read", $"offset {record.Offset} holds a record that was sent"));
+                : new BrokenPromise("unsent-read", $"offset {record.Offset} holds a record never sent"));
         }
     }
 }

@@ -89,7 +89,7 @@ internal sealed class ProducerProgram : IProduceListener
         }
         else if (!_client.Ghost.IsDamaged)
         {
-            var words = $"a batch that is sent again gets the offset it has: {sent.Record} got none";
+            var words = $"a retried batch must get its original offset: {sent.Record} got none";
             _client.Check(new BrokenPromise("T1", words));
         }
         sent.Operation.OnEnded(Outcome.Ok, _client.Ghost.Now);
@@ -104,7 +104,7 @@ internal sealed class ProducerProgram : IProduceListener
         sent.Operation.OnEnded(Outcome.Unknown, _client.Ghost.Now);
         if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_client.Ghost.IsDamaged)
         {
-            var words = $"a batch that is sent again is known again: {sent.Record} is out of order";
+            var words = $"the broker did not recognize a retried batch: {sent.Record} is out of order";
             _client.Check(new BrokenPromise("T1", words));
         }
         _hasGivenUp = true;
@@ -119,7 +119,7 @@ internal sealed class ProducerProgram : IProduceListener
         if (result.Status == ProduceStatus.Refused && !IsExcused(result))
         {
             var why = $"{sent.Record} got {result.Error} {result.Message}";
-            _client.Check(new BrokenPromise("refused", $"an idempotent producer is not refused: {why}"));
+            _client.Check(new BrokenPromise("refused", $"an idempotent producer was rejected: {why}"));
         }
     }
 
@@ -142,12 +142,12 @@ internal sealed class ProducerProgram : IProduceListener
             if (!result.IsStored && !IsExcused(result))
             {
                 var got = $"{result.Status} {result.Error}";
-                FailToAnswer($"records are stored once all faults are over: got {got}");
+                FailToAnswer($"a record was not stored after all faults had ended: got {got}");
             }
             var tookMs = _client.Ghost.Now.MsSince(sentAt);
             if (tookMs >= patienceMs && !_client.Ghost.IsDamaged)
             {
-                FailToAnswer("what is sent is acknowledged at once when nothing is wrong");
+                FailToAnswer("a record was not acknowledged in time after all faults had ended");
             }
             if (i == 0 && result.IsStored && result.Offset != Offset.None)
             {

@@ -94,7 +94,7 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
         }
         else
         {
-            client.Check(new BrokenPromise("F4", $"{_partition}: a fetch with {asked} is refused"));
+            client.Check(new BrokenPromise("F4", $"{_partition}: a fetch with {asked} was not rejected"));
         }
     }
 }

@@ -96,8 +96,8 @@ internal sealed class StaleLeaderProgram(
             client.Shard.Trace.Mark("stale-leader-refused");
             if (partition.ErrorCode == ErrorCode.None)
             {
-                var words = $"{topic.Partition(partition.PartitionIndex)}: who is in sync changes only from "
-                    + "the state that the leader knew: a change reckoned from an earlier one was made";
+                var words = $"{topic.Partition(partition.PartitionIndex)}: the controller accepted "
+                    + "an ISR change with a stale partition epoch";
                 client.Check(new BrokenPromise("I7", words));
             }
         }

@@ -79,7 +79,7 @@ internal sealed class StrangerProgram(
                 && response.Topics.SelectMany(static topic => topic.Partitions)
                     .Any(static partition => partition.ErrorCode == ErrorCode.None))
             {
-                const string Words = "a controller looks into what a stranger to its cluster asks";
+                const string Words = "a controller processed a Vote with a wrong cluster or directory id";
                 client.Check(new BrokenPromise("K13", Words));
             }
         }

@@ -55,8 +55,8 @@ internal sealed class TombstonesStay(Ghost expected) : IOracle
             + BrokerDates.SpreadMs(world);
         if (longestMs < retentionMs)
         {
-            var words = $"{tombstone.Partition}: a tombstone stays for {retentionMs} ms after it was passed: "
-                + $"that at offset {tombstone.Offset} has gone after {longestMs} ms at most";
+            var words = $"{tombstone.Partition}: a tombstone must stay {retentionMs} ms after compaction: "
+                + $"offset {tombstone.Offset} was removed after {longestMs} ms at most";
             world.Fail(new BrokenPromise("P4", words), node.Id);
         }
     }

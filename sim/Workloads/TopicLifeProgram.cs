@@ -55,10 +55,10 @@ internal sealed class TopicLifeProgram(ClientSeat client, TopicPlan topic, Topic
         }
         while (!await client.Topics.Make(topic with { Partitions = plan.PartitionsAtFirst }))
         {
-            var left = await Find(static id => id is not null, "is there again once it was made");
+            var left = await Find(static id => id is not null, "is missing after it was created");
             await Delete(left.GetValueOrDefault());
         }
-        var made = await Find(static id => id is not null, "is there again once it was made");
+        var made = await Find(static id => id is not null, "is missing after it was created");
         return made.GetValueOrDefault();
     }
 
@@ -77,7 +77,7 @@ internal sealed class TopicLifeProgram(ClientSeat client, TopicPlan topic, Topic
     private async EngineTask Delete(Uuid id)
     {
         await client.Topics.Delete(id);
-        _ = await Find(found => found != id, $"with id {id} is gone once it was deleted");
+        _ = await Find(found => found != id, $"with id {id} still exists after it was deleted");
         while (client.Ghost.IsKnown(id))
         {
             await client.Shard.Delay(LookAgainMs);

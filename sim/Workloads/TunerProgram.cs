@@ -87,7 +87,7 @@ internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPla
         "max.message.bytes" => Text(random.Between(MessageBytesMin, 10 * MessageBytesMin)),
         "min.insync.replicas" => Text(random.Between(topic.Plan.Number(name) ?? 1, topic.Plan.Replicas)),
         "segment.ms" => Text(random.Between(100, 6_000)),
-        _ => throw new InvariantException($"{name} can be tuned"),
+        _ => throw new InvariantException($"no values are defined for config {name}"),
     };
 
     private ConfigChange AsPlanned(string name) =>

@@ -54,7 +54,7 @@ internal sealed class WaitingReader
         _consumer.Close();
         if (_wokenAt is null && !_client.Ghost.IsDamaged)
         {
-            var words = $"{_partition}: a consumer that waits hears of a new record at once: it has not "
+            var words = $"{_partition}: a waiting fetch had not returned a new record "
                 + $"after {AnswerMsMax} ms";
             _client.Check(new BrokenPromise("V2", words));
         }

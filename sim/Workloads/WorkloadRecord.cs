@@ -48,7 +48,7 @@ internal static class WorkloadRecord
         }
         hash = StableHash.Add(hash, record.TimestampMs.GetValueOrDefault());
         return Identity(record.Value.GetValueOrDefault().Span, hash)
-            ?? throw new InvariantException("the workload sends records with its own values");
+            ?? throw new InvariantException("the record's value lacks the workload's header");
     }
 
     /// <summary>Returns null if the value is too short to come from a workload.</summary>

@@ -24,7 +24,7 @@ internal sealed class YoungStayWhole(Ghost expected) : IOracle
             .FirstOrDefault(stored => dateMs - stored.TimestampMs < lagMs, new StoredTime(-1, 0));
         if (young.Offset >= 0)
         {
-            var words = $"{cleaned.Partition}: compaction leaves records alone for {lagMs} ms: it has passed "
+            var words = $"{cleaned.Partition}: min.compaction.lag.ms is {lagMs}, but compaction reached "
                 + $"offset {young.Offset}, {dateMs - young.TimestampMs} ms old";
             world.Fail(new BrokenPromise("P3", words), node);
         }
