@@ -36,5 +36,5 @@ internal sealed class ByteBufferStream(ByteBuffer output) : Stream
 
     public override void SetLength(long value) => throw Unused();
 
-    private static InvariantException Unused() => new("a compressor only writes");
+    private static InvariantException Unused() => new("this stream is write-only");
 }

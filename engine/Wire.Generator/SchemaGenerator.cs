@@ -20,7 +20,8 @@ public sealed class SchemaGenerator : IIncrementalGenerator
         "TBW001", "Malformed message schema", "{0}", "Testbed.Wire", DiagnosticSeverity.Error, true);
 
     private static readonly DiagnosticDescriptor Twice = new(
-        "TBW002", "Key used twice", "{0} {1} is {2} and {3}", "Testbed.Wire", DiagnosticSeverity.Error, true);
+        "TBW002", "Key used twice", "{2} and {3} share {0} key {1}",
+        "Testbed.Wire", DiagnosticSeverity.Error, true);
 
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {

@@ -40,7 +40,7 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         var message = outcome.Status switch
         {
             RequestStatus.TimedOut => "no broker answered in time",
-            RequestStatus.Unsupported => "the broker does not serve this request in any version known here",
+            RequestStatus.Unsupported => "client and broker have no version of this API in common",
             RequestStatus.Closed => Describe(outcome.Reason),
             _ => null,
         };
@@ -49,10 +49,10 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
 
     private static string Describe(CloseReason reason) => reason switch
     {
-        CloseReason.Refused => "nobody listens there",
-        CloseReason.Unreachable => "the host name is unknown or no route leads there",
+        CloseReason.Refused => "the connection was refused",
+        CloseReason.Unreachable => "the host name is unknown or there is no route to it",
         CloseReason.Timeout => "the broker did not answer in time",
-        CloseReason.Malformed => "the answer is none of Kafka's protocol",
+        CloseReason.Malformed => "the response is not valid Kafka protocol",
         _ => "the connection was lost",
     };
 }

@@ -42,7 +42,7 @@ internal sealed class ClassicMembership : GroupMembership
     {
         if (hasGivenUp)
         {
-            RequestJoin("partitions were given up");
+            RequestJoin("partitions were revoked");
         }
     }
 

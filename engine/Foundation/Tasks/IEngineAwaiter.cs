@@ -25,5 +25,5 @@ internal static class EngineAwaiting
     /// </summary>
     [DoesNotReturn]
     public static void Refuse() =>
-        throw new InvariantException("an engine operation is awaited only in an EngineTask method");
+        throw new InvariantException("await engine operations only in an async EngineTask method");
 }

@@ -29,7 +29,7 @@ internal static class CatalogueCode
     {
         var code = new CodeText();
         code.Line("namespace Testbed.Wire;").Line("");
-        code.Line("/// <summary>What the schemas say of all messages together.</summary>");
+        code.Line("/// <summary>Maps API keys and record types to message classes.</summary>");
         code.Open("internal static class Schemas");
         EmitKeys(code, Sorted(headings, MessageKind.Request));
         EmitEntries(code, Sorted(headings, MessageKind.Request));

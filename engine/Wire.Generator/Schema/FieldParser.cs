@@ -24,7 +24,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
         }
         if (isAlwaysNullable && field.IsNullable)
         {
-            throw line.Error("'?' says already that it is nullable");
+            throw line.Error("use either '?' or 'nullable', not both");
         }
         if (isAlwaysNullable)
         {
@@ -41,7 +41,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
         {
             throw line.Error($"expected 'Name: type', found '{word}'");
         }
-        return Naming.IsTaken(name) ? throw line.Error($"no field can be called {name}") : name;
+        return Naming.IsTaken(name) ? throw line.Error($"field name {name} is reserved") : name;
     }
 
     private string ParseType(FieldSchema field, out bool isAlwaysNullable)
@@ -57,7 +57,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
         }
         else if (!Naming.IsName(type))
         {
-            throw line.Error($"'{type}' is no type");
+            throw line.Error($"'{type}' is not a valid type");
         }
         return type;
     }
@@ -68,7 +68,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
         var rank = Math.Max(0, Array.IndexOf(Order, word));
         if (rank <= _rank)
         {
-            throw line.Error($"'{word}' stands twice or too late; the order is {string.Join(", ", Order)}");
+            throw line.Error($"'{word}' is repeated or out of order; order: {string.Join(", ", Order)}");
         }
         _rank = rank;
         switch (word)
@@ -77,7 +77,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
                 var isNumber = int.TryParse(Next("a tag's number"), out var tag);
                 field.Tag = isNumber && tag is >= 0 and <= short.MaxValue
                     ? tag
-                    : throw line.Error("a tag is a number");
+                    : throw line.Error("a tag must be a number from 0 to 32767");
                 break;
             case "=":
                 field.Default = Next("a default");
@@ -106,7 +106,7 @@ internal sealed class FieldParser(SourceLine line, VersionRange parent)
         range = range.High == VersionRange.NoEnd ? range.And(new VersionRange(0, within.High)) : range;
         return !range.IsEmpty && within.Covers(range)
             ? range
-            : throw line.Error($"versions {word.Substring(1)} reach beyond {within.Low}-{within.High}");
+            : throw line.Error($"versions {word.Substring(1)} are not within {within.Low}-{within.High}");
     }
 
     private string Next(string what) =>

@@ -31,7 +31,7 @@ internal static class FieldRules
         var primitive = field.Primitive is null ? null : Primitive.Find(field.Primitive);
         if (field.IsTagged && !heading.Flexible.Covers(field.Versions))
         {
-            throw line.Error("a tagged field exists in flexible versions only");
+            throw line.Error("a tagged field must be limited to flexible versions");
         }
         if (field.IsTagged && primitive?.Name == "records")
         {
@@ -39,11 +39,11 @@ internal static class FieldRules
         }
         if (field.IsArray && primitive?.Name is "records" or "bytes")
         {
-            throw line.Error($"there are no arrays of {primitive.Name}");
+            throw line.Error($"arrays of {primitive.Name} are not supported");
         }
         if (field.IsNullable && !field.IsArray && primitive is { HasLength: false })
         {
-            throw line.Error($"{primitive.Name} is never null");
+            throw line.Error($"{primitive.Name} cannot be nullable");
         }
         if (field.IsPlain && (primitive?.Name != "string" || field.IsArray || field.IsTagged))
         {
@@ -51,7 +51,7 @@ internal static class FieldRules
         }
         if (field.IsIgnorable && field.Versions.Covers(parent.Versions))
         {
-            throw line.Error("ignorable says nothing about a field that is always there");
+            throw line.Error("'ignorable' has no effect on a field that exists in every version");
         }
     }
 
@@ -67,7 +67,7 @@ internal static class FieldRules
         };
         if (!fits)
         {
-            throw line.Error($"'{text}' is no default for {field.Name}");
+            throw line.Error($"'{text}' is not a valid default for {field.Name}");
         }
     }
 

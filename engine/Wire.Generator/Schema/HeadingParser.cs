@@ -19,7 +19,7 @@ internal static class HeadingParser
         var heading = ParseName(first);
         if (heading.Name != fileName)
         {
-            throw first.Error($"message {heading.Name} stands in {fileName}.txt");
+            throw first.Error($"message {heading.Name} does not match the file name {fileName}.txt");
         }
         while (lines.Peek is { Level: 0 } line && ParseProperty(heading, line))
         {
@@ -47,17 +47,17 @@ internal static class HeadingParser
         var key = -1;
         if (hasKey && (!int.TryParse(words[1], out key) || key is < 0 or > short.MaxValue))
         {
-            throw line.Error($"'{words[1]}' is not a key");
+            throw line.Error($"'{words[1]}' is not a key from 0 to 32767");
         }
         var name = words[words.Length - 1];
         if (!Naming.IsName(name))
         {
-            throw line.Error($"'{name}' is not a name");
+            throw line.Error($"'{name}' is not a PascalCase name");
         }
         if ((kind == MessageKind.Request && !name.EndsWith("Request", StringComparison.Ordinal))
             || (kind == MessageKind.Response && !name.EndsWith("Response", StringComparison.Ordinal)))
         {
-            throw line.Error($"the name of a {words[0]} ends in its kind");
+            throw line.Error($"the name of a {words[0]} must end in {kind}");
         }
         return new MessageHeading { Kind = kind, Key = key, Name = name };
     }
@@ -75,7 +75,7 @@ internal static class HeadingParser
         "transaction-value" => (MessageKind.TransactionValue, true),
         "share-key" => (MessageKind.ShareKey, true),
         "share-value" => (MessageKind.ShareValue, true),
-        _ => throw line.Error($"'{word}' is no kind of message"),
+        _ => throw line.Error($"'{word}' is not a known message kind"),
     };
 
     private static bool ParseProperty(MessageHeading heading, SourceLine line)
@@ -86,7 +86,7 @@ internal static class HeadingParser
                 heading.Versions = RangeOf(line);
                 if (heading.Versions.High == VersionRange.NoEnd)
                 {
-                    throw line.Error("a message has a highest version");
+                    throw line.Error("'versions' needs an upper bound, such as 3-7");
                 }
                 return true;
             case "flexible":
@@ -94,7 +94,7 @@ internal static class HeadingParser
                 var isOpen = heading.Flexible.High == VersionRange.NoEnd;
                 if (!isOpen || !heading.Versions.Has(heading.Flexible.Low))
                 {
-                    throw line.Error("flexible versions are 'N+', from a version above this line");
+                    throw line.Error("expected 'flexible N+', with N in the range of 'versions' above");
                 }
                 heading.Flexible = heading.Flexible.And(heading.Versions);
                 return true;
@@ -131,7 +131,7 @@ internal static class HeadingParser
                     heading.OnController = true;
                     break;
                 default:
-                    throw line.Error($"'{listener}' is no listener");
+                    throw line.Error($"'{listener}' is not a listener; use broker or controller");
             }
         }
     }

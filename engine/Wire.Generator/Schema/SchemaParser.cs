@@ -33,7 +33,7 @@ internal sealed class SchemaParser
         var root = new StructSchema(_heading.Name, _heading.Name, _heading.Versions);
         ParseFields(root, 0);
         return _lines.Peek is { } rest
-            ? throw rest.Error("no field or struct can stand here")
+            ? throw rest.Error("a field or struct is not allowed here")
             : new MessageSchema(_heading, root, _structs);
     }
 
@@ -89,11 +89,11 @@ internal sealed class SchemaParser
         var className = Naming.ClassOf(_heading.Name, name);
         if (!Naming.IsName(name))
         {
-            throw line.Error($"'{name}' is not a name");
+            throw line.Error($"'{name}' is not a PascalCase name");
         }
         if (className == _heading.Name || _structs.Exists(known => known.ClassName == className))
         {
-            throw line.Error($"struct {name} is there already");
+            throw line.Error($"struct {name} is already declared");
         }
         var declared = new StructSchema(name, className, versions);
         _structs.Add(declared);

@@ -38,7 +38,7 @@ internal sealed class SourceLines
     private static int LevelOf(int number, int spaces) =>
         spaces % SpacesPerLevel == 0
             ? spaces / SpacesPerLevel
-            : throw new SchemaException(number, $"indentation is {SpacesPerLevel} spaces a level");
+            : throw new SchemaException(number, $"indent by {SpacesPerLevel} spaces per level");
 }
 
 /// <summary>A line of a schema file without its indentation.</summary>
