@@ -25,7 +25,7 @@ internal static class NumberFlag
         var flag = (result.Parent as OptionResult)?.Option.Name;
         result.AddError(string.Create(
             CultureInfo.InvariantCulture,
-                $"{flag} '{text}' is no whole number from {smallest} to {largest}."));
+                $"{flag} '{text}' is not a whole number from {smallest} to {largest}."));
         return null;
     }
 }

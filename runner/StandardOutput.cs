@@ -87,7 +87,7 @@ internal sealed class StandardOutput : Stream
 }
 
 /// <summary>The reader of standard output has closed the pipe. The command ends with exit code 0.</summary>
-public sealed class OutputClosedException() : IOException("nobody reads the output any more");
+public sealed class OutputClosedException() : IOException("standard output was closed");
 
 /// <summary>
 /// Standard output cannot be written, for example on a full disk. The reason is the OS error message.

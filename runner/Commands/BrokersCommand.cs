@@ -14,7 +14,7 @@ internal sealed class BrokersCommand
 
     private readonly Option<bool> _fenced = new("--include-fenced-brokers")
     {
-        Description = "Lists brokers as well that are registered but down, or not ready yet.",
+        Description = "Also lists brokers that are registered but down or not ready yet.",
     };
 
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };

@@ -20,8 +20,8 @@ internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseRes
         var flags = new ClusterFlags();
         var command = new Command(
             "cluster",
-            "Starts a cluster on this machine, each node a process of its own, and serves until it is "
-                + "stopped (Ctrl-C or SIGTERM). A node that is killed stays dead until --restart.");
+            "Starts a cluster on this machine with one process per node, and runs until Ctrl-C or SIGTERM. A "
+                + "node that is killed stays down until you use --restart.");
         flags.AddTo(command);
         command.SetAction((parsed, stop) => new ClusterCommand(flags, output, parsed).Run(stop));
         return command;

@@ -95,8 +95,8 @@ internal sealed class ConfigsCommand
         if (!known.Contains(name))
         {
             var type = ConfigWords.Type(_entity.Kind);
-            throw new CommandException($"{_entity} does not exist and has no settings. To see which have: "
-                + $"testbed configs --describe --entity-type {type}");
+            throw new CommandException($"{_entity} does not exist and has no settings. To list the existing "
+                + $"ones: testbed configs --describe --entity-type {type}");
         }
     }
 

@@ -56,7 +56,7 @@ internal sealed class ConsumeCommand
         var flags = new ConsumeFlags();
         var command = new Command(
             "consume",
-            "Prints the records of a topic, for ever if nothing else is asked; Ctrl-C ends it then.");
+            "Prints the records of a topic. Runs until Ctrl-C unless a flag sets a limit.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => new ConsumeCommand(flags, output, parsed).Run(cancel));
         return command;
@@ -155,15 +155,15 @@ internal sealed class ConsumeCommand
         if (poll.Error == ErrorCode.OffsetOutOfRange && _group is not null)
         {
             throw new CommandException(
-                $"group '{_group.GroupId}' has committed no offset of partition {partition.Partition} of "
-                + $"'{_topic}' that is (still) there. To set one: testbed groups --reset-offsets --group "
-                + $"{_group.GroupId} --topic {_topic} --to-earliest --execute");
+                $"group '{_group.GroupId}' has no valid committed offset for partition {partition.Partition} "
+                + $"of '{_topic}'. To set one: testbed groups --reset-offsets --group {_group.GroupId} "
+                + $"--topic {_topic} --to-earliest --execute");
         }
         if (poll.Error == ErrorCode.OffsetOutOfRange)
         {
             throw new CommandException(
-                $"partition {partition.Partition} of '{_topic}' has no offset {poll.Next} (any more): "
-                + "its records have been deleted. Go on with what is there: --offset earliest");
+                $"partition {partition.Partition} of '{_topic}' no longer has offset {poll.Next}: the "
+                + "records have been deleted. To read the remaining records, use --offset earliest");
         }
         if (poll.Error != ErrorCode.None)
         {

@@ -21,28 +21,28 @@ internal sealed class ExploreCommand
 
     private readonly Option<int?> _runs = new("--runs")
     {
-        Description = $"So many orders at most; {RunsDefault} when --minutes is left out, too.",
+        Description = $"Maximum number of runs. Default without --minutes or --exhaustive: {RunsDefault}.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, RunsLimit),
     };
 
     private readonly Option<int?> _minutes = new("--minutes")
     {
-        Description = "Ends after so long, with the orders run by then.",
+        Description = "Stops after this many minutes.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, MinutesMax),
     };
 
     private readonly Option<bool> _exhaustive = new("--exhaustive")
     {
-        Description = "Runs each order that can make a difference once, and says when all were seen. For "
-            + "small plans with a few requests.",
+        Description = "Runs every event order that can change the result once, and reports whether all were "
+            + "covered. Meant for small plans with few requests.",
     };
 
     private readonly Option<int?> _late = new("--late")
     {
-        Description = "How late an event may be, in microseconds; as the plan has it, or 3000, or 100 with "
-            + "--exhaustive, when left out.",
+        Description = "Maximum delay of an event, in microseconds. Default: the plan's value, or else 3000 "
+            + "(100 with --exhaustive).",
         HelpName = "us",
         CustomParser = NumberFlag.Between(0, LateMicrosecondsMax),
     };
@@ -56,7 +56,7 @@ internal sealed class ExploreCommand
 
     private readonly Option<string> _failures = new("--failures")
     {
-        Description = "The folder for plans that fail; ./failures when left out.",
+        Description = "Directory in which failing plans are saved.",
         HelpName = "dir",
         DefaultValueFactory = static _ => "failures",
     };
@@ -71,9 +71,9 @@ internal sealed class ExploreCommand
         var flags = new ExploreCommand();
         var command = new Command(
             "explore",
-            "Runs the plan in a file in many orders of its events. The first run that breaks a promise is "
-                + "saved as a plan, for each promise: sim replay, sim show and sim shrink take it. Exit code "
-                + "1 when a promise broke.")
+            "Simulates a plan with many different event orders. For each promise (checked guarantee), saves "
+                + "the first run that breaks it as a plan for sim replay, sim show and sim shrink. Exit code "
+                + "1 if a promise is broken.")
         {
             flags._path,
             flags._runs,

@@ -22,8 +22,9 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         var flags = new FormatFlags();
         var command = new Command(
             "format",
-            "Makes log directories part of a cluster. `testbed start` does so by itself with empty ones; "
-                + "it is for a cluster id of one's own, and for controllers that can be added or removed.");
+            "Formats log directories for a cluster. `testbed start` formats empty directories automatically. "
+                + "Use this command to choose the cluster id, or to set up a quorum whose controllers can be "
+                + "added and removed.");
         flags.AddTo(command);
         command.SetAction((parsed, _) => new FormatCommand(flags, output, parsed).Run());
         return command;
@@ -40,8 +41,8 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         var id = parsed.GetValue(flags.ClusterId);
         if (id is not null && !Uuid.TryParse(id, out _))
         {
-            return Refuse($"--cluster-id {id} is no id: leave it out to have one made, or give 22 characters "
-                + "as kafka-storage.sh random-uuid prints them");
+            return Refuse($"--cluster-id {id} is not a valid id: omit it to generate one, or give 22 "
+                + "characters as kafka-storage.sh random-uuid prints them");
         }
         var reading = NodeSettingsReader.Read(
             id is null ? given : [.. given, new(BrokerSettingTable.ClusterId, id)],
@@ -73,12 +74,12 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         if (settings.IsOwnBootstrap && lacksVoters && !isJoining)
         {
             return Refuse("controller.quorum.bootstrap.servers names only this node: add --standalone to "
-                + "found a cluster, or --no-initial-controllers to join one");
+                + "create a cluster, or --no-initial-controllers to join one");
         }
         if (settings is { QuorumBootstrap.Count: > 0, Voters.Count: 0, ClusterId: null } && lacksVoters)
         {
-            return Refuse("this node joins a cluster that others have founded: say which with --cluster-id, "
-                + "as `testbed quorum describe` shows it");
+            return Refuse("this node joins an existing cluster: set --cluster-id to the id that `testbed "
+                + "quorum describe` shows");
         }
         problem = await NodeFormatting.Run(settings, new FormatWishes
         {

@@ -37,7 +37,7 @@ internal sealed class GroupsCommand
     {
         var flags = new GroupsFlags();
         var command = new Command(
-            "groups", "Lists, describes and deletes consumer groups, and sets where they go on reading.");
+            "groups", "Lists, describes and deletes consumer groups, and resets or deletes their offsets.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => new GroupsCommand(flags, output, parsed).Run(cancel));
         return command;
@@ -136,8 +136,9 @@ internal sealed class GroupsCommand
         {
             if (await queries.Find(name) is { Members.Count: > 0 } group)
             {
-                throw new CommandException($"group '{name}' is {group.State}: offsets can be set when nobody "
-                    + $"reads. To see who does: testbed groups --describe --members --group {name}");
+                throw new CommandException($"group '{name}' is {group.State}: offsets can be reset only when "
+                    + "it has no active members. To list them: "
+                    + $"testbed groups --describe --members --group {name}");
             }
             plans.Add((name, await reset.Plan(name, _flags.Topics(_parsed))));
         }
@@ -208,7 +209,7 @@ internal sealed class GroupsCommand
                 continue;
             }
             problems.AddRange(result.Refused.Select(one =>
-                $"group '{name}': the offset of {one.Key} stays: {ClientErrors.Words(one.Value)}"));
+                $"group '{name}': the offset of {one.Key} was not deleted: {ClientErrors.Words(one.Value)}"));
             if (result.Refused.Count == 0)
             {
                 problems.Add(GroupQuestions.Failure(name, result.Error).Message);

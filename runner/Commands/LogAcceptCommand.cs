@@ -15,15 +15,15 @@ internal static class LogAcceptCommand
     {
         var directory = new Argument<string>("directory")
         {
-            Description = "A log directory, as log.dirs names it.",
+            Description = "One of the directories in log.dirs.",
         };
         directory.Validators.Add(PathCheck.Of(Validate));
         var command = new Command(
             "accept",
-            "Lets a broker use a log directory again in which a sync has failed. Better restart the machine, "
-                + "or unmount the volume and mount it again: then no broker asks for this. The command has "
-                + "the system forget what it keeps of the files in memory, so that the next start reads what "
-                + "the disk has. Records that the disk lacks are copied from other brokers, or lost.")
+            "Lets a broker use a log directory again after a failed sync. Prefer to restart the machine or "
+                + "remount the volume, which makes this command unnecessary. The command drops the files "
+                + "from the page cache, so that the next start reads them from disk. Records missing on disk "
+                + "are copied from other brokers, or are lost.")
         {
             directory,
         };
@@ -36,7 +36,7 @@ internal static class LogAcceptCommand
         var path = result.GetValueOrDefault<string>();
         if (!File.Exists(Path.Combine(path, MetaProperties.FileName)))
         {
-            result.AddError($"'{path}' is no log directory: name one of log.dirs.");
+            result.AddError($"'{path}' is not a log directory: name one of log.dirs.");
         }
     }
 
@@ -47,7 +47,7 @@ internal static class LogAcceptCommand
             output.Error.WriteLine($"error: {problem}");
             return ExitCode.Failed;
         }
-        output.WriteLine($"accepted {path}: the next start uses it as after a power cut");
+        output.WriteLine($"accepted {path}: the next start recovers it as after a power failure");
         return ExitCode.Ok;
     }
 }

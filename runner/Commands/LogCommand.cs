@@ -6,7 +6,7 @@ namespace Testbed.Runner.Commands;
 public static class LogCommand
 {
     public static Command Build(Output output) =>
-        new("log", "Shows and checks the files of a log directory, Kafka's or ours.")
+        new("log", "Shows and checks the files of a log directory, written by Kafka or Testbed.")
         {
             LogDumpCommand.Build(output),
             LogVerifyCommand.Build(output),

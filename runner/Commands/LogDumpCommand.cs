@@ -17,22 +17,22 @@ internal static class LogDumpCommand
         path.Validators.Add(PathCheck.Of(Validate));
         var records = new Option<bool>("--records")
         {
-            Description = "Prints the records below each batch: those of Kafka's own topics with what they "
-                + "mean, other bytes that are no text in Base64.",
+            Description = "Prints the records of each batch. Decodes records of internal topics, and prints "
+                + "other binary data as Base64.",
         };
         var indexes = new Option<bool>("--index")
         {
-            Description = "Of a directory: prints indexes, snapshots and checkpoints as well.",
+            Description = "For a directory, also prints indexes, snapshots and checkpoints.",
         };
         var verify = new Option<bool>("--verify")
         {
-            Description = "Checks as `testbed log verify` does, and prints what concerns the files dumped.",
+            Description = "Runs `testbed log verify` and prints its findings for the dumped files.",
         };
         var json = new Option<bool>("--json") { Description = "Prints one JSON object per line." };
         var command = new Command(
             "dump",
-            "Prints batches, index entries, producers, epochs: whatever the file has. Exit code 1 when "
-                + "something cannot be read or --verify finds a problem.")
+            "Prints the contents of log files: batches, index entries, producer state and leader epochs. "
+                + "Exit code 1 if a file cannot be read or --verify finds a problem.")
         {
             path,
             records,
@@ -57,7 +57,7 @@ internal static class LogDumpCommand
             {
                 result.AddError(LogDirectoryVerifier.IsOne(path)
                     ? $"'{path}' is a whole log directory: name a partition's directory or a file in it."
-                    : $"'{path}' is no partition's directory.");
+                    : $"'{path}' is not a partition directory.");
             }
         }
         else if (!File.Exists(path))
@@ -66,7 +66,7 @@ internal static class LogDumpCommand
         }
         else if (LogFileName.Settled(path).Kind == LogFileKind.Unknown)
         {
-            result.AddError($"'{path}' has no name that a file of a log directory has.");
+            result.AddError($"'{path}' is not a known type of log file, judging by its name.");
         }
     }
 }

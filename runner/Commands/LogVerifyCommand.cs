@@ -21,8 +21,9 @@ internal static class LogVerifyCommand
         var json = new Option<bool>("--json") { Description = "Prints one JSON object per finding." };
         var command = new Command(
             "verify",
-            "Checks every batch and compares indexes, snapshots and checkpoints with the log. A note is what "
-                + "crashes and running brokers leave. Exit code 1 when there is a problem.")
+            "Checks every batch and compares indexes, snapshots and checkpoints with the log. Findings that "
+                + "are normal after a crash or with a running broker are notes; all others are problems. "
+                + "Exit code 1 if there is a problem.")
         {
             directory,
             json,
@@ -43,8 +44,8 @@ internal static class LogVerifyCommand
         else if (!PartitionFolder.IsOne(path) && !LogDirectoryVerifier.IsOne(path))
         {
             result.AddError(
-                $"'{path}' is neither a log directory nor a partition's: name the one that log.dirs names, "
-                + "or a topic-0 in it.");
+                $"'{path}' is neither a log directory nor a partition directory: give a directory from "
+                + "log.dirs, or a subdirectory such as orders-0.");
         }
     }
 

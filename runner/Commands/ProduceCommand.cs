@@ -43,8 +43,8 @@ internal sealed class ProduceCommand
         var flags = new ProduceFlags();
         var command = new Command(
             "produce",
-            "Sends lines from standard input as records to a topic. Ctrl-C ends the reading: what has been "
-                + "read is sent, and a second Ctrl-C gives that up.");
+            "Sends lines from standard input as records to a topic. Ctrl-C stops reading and sends the lines "
+                + "already read. A second Ctrl-C exits immediately.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => new ProduceCommand(flags, output, parsed).Run(cancel));
         return command;

@@ -8,7 +8,7 @@ internal static class QuorumCommand
     public static Command Build(Output output)
     {
         var client = new ClientFlags();
-        var command = new Command("quorum", "Shows the controllers of a cluster and how far each one is.")
+        var command = new Command("quorum", "Shows the state of the controllers' metadata quorum.")
         {
             QuorumDescribeCommand.Build(client, output),
         };

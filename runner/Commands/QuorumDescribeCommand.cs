@@ -15,17 +15,17 @@ internal sealed class QuorumDescribeCommand
 {
     private readonly Option<bool> _status = new("--status")
     {
-        Description = "The leader, the lag and the members, as a summary: what is printed without flags.",
+        Description = "Prints a summary of the leader, lag and members. This is the default.",
     };
 
     private readonly Option<bool> _replication = new("--replication")
     {
-        Description = "How far each replica is, as a table.",
+        Description = "Prints a table with the log end offset and lag of each replica.",
     };
 
     private readonly Option<bool> _humanReadable = new("--human-readable")
     {
-        Description = "With --replication: says how long ago something was, not when.",
+        Description = "With --replication: prints times as 'N ms ago' instead of timestamps.",
     };
 
     private readonly Option<bool> _json = new("--json")
@@ -36,7 +36,7 @@ internal sealed class QuorumDescribeCommand
     public static Command Build(ClientFlags client, Output output)
     {
         var flags = new QuorumDescribeCommand();
-        var command = new Command("describe", "Tells who leads the controllers and how far each replica is.")
+        var command = new Command("describe", "Prints the quorum's leader and the lag of each replica.")
         {
             flags._status, flags._replication, flags._humanReadable, flags._json,
         };
@@ -54,7 +54,7 @@ internal sealed class QuorumDescribeCommand
         if (!quorum.Voters.Any(voter => voter.Id == quorum.Leader))
         {
             throw new CommandException("the controllers have no leader at the moment; try again, and if that "
-                + "does not help see whether more than half of them run");
+                + "does not help check that a majority of them are running");
         }
         var printer = new QuorumPrinter(output, quorum);
         if (parsed.GetValue(_json))
@@ -82,7 +82,7 @@ internal sealed class QuorumDescribeCommand
         FlagRules.Allow(result, _humanReadable, _replication);
         if (result.GetValue(_humanReadable) && result.GetValue(_json))
         {
-            result.AddError("--human-readable does not go with --json.");
+            result.AddError("--human-readable cannot be used with --json.");
         }
     }
 }

@@ -8,8 +8,8 @@ public static class SimCommand
     private const string Description = """
         Runs whole clusters inside the seeded simulator.
 
-        A seed stands for a plan: nodes, topics, clients, faults. A run is a function of its plan, on any
-        machine.
+        A seed generates a plan: nodes, topics, clients and faults. The same plan gives the same run on any
+        machine. A run fails if it breaks a promise, one of the guarantees that `sim oracles` lists.
 
         Examples:
           testbed sim run --seed 7

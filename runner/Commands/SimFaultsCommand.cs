@@ -12,9 +12,9 @@ internal static class SimFaultsCommand
     {
         var json = new Option<bool>("--json")
         {
-            Description = "Prints one JSON object for each kind, with what its parameters mean.",
+            Description = "Prints one JSON object per fault kind, with descriptions of its parameters.",
         };
-        var command = new Command("faults", "Lists the kinds of faults that plans have, and what they do.")
+        var command = new Command("faults", "Lists and describes the faults that plans can inject.")
         {
             json,
         };

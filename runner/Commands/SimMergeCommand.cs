@@ -10,7 +10,7 @@ internal static class SimMergeCommand
     {
         var files = new Argument<string[]>("files")
         {
-            Description = "What `testbed sim sweep --json` has printed, one sweep or more in each file.",
+            Description = "Files with the output of one or more runs of `testbed sim sweep --json`.",
             Arity = ArgumentArity.OneOrMore,
         };
         var json = new Option<bool>("--json")
@@ -19,8 +19,8 @@ internal static class SimMergeCommand
         };
         var command = new Command(
             "merge",
-            "Sums up sweeps of different seeds as if they were one. Exit code 1 when a seed failed, or a "
-                + "rare branch was not reached that all of them together should have reached.")
+            "Combines the results of sweeps over different seeds. Exit code 1 if a seed failed, or if a rare "
+                + "branch expected for the total number of seeds was not reached.")
         {
             files,
             json,

@@ -12,8 +12,8 @@ internal static class SimOraclesCommand
         var json = new Option<bool>("--json") { Description = "Prints one JSON object per promise." };
         var command = new Command(
             "oracles",
-            "Lists every promise with its id and who watches over it: an oracle, the clients' histories, "
-                + "tests, or the feature that it waits for.")
+            "Lists every promise (guarantee) with its id and its checker: an oracle, the client histories or "
+                + "tests. A promise that is not checked yet shows the feature it waits for.")
         {
             json,
         };

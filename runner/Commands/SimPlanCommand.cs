@@ -18,7 +18,7 @@ internal static class SimPlanCommand
         };
         var command = new Command(
             "plan",
-            "Draws the plan of a seed: cluster, topics, clients, faults, as JSON to read, edit and replay.")
+            "Generates the plan of a seed (cluster, topics, clients, faults) as JSON to edit and replay.")
         {
             seed,
         };

@@ -26,7 +26,7 @@ internal sealed class SimReplayCommand
 
     private readonly Option<int?> _state = new("--state")
     {
-        Description = "Prints what this node shows of itself at the end: partitions, files, clock.",
+        Description = "Prints the final state of this node: partitions, files and clock.",
         HelpName = "node",
         CustomParser = NumberFlag.Between(1, int.MaxValue),
     };
@@ -35,7 +35,7 @@ internal sealed class SimReplayCommand
 
     private readonly Option<bool> _json = new("--json")
     {
-        Description = "Prints JSON: an object for the node if there is one, and one for the run.",
+        Description = "Prints JSON: one object for the run, preceded by one for the node with --state.",
     };
 
     public static Command Build(Output output)
@@ -43,8 +43,8 @@ internal sealed class SimReplayCommand
         var flags = new SimReplayCommand();
         var command = new Command(
             "replay",
-            "Runs the plan in a file. The last line is the verdict; exit code 1 when a promise broke. Where "
-                + "the file is a saved failure and this run differs from it, it says where and why.")
+            "Runs the plan in a file. The last line is the verdict; exit code 1 if a promise (checked "
+                + "guarantee) is broken. If the run differs from a saved failure, reports where and why.")
         {
             flags._path,
             flags._until,
@@ -66,7 +66,7 @@ internal sealed class SimReplayCommand
         {
             return new Instant((long)(seconds * TicksPerSecond));
         }
-        result.AddError($"--until '{text}' is no time in seconds such as 12.5.");
+        result.AddError($"--until '{text}' is not a time in seconds such as 12.5.");
         return null;
     }
 

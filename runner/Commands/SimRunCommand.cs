@@ -28,8 +28,8 @@ internal sealed class SimRunCommand
         var flags = new SimRunFlags();
         var command = new Command(
             "run",
-            "Runs a simulated broker with clients and faults. The last line for a seed is its verdict; "
-                + "exit code 1 when a promise broke.");
+            "Runs a simulated cluster with clients and faults. The last line for a seed is its verdict; exit "
+                + "code 1 if a promise (checked guarantee) is broken.");
         flags.AddTo(command);
         command.SetAction(parsed => new SimRunCommand(flags, output, parsed).Run());
         return command;

@@ -17,9 +17,8 @@ internal static class SimShowCommand
         var flags = new SimShowFlags();
         var command = new Command(
             "show",
-            "Runs a simulated cluster and writes what happened as one HTML page, which opens at the broken "
-                + "promise if there is one and needs no network. Exit code 0 when the page is written, "
-                + "whatever it shows.");
+            "Runs a simulated cluster and writes its timeline as a self-contained HTML page. The page opens "
+                + "at the broken promise, if any. Exit code 0 once the page is written, for any verdict.");
         flags.AddTo(command);
         command.SetAction(parsed => Show(flags.Run(parsed), output));
         return command;
@@ -38,7 +37,7 @@ internal static class SimShowCommand
             : "every promise held");
         if (SavedComparison.OtherVerdict(run.Saved, report.Violation?.Promise.Id) is { } other)
         {
-            output.WriteLine($"{other}: `{run.Replay}` tells more");
+            output.WriteLine($"{other}: see `{run.Replay}` for details");
         }
         output.WriteLine($"{file}  {page.Length / BytesPerMb:F1} MB, {recording.Events.Count} events");
         return ExitCode.Ok;

@@ -23,21 +23,20 @@ internal sealed class SimShrinkCommand
 
     private readonly Option<string> _target = new("--output", "-o")
     {
-        Description = "The file to write the small plan to, as a saved failure.",
+        Description = "The file to write the reduced plan to, as a saved failure.",
         HelpName = "file",
         Required = true,
     };
 
     private readonly Option<string?> _test = new("--test")
     {
-        Description = "Writes a test of this name too, next to the plan; it fails while the bug is there.",
+        Description = "Also writes a C# regression test with this class name, next to the plan.",
         HelpName = "Name",
     };
 
     private readonly Option<int?> _runs = new("--runs-max")
     {
-        Description = "Stops after so many runs, with the smallest plan found by then; "
-            + $"{RunsDefault} when left out.",
+        Description = $"Stops after this many runs with the smallest plan so far. Default: {RunsDefault}.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, RunsLimit),
     };
@@ -49,8 +48,8 @@ internal sealed class SimShrinkCommand
         flags._target.Validators.Add(ValidateTarget);
         var command = new Command(
             "shrink",
-            "Takes away from a failing plan whatever it fails without: faults, clients, topics, time, "
-                + "settings. Ctrl-C ends it with the smallest plan found by then.")
+            "Reduces a failing plan by removing the faults, clients, topics, time and settings that the "
+                + "failure does not need. Ctrl-C stops and keeps the smallest plan so far.")
         {
             flags._path,
             flags._target,
@@ -68,7 +67,7 @@ internal sealed class SimShrinkCommand
         var folder = path.Length == 0 ? null : Path.GetDirectoryName(Path.GetFullPath(path));
         if (folder is null || !Directory.Exists(folder) || Directory.Exists(path))
         {
-            result.AddError($"--output '{path}' is no file that can be written: its folder must be there.");
+            result.AddError($"--output '{path}' cannot be written: give a file in an existing directory.");
         }
     }
 
@@ -79,7 +78,7 @@ internal sealed class SimShrinkCommand
         if (!isWord || !char.IsAsciiLetterUpper(name.FirstOrDefault()))
         {
             result.AddError(
-                $"--test '{name}' is no name of a class: a capital letter, then letters, digits and _.");
+                $"--test '{name}' is not a class name: use a capital letter, then letters, digits and _.");
         }
     }
 

@@ -27,34 +27,33 @@ internal sealed class SimSweepCommand
 
     private readonly Option<int?> _jobs = new("--jobs")
     {
-        Description = "Processes that run plans at the same time; one for each processor when left out.",
+        Description = "Number of parallel worker processes. Default: one per processor.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, JobsMax),
     };
 
     private readonly Option<int?> _minutes = new("--minutes")
     {
-        Description = "Ends the sweep after so long, with the seeds done by then.",
+        Description = "Stops the sweep after this many minutes.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, MinutesMax),
     };
 
     private readonly Option<bool> _failFast = new("--fail-fast")
     {
-        Description = "Ends the sweep with the first seed that fails.",
+        Description = "Stops the sweep at the first failing seed.",
     };
 
     private readonly Option<string> _failures = new("--failures")
     {
-        Description = "Where plans that fail are written, with what came of them; ./failures when left out.",
+        Description = "Directory in which failing plans are saved with their outcomes.",
         HelpName = "dir",
         DefaultValueFactory = static _ => "failures",
     };
 
     private readonly Option<bool> _twice = new("--twice")
     {
-        Description = "Runs each plan in two processes with other settings of the runtime; both must do "
-            + "the same.",
+        Description = "Checks determinism: runs each plan in two processes with different .NET settings.",
     };
 
     private readonly Option<bool> _json = new("--json")
@@ -68,9 +67,9 @@ internal sealed class SimSweepCommand
         flags._failures.Validators.Add(ValidateFolder);
         var command = new Command(
             "sweep",
-            "Runs many seeds in processes of their own. Failures are printed and saved as they come, the "
-                + "sweep goes on, and a summary ends it, also after Ctrl-C. Exit code 1 when a seed failed "
-                + "or a rare branch was not reached.")
+            "Simulates many seeds in worker processes. Prints and saves each failure and continues. Prints a "
+                + "summary at the end, also after Ctrl-C. Exit code 1 if a seed failed or an expected rare "
+                + "branch was not reached.")
         {
             flags._seeds,
             flags._jobs,

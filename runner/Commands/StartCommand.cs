@@ -30,8 +30,8 @@ internal sealed class StartCommand
         var flags = new StartFlags();
         var command = new Command(
             "start",
-            "Starts a broker and serves until it is stopped (Ctrl-C or SIGTERM). A stop takes as long as the "
-                + "disks need; a second Ctrl-C cuts it short.");
+            "Starts a broker and serves until it is stopped (Ctrl-C or SIGTERM). Shutdown waits for pending "
+                + "disk writes; a second Ctrl-C exits immediately.");
         flags.AddTo(command);
         command.SetAction(async (parsed, stop) =>
         {

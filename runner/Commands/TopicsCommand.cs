@@ -118,7 +118,7 @@ internal sealed class TopicsCommand
         return known.Count > 0 || _mayBeMissing ? known
             : _id is null ? throw ClientErrors.NoSuchTopic(Topic)
             : throw new CommandException(
-                $"no topic has the id {_id}: testbed topics --describe shows the ids there are.");
+                $"no topic has the id {_id}: testbed topics --describe lists the ids.");
     }
 
     private async Task CreateTopic(ClientSession session, CancellationToken cancel)
@@ -135,7 +135,7 @@ internal sealed class TopicsCommand
             if (!_mayExist)
             {
                 throw new CommandException(
-                    $"topic '{Topic}' already exists. --if-not-exists lets that pass.");
+                    $"topic '{Topic}' already exists. Use --if-not-exists to ignore this.");
             }
             _printer.PrintDone("created", Topic, isDone: false, "");
             return;

@@ -21,7 +21,7 @@ public static class ConfigList
             var name = equals < 0 ? "" : part[..equals].Trim();
             if (name.Length == 0)
             {
-                mistake = $"'{part}' is no setting: write name=value, and a value that has commas as "
+                mistake = $"'{part}' is not a setting: write name=value, and a value that has commas as "
                     + "name=[a,b]";
                 return false;
             }

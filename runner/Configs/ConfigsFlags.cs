@@ -14,14 +14,14 @@ internal sealed class ConfigsFlags
 
     private readonly Option<string[]> _add = new("--add-config")
     {
-        Description = "With --alter: settings to set. Brackets hold a value that has commas: a=1,b=[x,y].",
+        Description = "With --alter: settings to set. Put values with commas in brackets: a=1,b=[x,y].",
         HelpName = "name=value,...",
         DefaultValueFactory = _ => [],
     };
 
     private readonly Option<string[]> _delete = new("--delete-config")
     {
-        Description = "With --alter: settings to take back, so that the default counts again.",
+        Description = "With --alter: settings to remove, so that their defaults apply again.",
         HelpName = "name,...",
         DefaultValueFactory = _ => [],
     };
@@ -30,17 +30,17 @@ internal sealed class ConfigsFlags
 
     public Option<bool> Describe { get; } = new("--describe")
     {
-        Description = "Prints the settings that were given to it, or to each of its kind.",
+        Description = "Prints the dynamic settings of the entity, or of all entities of the type.",
     };
 
     public Option<bool> Alter { get; } = new("--alter")
     {
-        Description = "Changes settings: all that is asked for, or nothing.",
+        Description = "Changes settings. Applies either all of the changes or none.",
     };
 
     public Option<bool> All { get; } = new("--all")
     {
-        Description = "With --describe: every setting there is, wherever its value comes from.",
+        Description = "With --describe: prints all settings, including static and default values.",
     };
 
     public Option<bool> Json { get; } = new("--json") { Description = "Prints JSON." };

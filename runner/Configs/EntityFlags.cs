@@ -16,19 +16,19 @@ internal sealed class EntityFlags
 {
     private readonly Option<string[]> _type = new("--entity-type")
     {
-        Description = "What has the settings, or the quotas; users and clients may be given together.",
+        Description = "The entity type. Give it twice to combine users and clients.",
         HelpName = "topics|brokers|groups|client-metrics|users|clients|ips",
     };
 
     private readonly Option<string[]> _name = new("--entity-name")
     {
-        Description = "Its name, or the id of the broker; all when left out.",
+        Description = "The entity name or broker id. Default: all entities of the type.",
         HelpName = "name",
     };
 
     private readonly Option<bool> _default = new("--entity-default")
     {
-        Description = "With brokers, users, clients, ips: what holds for all that have nothing else set.",
+        Description = "Selects the defaults for all brokers, users, clients or ips.",
     };
 
     private readonly QuotaFlags _quotas = new();
@@ -105,16 +105,17 @@ internal sealed class EntityFlags
     {
         if (types.Length > 1 && types.Except(["users", "clients"]).Any())
         {
-            result.AddError("--entity-type is given once, or twice for users and clients together.");
+            result.AddError("give --entity-type once, or twice for users and clients together.");
         }
         else if (result.GetValue(_default) && types is ["topics" or "groups" or "client-metrics"])
         {
-            result.AddError($"--entity-default goes with --entity-type brokers only: {types[0]} have no "
-                + "defaults of their own, they take the brokers'.");
+            result.AddError($"--entity-default cannot be used with {types[0]}, which take their defaults "
+                + "from the brokers.");
         }
         else if (result.GetValue(_default) && types.Length > 1)
         {
-            result.AddError("--entity-default does not say whose: use --user-defaults, --client-defaults.");
+            result.AddError("--entity-default is ambiguous with two entity types: use --user-defaults or "
+                + "--client-defaults.");
         }
         if (result.GetValue(_default) && names.Length > 0)
         {
@@ -122,7 +123,7 @@ internal sealed class EntityFlags
         }
         if (names.Length > Math.Max(1, types.Length))
         {
-            result.AddError("--entity-name is given once for each --entity-type.");
+            result.AddError("give --entity-name once for each --entity-type.");
         }
         if (types is ["brokers"] && names is [var id, ..])
         {
@@ -144,7 +145,7 @@ internal sealed class EntityFlags
     {
         if (!int.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
-            result.AddError($"{flag.Name} '{id}' is no broker's id: testbed brokers shows which there are.");
+            result.AddError($"{flag.Name} '{id}' is not a broker id: testbed brokers lists the ids.");
         }
     }
 }

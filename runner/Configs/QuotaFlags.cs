@@ -66,7 +66,7 @@ internal sealed class QuotaFlags
                 double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var quota);
             if (value is not null && !isQuota)
             {
-                result?.AddError($"--add-config: {name}={value}: a quota is a number.");
+                result?.AddError($"--add-config: {name}={value}: a quota must be a number.");
             }
             quotas.Add(new QuotaChange(name, value is null ? null : quota));
         }

@@ -36,26 +36,26 @@ internal sealed class ConsumeFlags
 
     public Option<bool> FromBeginning { get; } = new("--from-beginning")
     {
-        Description = "Begins with the first record; with --group only where nothing is committed.",
+        Description = "Starts at the earliest offset. With --group, committed offsets take precedence.",
     };
 
     public Option<long?> MaxMessages { get; } = new("--max-messages")
     {
-        Description = "Ends after so many records.",
+        Description = "Exits after this many records.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
 
     public Option<long?> TimeoutMs { get; } = new("--timeout-ms")
     {
-        Description = "Ends when no record has come for so many milliseconds.",
+        Description = "Exits if no record arrives for this many milliseconds.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
 
     public Option<bool> ExitAtEnd { get; } = new("--exit-at-end")
     {
-        Description = "Ends where the partitions ended when it began.",
+        Description = "Exits at the end offsets that the partitions had when the command started.",
     };
 
     public Option<string> Isolation { get; } = new("--isolation-level")
@@ -67,7 +67,7 @@ internal sealed class ConsumeFlags
 
     public Option<bool> Json { get; } = new("--json")
     {
-        Description = "Prints one JSON object per record; what is no text is in keyBase64 and valueBase64.",
+        Description = "Prints one JSON object per record; binary data goes into keyBase64 and valueBase64.",
     };
 
     public void AddTo(Command command)
@@ -114,7 +114,7 @@ internal sealed class ConsumeFlags
         {
             if (!long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out _))
             {
-                result.AddError($"--offset '{offset}' is none of earliest, latest and a number from 0.");
+                result.AddError($"--offset '{offset}' must be earliest, latest or a non-negative number.");
             }
             else if (result.GetResult(Partition) is null)
             {

@@ -32,7 +32,8 @@ internal sealed class GroupFlags
 
     public Option<string?> Group { get; } = new("--group")
     {
-        Description = "Reads as a member of this group, from where it is, and commits what has been printed.",
+        Description = "Joins this consumer group, resumes at its offsets, and commits the offsets of printed "
+            + "records.",
         HelpName = "id",
     };
 
@@ -87,7 +88,8 @@ internal sealed class GroupFlags
         }
         foreach (var other in others.Where(other => FlagRules.IsGiven(result, other)))
         {
-            result.AddError($"{other.Name} does not go with --group: the group says what is read.");
+            result.AddError(
+                $"{other.Name} cannot be used with --group: the group decides the partitions and offsets.");
         }
         var given = new SortedDictionary<string, string>(System.StringComparer.Ordinal);
         foreach (var property in result.GetValue(_properties.Option) ?? [])
@@ -96,7 +98,7 @@ internal sealed class GroupFlags
             given[name] = value;
             if (Problem(name, value) is { } problem)
             {
-                result.AddError($"--consumer-property {name}: '{value}' is no {problem}.");
+                result.AddError($"--consumer-property {name}: '{value}' is not a {problem}.");
             }
         }
         if (given.ContainsKey(OffsetResetProperty.Name) && FlagRules.IsGiven(result, fromBeginning))
@@ -117,12 +119,12 @@ internal sealed class GroupFlags
     private static string? Problem(string name, string value) => name switch
     {
         InstanceId when value.Length == 0 => "name",
-        Protocol when ProtocolOf(value) is null => $"protocol: there are {Classic} and {Consumer}",
+        Protocol when ProtocolOf(value) is null => $"protocol: use {Classic} or {Consumer}",
         Strategy when Strategies(value) is null =>
             $"list of {string.Join(", ", Assignors.Select(static assignor => assignor.Name))}",
         OffsetResetProperty.Name when OffsetResetProperty.Read(value) is null =>
-            $"place to begin: there are {OffsetResetProperty.Values}",
-        Session or Heartbeat or PollInterval when Number(value) is null => "number from 1",
+            $"reset strategy: use {OffsetResetProperty.Values}",
+        Session or Heartbeat or PollInterval when Number(value) is null => "positive number",
         _ => null,
     };
 

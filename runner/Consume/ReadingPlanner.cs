@@ -61,8 +61,8 @@ internal sealed class ReadingPlanner(
         if (begin >= 0 && (begin < first.Value || begin > last.Value))
         {
             throw new CommandException(
-                $"--offset {begin}: partition {partition.Partition} of '{topic}' has {first} to {last}; "
-                + "begin there, or with --offset earliest or --offset latest");
+                $"--offset {begin}: partition {partition.Partition} of '{topic}' has offsets {first} to "
+                + $"{last}; use an offset in that range, --offset earliest or --offset latest");
         }
         var at = begin switch
         {

@@ -103,7 +103,7 @@ internal sealed class GroupQuestions(ClientSession session, long timeoutMs, Canc
             : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}");
 
     private static CommandException NoSuchGroup(string id) =>
-        new($"group '{id}' does not exist. To see which do: testbed groups --list");
+        new($"group '{id}' does not exist. To list the groups: testbed groups --list");
 }
 
 /// <summary>A group's committed offset and lag in one partition.</summary>

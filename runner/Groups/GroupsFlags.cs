@@ -26,18 +26,18 @@ internal sealed class GroupsFlags
     private readonly Option<bool>[] _verbs =
     [
         new("--list") { Description = "Prints the names of all groups." },
-        new("--describe") { Description = "Prints offsets and lag, or with --members or --state those." },
+        new("--describe") { Description = "Prints offsets and lag; see also --members and --state." },
         new("--reset-offsets")
         {
-            Description = "Sets where a group without members goes on; without --execute it only prints it.",
+            Description = "Resets the offsets of an empty group. A dry run unless --execute is given.",
         },
-        new("--delete-offsets") { Description = "Forgets the offsets of a group in the topics of --topic." },
+        new("--delete-offsets") { Description = "Deletes a group's offsets for the topics in --topic." },
         new("--delete") { Description = "Deletes groups without members, with their offsets." },
     ];
 
     private readonly Option<string[]> _topics = new("--topic")
     {
-        Description = "A topic whose offsets are meant, or partitions of it, as orders:0,1; or several.",
+        Description = "A topic, or some of its partitions, as in orders:0,1. May be repeated.",
         HelpName = "name[:n,...]",
         DefaultValueFactory = _ => [],
     };
@@ -55,39 +55,39 @@ internal sealed class GroupsFlags
 
     public Option<bool> AllGroups { get; } = new("--all-groups")
     {
-        Description = "Every group of consumers there is.",
+        Description = "Selects all consumer groups.",
     };
 
     public Option<bool> Offsets { get; } = new("--offsets")
     {
-        Description = "With --describe: how far the group is in each partition; so it is without flags.",
+        Description = "With --describe: prints offsets and lag per partition. This is the default.",
     };
 
     public Option<bool> Members { get; } = new("--members")
     {
-        Description = "With --describe: who is in it.",
+        Description = "With --describe: prints the group's members.",
     };
 
     public Option<string?> State { get; } = new("--state")
     {
-        Description = "With --describe: coordinator and state. With --list: states, or groups in these.",
+        Description = "With --describe: prints coordinator and state. With --list: shows each group's state, "
+            + "and filters by the given states.",
         HelpName = "state,...",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     public Option<string?> Type { get; } = new("--type")
     {
-        Description = "With --list: the groups' protocols, of groups with these only.",
+        Description = "With --list: shows each group's type, and filters by the given types.",
         HelpName = "type,...",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    public Option<bool> Verbose { get; } = new("--verbose") { Description = "With --describe: epochs too." };
+    public Option<bool> Verbose { get; } = new("--verbose") { Description = "Adds epochs to --describe." };
 
     public Option<long?> TimeoutMs { get; } = new("--timeout-ms", "--timeout")
     {
-        Description = "Time for each question and change, in milliseconds; "
-            + $"{ClientSession.PatienceMs} when left out.",
+        Description = $"Timeout of each request, in milliseconds. Default: {ClientSession.PatienceMs}.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
@@ -129,7 +129,7 @@ internal sealed class GroupsFlags
         var verbs = Verbs(result);
         if (verbs.Count != 1)
         {
-            result.AddError("say exactly one of list, describe, reset-offsets, delete-offsets and delete.");
+            result.AddError("give exactly one of list, describe, reset-offsets, delete-offsets and delete.");
             return;
         }
         var verb = verbs[0];
@@ -177,7 +177,7 @@ internal sealed class GroupsFlags
         {
             if (TopicScope.Read(text) is null)
             {
-                result.AddError($"--topic '{text}' is no topic, and no partitions of one, as in orders:0,1.");
+                result.AddError($"--topic '{text}' is invalid: write orders or orders:0,1.");
             }
         }
         foreach (var (flag, known) in new[] { (State, States), (Type, Types) })
@@ -186,7 +186,7 @@ internal sealed class GroupsFlags
             {
                 if (!known.Any(one => IsSame(one, word)))
                 {
-                    result.AddError($"{flag.Name} '{word}' is none of {string.Join(", ", known)}.");
+                    result.AddError($"{flag.Name} '{word}' is not one of {string.Join(", ", known)}.");
                 }
             }
         }

@@ -36,7 +36,8 @@ internal static class OffsetsFile
             if (!isGood || !TryNumber(fields[^2], out int partition) || !TryNumber(fields[^1], out offset))
             {
                 throw new CommandException(
-                    $"--from-file {path}: line {number} is none of the form [group,]topic,partition,offset");
+                    $"--from-file {path}: line {number} does not have the form "
+                        + "[group,]topic,partition,offset");
             }
             if (fields.Length == FieldCountMin || fields[0] == group)
             {

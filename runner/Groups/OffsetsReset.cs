@@ -27,7 +27,7 @@ internal sealed class OffsetsReset(
         var wanted = file is null ? null : OffsetsFile.Read(file, group);
         if (wanted is { Count: 0 })
         {
-            throw new CommandException($"--from-file {file}: no line is of group '{group}'");
+            throw new CommandException($"--from-file {file}: no line is for group '{group}'");
         }
         var partitions = wanted is not null ? await Check([.. wanted.Keys])
             : scopes.Count > 0 ? await queries.Partitions(scopes)
@@ -71,7 +71,8 @@ internal sealed class OffsetsReset(
         var nearest = Offset.Min(Offset.Max(new Offset(offset), first), end);
         if (nearest.Value != offset)
         {
-            warnings.WriteLine($"{partition} has offsets {first} to {end}: {nearest} is taken for {offset}");
+            warnings.WriteLine(
+                $"{partition} has offsets {first} to {end}: using {nearest} instead of {offset}");
         }
         return nearest;
     }

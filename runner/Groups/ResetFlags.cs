@@ -16,63 +16,65 @@ internal sealed class ResetFlags
 
     private readonly Option<bool> _earliest = new("--to-earliest")
     {
-        Description = "To the first record kept.",
+        Description = "Resets to the earliest offset.",
     };
 
-    private readonly Option<bool> _latest = new("--to-latest") { Description = "Behind the newest record." };
+    private readonly Option<bool> _latest = new("--to-latest") { Description = "Resets to the log end." };
 
     private readonly Option<bool> _current = new("--to-current")
     {
-        Description = "To where they are: to see them, or to --export them.",
+        Description = "Keeps the committed offsets, to view them or to --export them.",
     };
 
     private readonly Option<long?> _offset = new("--to-offset")
     {
-        Description = "To this offset, or the nearest there is.",
+        Description = "Resets to this offset, or to the nearest offset in range.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(0, long.MaxValue),
     };
 
     private readonly Option<long?> _shift = new("--shift-by")
     {
-        Description = "So many records on, or back if it is negative.",
+        Description = "Moves the committed offsets forward by n, or back if n is negative.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(long.MinValue, long.MaxValue),
     };
 
     private readonly Option<string?> _date = new("--to-datetime")
     {
-        Description = "To the first record from then on: 2026-01-31T12:00:00.000, in UTC if no zone follows.",
+        Description = "Resets to the first record at or after this time, such as 2026-01-31T12:00:00.000 "
+            + "(UTC unless a zone is given).",
         HelpName = "date",
     };
 
     private readonly Option<string?> _duration = new("--by-duration")
     {
-        Description = "To the first record that is no older: P1D, PT2H30M.",
+        Description = "Resets to the first record that is at most this old, such as P1D or PT2H30M.",
         HelpName = "duration",
     };
 
     private readonly Option<string?> _file = new("--from-file")
     {
-        Description = "To what the file says, in lines as --export prints them.",
+        Description = "Resets to the offsets in this file, in the format of --export.",
         HelpName = "file",
     };
 
     public Option<bool> DryRun { get; } = new("--dry-run")
     {
-        Description = "Only prints what would be set; so it is without --execute.",
+        Description = "Prints the new offsets without committing them. This is the default.",
     };
 
     public Option<bool> AllTopics { get; } = new("--all-topics")
     {
-        Description = "Every partition of which the group has committed something.",
+        Description = "Resets all partitions for which the group has committed offsets.",
     };
 
     public Option<bool> Execute { get; } = new("--execute") { Description = "Sets the offsets." };
 
     public Option<bool> Export { get; } = new("--export")
     {
-        Description = "Prints topic,partition,offset; the group before it where there are several.",
+        Description = "Prints the new offsets as CSV: topic,partition,offset. With several groups, each line "
+            + "starts with the group.",
     };
 
     private Option[] Targets => [_earliest, _latest, _current, _offset, _shift, _date, _duration, _file];
@@ -138,11 +140,11 @@ internal sealed class ResetFlags
     {
         if (result.GetValue(_date) is { } date && ReadDate(date) is null)
         {
-            result.AddError($"--to-datetime '{date}' is no date: write it as 2026-01-31T12:00:00.000.");
+            result.AddError($"--to-datetime '{date}' is not a date: write it as 2026-01-31T12:00:00.000.");
         }
         if (result.GetValue(_duration) is { } duration && IsoDuration.ReadMs(duration) is null)
         {
-            result.AddError($"--by-duration '{duration}' is no duration: write it as P1DT2H3M4S.");
+            result.AddError($"--by-duration '{duration}' is not a duration: write it as P1DT2H3M4S.");
         }
     }
 

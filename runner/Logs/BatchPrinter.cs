@@ -50,7 +50,7 @@ internal sealed class BatchPrinter(RowPrinter printer, bool withRecords, Interna
         var status = RecordBody.Open(batch, _scratch, BatchWalk.WindowMaxBytes, out var body);
         if (status != DecompressStatus.Ok)
         {
-            PrintUnread($"the records cannot be unpacked: {status}");
+            PrintUnread($"the records cannot be decompressed: {status}");
             return;
         }
         var records = new RecordReader(body, batch.RecordsCount);

@@ -54,7 +54,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
             }
             else
             {
-                findings.Note(Path.GetFileName(path), "is no partition's directory");
+                findings.Note(Path.GetFileName(path), "is not a partition directory");
             }
         }
         catch (Exception refusal) when (PartitionFolder.IsRefusal(refusal))
@@ -89,7 +89,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
         }
         if (OffsetCheckpoint.TryParse(text) is not { } offsets)
         {
-            findings.Problem(name, "is no checkpoint of offsets");
+            findings.Problem(name, "is not a valid offset checkpoint");
             return;
         }
         var isStopped = PartitionFolder.IsStoppedCleanly(directory);

@@ -70,7 +70,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
         var bytes = PieceReader.ReadWhole(path);
         if (bytes is null)
         {
-            _findings.Problem(Shown(path), "has more bytes than are read at once");
+            _findings.Problem(Shown(path), "is too large to read");
             return;
         }
         rows.Begin(Shown(path), bytes.Length);
@@ -101,9 +101,10 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
             }
             if (step.Kind is WalkKind.NoBatch or WalkKind.DamagedBatch)
             {
+                // The text must equal that of DamageRegion, or --verify reports the problem twice.
                 _findings.Problem(
                     Shown(path),
-                    $"bytes {position} to {walk.Position - 1} are no sound batch: {step.Reason}");
+                    $"bytes {position} to {walk.Position - 1} are not a valid batch: {step.Reason}");
             }
         }
         while (step.Kind != WalkKind.End);

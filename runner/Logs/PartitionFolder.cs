@@ -111,7 +111,7 @@ internal sealed class PartitionFolder : ISnapshotSource
         try
         {
             return PieceReader.ReadWhole(PathOf(file)) ?? throw new IOException(
-                $"it has more than the {BatchWalk.WindowMaxBytes} bytes that are read at once");
+                $"it exceeds the read limit of {BatchWalk.WindowMaxBytes} bytes");
         }
         catch (FileNotFoundException)
         {

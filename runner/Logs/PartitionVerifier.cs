@@ -54,7 +54,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
         else
         {
-            findings.Note(shown, "is missing; it is made anew when the log is opened");
+            findings.Note(shown, "is missing; it is rebuilt when the log is opened");
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         if (reader.SizeBytes > int.MaxValue)
         {
             findings.Problem(
-                folder.Shown(segment.Name), $"has {reader.SizeBytes} bytes, which no segment has");
+                folder.Shown(segment.Name), $"has {reader.SizeBytes} bytes, too many for a segment");
             return;
         }
         var inputs = new SegmentInputs(
@@ -94,7 +94,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                 break;
             case LogFileKind.Leftover:
                 findings.Note(
-                    folder.Shown(file.Name), "is left over from a change; opening the log removes it");
+                    folder.Shown(file.Name), "is a leftover temporary file; opening the log removes it");
                 break;
             case LogFileKind.OffsetIndex or LogFileKind.TimeIndex or LogFileKind.AbortedTransactions
                 when !File.Exists(folder.PathOf(file.Stem + ".log")):
@@ -104,7 +104,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                     "belongs to no segment");
                 break;
             case LogFileKind.Unknown:
-                findings.Note(folder.Shown(file.Name), "is no file that a log has");
+                findings.Note(folder.Shown(file.Name), "is not a known type of log file");
                 break;
             default:
                 break;

@@ -112,7 +112,7 @@ internal sealed class SmallFileDump(RowPrinter rows)
         }
         if (OffsetCheckpoint.TryParse(text) is not { } offsets)
         {
-            return "is no checkpoint of offsets";
+            return "is not a valid offset checkpoint";
         }
         foreach (var (partition, offset) in offsets)
         {

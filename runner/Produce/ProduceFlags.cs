@@ -25,28 +25,28 @@ internal sealed class ProduceFlags
 
     public Option<string?> KeySeparator { get; } = new("--key-separator")
     {
-        Description = "Lines have a key before this text and a value behind it "
-            + "(short for --property parse.key=true --property key.separator=...).",
+        Description = "Splits each line into key and value at this text (short for --property parse.key=true "
+            + "--property key.separator=...).",
         HelpName = "text",
     };
 
     public Option<bool> Json { get; } = new("--json")
     {
-        Description = "Lines are JSON objects with key, value, headers, partition, timestamp; "
-            + "keyBase64 and valueBase64 for what is no text.",
+        Description = "Lines are JSON objects with key, value, headers, partition, timestamp; keyBase64 and "
+            + "valueBase64 for binary data.",
     };
 
     public Option<string> Acks { get; } = new("--acks", "--request-required-acks")
     {
-        Description = "Who must have a record before it counts: all in-sync replicas (-1), "
-            + "the leader (1), nobody (0).",
+        Description = "Required acknowledgements: all in-sync replicas (all or -1), the leader only (1), or "
+            + "none (0).",
         HelpName = "all|1|0",
         DefaultValueFactory = _ => "all",
     };
 
     public Option<string?> Codec { get; } = new("--compression-codec")
     {
-        Description = "How batches are packed: none, gzip, snappy, lz4 or zstd; gzip when no name follows.",
+        Description = "Compression: none, gzip, snappy, lz4 or zstd. The flag without a value means gzip.",
         HelpName = "codec",
         Arity = ArgumentArity.ZeroOrOne,
     };
@@ -123,7 +123,7 @@ internal sealed class ProduceFlags
     {
         if (result.GetValue(Json) && result.GetValue(KeySeparator) is not null)
         {
-            result.AddError("--key-separator does not go with --json: a JSON line names its key.");
+            result.AddError("--key-separator cannot be used with --json: a JSON line names its key.");
         }
         if (result.GetValue(KeySeparator) is { Length: 0 })
         {

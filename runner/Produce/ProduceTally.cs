@@ -35,8 +35,8 @@ internal sealed class ProduceTally : IProduceListener
     private static string Words(in ProduceResult result) => result.Status switch
     {
         ProduceStatus.TimedOut =>
-            $"not stored in time, at last {ClientErrors.Words(result.Error, result.Message)}",
-        ProduceStatus.Closed => "not sent before the end",
+            $"not stored in time, last error: {ClientErrors.Words(result.Error, result.Message)}",
+        ProduceStatus.Closed => "not sent before the producer was closed",
         _ => ClientErrors.Words(result.Error, result.Message),
     };
 }

@@ -33,15 +33,15 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
         }
         catch (JsonException error)
         {
-            throw new CommandException($"line {number} is no JSON: {error.Message}");
+            throw new CommandException($"line {number} is not valid JSON: {error.Message}");
         }
         catch (InvalidOperationException)
         {
-            throw new CommandException($"line {number}: a \\u escape is half of a character");
+            throw new CommandException($"line {number}: a \\u escape is an unpaired surrogate");
         }
         catch (FormatException)
         {
-            throw new CommandException($"line {number}: a member that ends with Base64 is none");
+            throw new CommandException($"line {number}: keyBase64 or valueBase64 is not valid Base64");
         }
     }
 
@@ -49,7 +49,7 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     {
         if (record.ValueKind != JsonValueKind.Object)
         {
-            throw new CommandException($"line {number} is no JSON object");
+            throw new CommandException($"line {number} is not a JSON object");
         }
         return new ProducerRecord(topic, Bytes(record, "key", number), Bytes(record, "value", number))
         {
@@ -89,7 +89,8 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
         return member.ValueKind == JsonValueKind.Number && member.TryGetInt64(out var value)
             && value >= 0 && value <= largest
             ? value
-            : throw new CommandException($"line {number}: \"{name}\" is no whole number from 0 to {largest}");
+            : throw new CommandException(
+                $"line {number}: \"{name}\" is not a whole number from 0 to {largest}");
     }
 
     private static RecordHeader[] Headers(JsonElement headers, long number)

@@ -46,12 +46,12 @@ public sealed class PropertyFlag
             var equals = token.Value.IndexOf('=');
             if (equals < 1)
             {
-                result.AddError($"{Option.Name} '{token.Value}' is no property: write name=value.");
+                result.AddError($"{Option.Name} '{token.Value}' is not a property: write name=value.");
             }
             else if (!Contains(token.Value[..equals]))
             {
                 var known = string.Join(", ", _known);
-                result.AddError($"{Option.Name} {token.Value[..equals]} is unknown: there are {known}.");
+                result.AddError($"{Option.Name} {token.Value[..equals]} is unknown: use one of {known}.");
             }
         }
     }

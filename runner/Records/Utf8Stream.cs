@@ -107,7 +107,7 @@ public sealed class Utf8Stream(Stream input) : Stream
         catch (DecoderFallbackException)
         {
             throw new CommandException(
-                "the input begins as UTF-16 or UTF-32 and goes on as something else; save it as UTF-8");
+                "the input begins as UTF-16 or UTF-32 but continues in another encoding; save it as UTF-8");
         }
     }
 }

@@ -71,7 +71,7 @@ public sealed class ConfigProviders
             OfFiles => ReadProperty(Allowed(name, path), key),
             OfDirectories => TextFile.Read(Path.Combine(Allowed(name, path), key)),
             var other => throw new CommandException(
-                $"{type}={other}: there are {OfVariables}, {OfFiles} and {OfDirectories}"),
+                $"{type}={other}: the supported classes are {OfVariables}, {OfFiles} and {OfDirectories}"),
         }
         : throw new CommandException(
             $"nothing replaces ${{{name}:...}}: add {Setting}={name} and {type}, for example {OfVariables}");

@@ -40,13 +40,13 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
                 return;
             case ControllerAwaited { Voters: "" }:
                 Say("waiting for the controllers that controller.quorum.bootstrap.servers names: none of "
-                    + "them has told who the voters are. If the cluster is new, it needs a first voter: stop "
-                    + "one controller, empty its log directories, prepare them with `testbed format "
-                    + "--standalone`, and start it again. The others find it");
+                    + "them has reported the voters. If the cluster is new, it needs a first voter: stop one "
+                    + "controller, empty its log directories, prepare them with `testbed format "
+                    + "--standalone`, and start it again. The other nodes then find it");
                 return;
             case ControllerAwaited awaited:
-                Say("waiting for the controllers: most of them have to run, and all for the first start of a "
-                    + $"cluster, {awaited.Voters}");
+                Say("waiting for the controllers: a majority must be running, or all of them at the first "
+                    + $"start of a cluster. Voters: {awaited.Voters}");
                 return;
             case LogDirectoryFailed directory:
                 _failure = directory.Reason;
@@ -97,42 +97,42 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
             LogWentOffline log when log.Reason == _failure => null,
             CleaningStopped cleaning => $"{Name(cleaning.Partition)} is not compacted: {cleaning.Reason}.",
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "
-                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; mend the disk or the "
+                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "
                 + "file and restart the broker.",
-            ReplicaLost lost => $"{Name(lost.Partition)} is left to other brokers, if they have its records. "
-                + $"To have it copied from them anew, delete {lost.LogDirectory}/{lost.Directory} or move it "
-                + "away, and restart the broker. If nobody else has them, the partition waits for that "
-                + "directory.",
-            DiskOperationFailed disk => $"the disk refuses an operation in {disk.Directory}: {disk.Reason}. "
-                + "See whether the disk is full, broken or mounted read-only.",
+            ReplicaLost lost => $"{Name(lost.Partition)} is served by other brokers, if they have its "
+                + "records. To replicate it from them again, delete or move "
+                + $"{lost.LogDirectory}/{lost.Directory} and restart the broker. If no other broker has the "
+                + "records, the partition stays offline until that directory is usable.",
+            DiskOperationFailed disk => $"a disk operation failed in {disk.Directory}: {disk.Reason}. Check "
+                + "whether the disk is full, broken or mounted read-only.",
             LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Clients "
-                + "get CORRUPT_MESSAGE for them; the rest of the partition is served. Look at the disk; "
-                + "`testbed log verify` tells all that is damaged.",
-            AcceptingPaused port => $"no new connections on port {port.Port} for a moment: {port.Reason}. "
-                + $"If this goes on, {MoreFiles} or have clients connect less.",
-            DescriptorsAwaited disk => $"{disk.Directory} waits for files to be opened: the broker has as "
-                + $"many files and connections open as it may. If this goes on, {MoreFiles}.",
+                + "get CORRUPT_MESSAGE for them; the rest of the partition is served. Check the disk; "
+                + "`testbed log verify` lists all damage.",
+            AcceptingPaused port => $"no new connections on port {port.Port} for a moment: {port.Reason}. If "
+                + $"this goes on, {MoreFiles} or reduce the number of client connections.",
+            DescriptorsAwaited disk => $"{disk.Directory} waits for files to be opened: the broker has "
+                + $"reached its limit of open files and connections. If this goes on, {MoreFiles}.",
             LogOpened { DroppedBytes: > 0 } log => $"{Name(log.Partition)} ended in {log.DroppedBytes} bytes "
-                + $"that were not completely written; they are cut off, and offset {log.EndOffset} is next. "
-                + "That is usual after a crash; nothing needs to be done.",
+                + $"that were not completely written; they were truncated, and offset {log.EndOffset} is "
+                + "next. That is usual after a crash; nothing needs to be done.",
             StrayPartition stray => $"{stray.LogDirectory}/{stray.Directory} belongs to no partition of this "
-                + "cluster and was set aside. Look whether it is needed, and remove it.",
-            ReplicaMoveFailed move => $"{Name(move.Partition)} stays where it is, and is not moved to log "
-                + $"directory {move.LogDirectory}: {move.Reason}.",
+                + "cluster and was set aside. Remove it if it is not needed.",
+            ReplicaMoveFailed move => $"{Name(move.Partition)} could not be moved to log directory "
+                + $"{move.LogDirectory}: {move.Reason}.",
             TransactionRefused it => $"client '{it.ClientId}' at {it.From} wants transactions "
                 + $"(transactional.id '{it.TransactionalId}'), and Testbed has none yet. The client gets "
                 + "TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Use a producer without transactional.id, and Kafka "
                 + "Streams with processing.guarantee=at_least_once.",
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",
-            QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, and the "
-                + "controllers that it asks to another. Check controller.quorum.voters or "
+            QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, but the "
+                + "controllers that it contacts belong to another cluster. Check controller.quorum.voters or "
                 + "controller.quorum.bootstrap.servers, and log.dirs.",
-            QuorumVoteWithheld vote => $"controller {vote.Candidate} asks for a vote to lead, and gets none: "
-                + "this controller was started on an empty disk, and cannot tell whether the other knows all "
-                + "that was decided. Start all other controllers. If some are gone for good, and those that "
-                + "are left wait for ever, stop this one, empty its log directories and prepare them with "
-                + "`testbed format`: then it votes for whoever knows more than itself.",
+            QuorumVoteWithheld vote => $"controller {vote.Candidate} asked for a vote and did not get one. "
+                + "This controller started with an empty disk, so it cannot tell whether the candidate has "
+                + "all committed metadata. Start all other controllers. If some are permanently lost and no "
+                + "leader is elected, stop this one, empty its log directories, run `testbed format`, and "
+                + "start it again. It then votes for any candidate with a more recent log.",
             _ => null,
         };
 

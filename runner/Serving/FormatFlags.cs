@@ -9,29 +9,29 @@ internal sealed class FormatFlags
 
     public Option<string?> ClusterId { get; } = new("--cluster-id", "-t")
     {
-        Description = "The cluster that the directories are made part of; a new one when left out.",
+        Description = "The cluster id. Default: a newly generated id.",
         HelpName = "id",
     };
 
     public Option<bool> IgnoreFormatted { get; } = new("--ignore-formatted", "-g")
     {
-        Description = "Leaves directories alone that are formatted already, instead of failing.",
+        Description = "Skips directories that are already formatted, instead of failing.",
     };
 
     public Option<bool> Standalone { get; } = new("--standalone", "-s")
     {
-        Description = "This controller is the first voter of a quorum to which others can be added.",
+        Description = "Makes this controller the only initial voter. More controllers can be added later.",
     };
 
     public Option<string?> InitialControllers { get; } = new("--initial-controllers", "-I")
     {
-        Description = "The first voters, as 1@host:9093:DIRECTORY-ID,...; the same for each of them.",
+        Description = "The initial voters, as 1@host:9093:DIRECTORY-ID,... Use the same list on each.",
         HelpName = "list",
     };
 
     public Option<bool> NoInitialControllers { get; } = new("--no-initial-controllers", "-N")
     {
-        Description = "The quorum has its voters, as without a flag: this controller is added to them.",
+        Description = "Formats without initial voters, for a node that joins an existing quorum.",
     };
 
     public void AddTo(Command command)

@@ -41,8 +41,8 @@ public static class PropertiesFile
             if (!TryUnescape(line.AsSpan(0, split), out var name)
                 || !TryUnescape(line.AsSpan(ValueStart(line, split)), out var value))
             {
-                problem = $"line {LineNumber(text, start)}: four hexadecimal digits must follow \\u, "
-                    + "and a backslash that is meant is written twice";
+                problem = $"line {LineNumber(text, start)}: four hexadecimal digits must follow \\u, and a "
+                    + "literal backslash must be written twice";
                 return false;
             }
             if (line.Any(IsOfNoEncoding))

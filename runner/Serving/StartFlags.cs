@@ -15,7 +15,7 @@ internal sealed class StartFlags
 
     public Option<string[]> Overrides { get; } = new("--override")
     {
-        Description = "A setting that counts more than the file; may be given several times.",
+        Description = "Overrides a setting. May be repeated.",
         HelpName = "name=value",
         AllowMultipleArgumentsPerToken = false,
     };

@@ -33,7 +33,7 @@ public static class BootstrapServers
             }
             if (!TryReadPort(part[(colon + 1)..], out var port))
             {
-                mistake = $"'{part[(colon + 1)..]}' is no port: write a number from 1 to 65535";
+                mistake = $"'{part[(colon + 1)..]}' is not a port: write a number from 1 to 65535";
                 return false;
             }
             if (!TryReadHost(ref host))

@@ -22,8 +22,8 @@ internal static class ClientErrors
             : new CommandException(Words(result.Error, result.Message));
 
     public static CommandException NoSuchTopic(string topic) => new(
-        $"topic '{topic}' does not exist. To see which do: testbed topics --list; "
-        + "to make one: testbed topics --create --topic NAME");
+        $"topic '{topic}' does not exist. To list the topics: testbed topics --list; "
+        + "to create one: testbed topics --create --topic NAME");
 
     /// <summary>Creates the failure for a topic-level error.</summary>
     public static CommandException OfTopic(string topic, ErrorCode error, string? message = null) =>
@@ -50,9 +50,9 @@ internal static class ClientErrors
     /// <summary>Describes the connection failure that prevented a metadata fetch.</summary>
     public static string Words(CloseReason? reason) => reason switch
     {
-        CloseReason.Refused => "nobody listens there",
+        CloseReason.Refused => "the connection was refused",
         CloseReason.Unreachable => "the host name is unknown or no route leads there",
-        CloseReason.Malformed => "what answers there does not speak Kafka's protocol",
+        CloseReason.Malformed => "the server does not speak Kafka's protocol",
         CloseReason.Reset or CloseReason.Remote => "the connection was closed",
         _ => "no answer in time",
     };

@@ -9,7 +9,7 @@ internal sealed class ClientFlags
 {
     private readonly Option<string> _bootstrap = new("--bootstrap-server")
     {
-        Description = "Brokers to ask first: host:port, several separated by commas.",
+        Description = "Brokers for the initial connection, as a comma-separated list of host:port.",
         HelpName = "host:port",
         DefaultValueFactory = _ => BootstrapServers.Default,
         Recursive = true,    // some Kafka tools take this flag before the subcommand

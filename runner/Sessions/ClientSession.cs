@@ -46,7 +46,7 @@ internal sealed class ClientSession : IAsyncDisposable
             return await result.Task;
         }
         var error = await _shard.Completion;
-        throw new InvalidOperationException("the client has ended before its work", error);
+        throw new InvalidOperationException("the client stopped before the operation completed", error);
     }
 
     /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>

@@ -12,13 +12,13 @@ internal static class ErrorAdvice
     public static string? Of(ErrorCode error) => error switch
     {
         ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId =>
-            "the topic or the partition does not exist (any more); testbed topics --list shows what does",
+            "the topic or the partition does not exist; testbed topics --list shows all topics",
         ErrorCode.LeaderNotAvailable or ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch
             or ErrorCode.UnknownLeaderEpoch or ErrorCode.ReplicaNotAvailable =>
             "the partition has no leader at the moment; try again, and if that does not help see "
                 + "testbed topics --describe",
         ErrorCode.NonEmptyGroup or ErrorCode.UnknownMemberId or ErrorCode.GroupSubscribedToTopic =>
-            "it has members that read: testbed groups --describe --members shows them; stop them first",
+            "the group has active members: testbed groups --describe --members shows them; stop them first",
         ErrorCode.InvalidSessionTimeout =>
             "session.timeout.ms has to be from the broker's group.min.session.timeout.ms to its "
                 + "group.max.session.timeout.ms: by default 6000 to 1800000",
@@ -27,15 +27,15 @@ internal static class ErrorAdvice
                 + "uniform and range",
         ErrorCode.CoordinatorNotAvailable or ErrorCode.NotCoordinator
             or ErrorCode.CoordinatorLoadInProgress =>
-            "the group's part of __consumer_offsets has no leader, or its leader is not ready; try again",
+            "the group's partition of __consumer_offsets has no leader, or its leader is not ready; retry",
         ErrorCode.BrokerNotAvailable =>
-            "testbed brokers shows which there are",
+            "testbed brokers lists the available brokers",
         ErrorCode.RequestTimedOut or ErrorCode.NetworkException =>
             "the broker did not answer in time; see whether it runs and is not overloaded",
         ErrorCode.MessageTooLarge or ErrorCode.RecordListTooLarge =>
             "larger than the topic's max.message.bytes; raise that or send smaller records",
         ErrorCode.UnsupportedCompressionType =>
-            "this codec is not to be had here or at the broker; take another with --compression-codec",
+            "the client or the broker does not support this codec; choose another with --compression-codec",
         ErrorCode.NotEnoughReplicas or ErrorCode.NotEnoughReplicasAfterAppend =>
             "fewer replicas are in sync than the topic's min.insync.replicas; start brokers that are down",
         ErrorCode.KafkaStorageError =>
@@ -46,15 +46,15 @@ internal static class ErrorAdvice
             "the timestamp is too far from the broker's clock; see the topic's "
                 + "message.timestamp.before.max.ms and message.timestamp.after.max.ms",
         ErrorCode.InvalidRecord =>
-            "the topic does not take such a record; a compacted topic wants a key in each",
+            "the topic rejected the record; a compacted topic requires a key in every record",
         ErrorCode.CorruptMessage =>
             "bytes were damaged on the way or on the broker's disk",
         ErrorCode.UnsupportedVersion =>
-            "the broker is too old or too new for this, or the port is a controller's: give a broker's",
+            "the broker does not support this request, or the port is a controller's: use a broker's port",
         ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
-            "the broker does not let this user do that; its administrator can",
+            "this user is not authorized; ask the cluster's administrator for access",
         ErrorCode.OffsetOutOfRange =>
-            "there is no such offset (any more)",
+            "the offset is outside the partition's range",
         _ => null,
     };
 }

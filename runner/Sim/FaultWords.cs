@@ -27,7 +27,8 @@ public sealed class FaultWords
         }
         catch (IOException)
         {
-            throw new CommandException($"'{path}' is missing, which has the words: install testbed with it.");
+            throw new CommandException(
+                $"'{path}' with the fault descriptions is missing: install it next to testbed.");
         }
     }
 

@@ -14,30 +14,29 @@ internal sealed class PlanFlags
 
     private readonly Option<SearchMode?> _mode = new("--mode")
     {
-        Description = "How faults are chosen; a third of the seeds each has fixed, swarm and edge "
-            + "when left out.",
+        Description = "How faults are chosen. Default: fixed, swarm and edge, each for a third of the seeds.",
         HelpName = "fixed|swarm|edge|damage",
         CustomParser = static result => ReadWord<SearchMode>(result, "--mode"),
     };
 
     private readonly Option<long?> _seconds = new("--seconds")
     {
-        Description = "Virtual seconds in which clients work and faults happen, "
-            + $"1 to {SecondsMax}; drawn from the seed when left out.",
+        Description = $"Virtual seconds in which clients work and faults happen, 1 to {SecondsMax}. Default: "
+            + "chosen by the seed.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, SecondsMax),
     };
 
     private readonly Option<int?> _replicas = new("--replicas")
     {
-        Description = $"Most replicas of a topic, 1 to {ReplicasMax}; drawn from the seed when left out.",
+        Description = $"Maximum replication factor, 1 to {ReplicasMax}. Default: chosen by the seed.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, ReplicasMax),
     };
 
     private readonly Option<OrderShare?> _orders = new("--orders")
     {
-        Description = "How many seeds have events in another order than that of time; half when left out.",
+        Description = "The share of seeds whose events do not run in strict time order. Default: half.",
         HelpName = "none|half|all",
         CustomParser = static result => ReadWord<OrderShare>(result, "--orders"),
     };
@@ -95,7 +94,7 @@ internal sealed class PlanFlags
                 return word;
             }
         }
-        result.AddError($"{flag} '{text}' is none of {string.Join(", ", words.Select(NameOf))}.");
+        result.AddError($"{flag} '{text}' is not one of {string.Join(", ", words.Select(NameOf))}.");
         return null;
     }
 

@@ -31,7 +31,7 @@ internal static class SeedFlag
         var text = result.Tokens[0].Value;
         if (!SeedRange.TryParse(text, out _))
         {
-            result.AddError($"--seed '{text}' is no whole number from 0 and no range such as 1..200.");
+            result.AddError($"--seed '{text}' is neither a whole number from 0 nor a range such as 1..200.");
         }
     }
 }

@@ -46,7 +46,7 @@ internal static class TraceFlag
     {
         if (result.GetValue(trace) && result.GetValue(json))
         {
-            result.AddError("--trace does not go with --json: the lines of a trace are no JSON.");
+            result.AddError("--trace cannot be used with --json: the lines of a trace are not JSON.");
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class SimShowFlags
 
     private readonly Option<ulong?> _seed = new("--seed")
     {
-        Description = "Runs what `testbed sim run` does with this seed, in place of a plan.",
+        Description = "Runs this seed, as `testbed sim run` does, instead of a plan file.",
         HelpName = "n",
     };
 
@@ -29,7 +29,7 @@ internal sealed class SimShowFlags
 
     private readonly Option<string> _page = new("--output", "-o")
     {
-        Description = "The page; when left out, the plan's name with .html, or run-<seed>.html.",
+        Description = "The HTML file to write. Default: the plan's name with .html, or run-<seed>.html.",
         HelpName = "file",
     };
 

@@ -44,7 +44,7 @@ public sealed class SimulationGuard
     {
         if (Environment.CurrentManagedThreadId != _thread)
         {
-            throw new InvalidOperationException("a guard serves the thread that made it");
+            throw new InvalidOperationException("a guard must be used on the thread that created it");
         }
         var context = new NoWaitContext();
         var result = RunIn(context, run);

@@ -12,7 +12,7 @@ internal sealed class TopicFilterFlags
     {
         [PartitionTrouble.UnderReplicated] = new("--under-replicated-partitions")
         {
-            Description = "With --describe: only partitions of which replicas are not in sync.",
+            Description = "With --describe: only partitions with replicas outside the ISR.",
         },
         [PartitionTrouble.Unavailable] = new("--unavailable-partitions")
         {
@@ -25,7 +25,7 @@ internal sealed class TopicFilterFlags
         },
         [PartitionTrouble.AtMinIsr] = new("--at-min-isr-partitions")
         {
-            Description = "With --describe: only partitions with just min.insync.replicas in sync.",
+            Description = "With --describe: only partitions whose ISR size equals min.insync.replicas.",
         },
     };
 
@@ -36,7 +36,7 @@ internal sealed class TopicFilterFlags
 
     private readonly Option<bool> _excludeInternal = new("--exclude-internal")
     {
-        Description = "With --list or --describe: no internal topics, as __consumer_offsets is one.",
+        Description = "With --list or --describe: omits internal topics such as __consumer_offsets.",
     };
 
     public void AddTo(Command command)

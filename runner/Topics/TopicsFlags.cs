@@ -24,7 +24,7 @@ internal sealed class TopicsFlags
 
     public Option<bool> Alter { get; } = new("--alter")
     {
-        Description = "Gives the topic more partitions: --partitions in all.",
+        Description = "Increases the topic's partition count to --partitions.",
     };
 
     public Option<string?> Topic { get; } = new("--topic")
@@ -51,7 +51,7 @@ internal sealed class TopicsFlags
 
     public Option<short?> ReplicationFactor { get; } = new("--replication-factor")
     {
-        Description = "Copies of each partition; the cluster's default when left out.",
+        Description = "Replicas per partition; the cluster's default when left out.",
         HelpName = "n",
         CustomParser = NumberFlag.Between<short>(1, short.MaxValue),
     };
@@ -59,7 +59,7 @@ internal sealed class TopicsFlags
     public Option<IReadOnlyList<IReadOnlyList<int>>?> ReplicaAssignment { get; } = new("--replica-assignment")
     {
         Description = "Brokers of each partition, preferred leader first: 1:2,2:3 is two partitions. With "
-            + "--alter those that exist are listed too, and stay as they are.",
+            + "--alter, also list the existing partitions, which are not changed.",
         HelpName = "list",
         CustomParser = ReadAssignment,
     };
@@ -73,12 +73,12 @@ internal sealed class TopicsFlags
 
     public Option<bool> IfNotExists { get; } = new("--if-not-exists")
     {
-        Description = "With --create: a topic that exists already is fine.",
+        Description = "With --create: succeeds even if the topic already exists.",
     };
 
     public Option<bool> IfExists { get; } = new("--if-exists")
     {
-        Description = "With --delete, --alter or --describe: a topic that does not exist is fine.",
+        Description = "With --delete, --alter or --describe: succeeds even if the topic does not exist.",
     };
 
     public Option<bool> Json { get; } = new("--json") { Description = "Prints JSON." };
@@ -175,7 +175,7 @@ internal sealed class TopicsFlags
             return id;
         }
         result.AddError(
-            $"--topic-id '{text}' is no id: it has 22 characters, as testbed topics --describe shows them.");
+            $"--topic-id '{text}' is not a topic id: give the 22 characters that --describe shows.");
         return null;
     }
 
@@ -190,8 +190,8 @@ internal sealed class TopicsFlags
             {
                 if (!int.TryParse(broker, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
                 {
-                    result.AddError($"--replica-assignment '{text}' is no assignment: write the brokers of "
-                        + "each partition, as in 1:2,2:3.");
+                    result.AddError($"--replica-assignment '{text}' is not an assignment: write the brokers "
+                        + "of each partition, as in 1:2,2:3.");
                     return null;
                 }
                 brokers.Add(id);
@@ -208,7 +208,7 @@ internal sealed class TopicsFlags
             if (setting.IndexOf('=') < 1)
             {
                 result.AddError(
-                    $"--config '{setting}' is no setting: write name=value, as in retention.ms=60000.");
+                    $"--config '{setting}' is not a setting: write name=value, as in retention.ms=60000.");
             }
         }
     }

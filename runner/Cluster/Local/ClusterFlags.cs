@@ -10,30 +10,30 @@ internal sealed class ClusterFlags
 
     public Option<int?> Nodes { get; } = new("--nodes")
     {
-        Description = $"Nodes, 1 to {NodesMax}; those of the directory when left out, 3 in a new one.",
+        Description = $"Number of nodes, 1 to {NodesMax}. Default: as many as the directory has, or 3 for a "
+            + "new cluster.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, NodesMax),
     };
 
     public Option<string> Data { get; } = new("--data")
     {
-        Description = "Directory of the cluster; each node has its own in it.",
+        Description = "Data directory of the cluster, with one subdirectory per node.",
         HelpName = "dir",
         DefaultValueFactory = static _ => "cluster",
     };
 
     public Option<int?> BasePort { get; } = new("--base-port")
     {
-        Description = "Port of the first broker, the last start's or 9092 when left out; the others follow "
-            + "it. Controllers "
-            + $"listen {ClusterShape.ToControllerPort} higher.",
+        Description = "Port of the first broker; the others use the following ports. Controller ports are "
+            + $"{ClusterShape.ToControllerPort} higher. Default: the port of the last start, or 9092.",
         HelpName = "port",
         CustomParser = NumberFlag.Between(1, PortMax),
     };
 
     public Option<int?> Restart { get; } = new("--restart")
     {
-        Description = "Has the cluster that runs in the directory start this node again.",
+        Description = "Restarts this stopped node of the cluster that is running in --data.",
         HelpName = "node",
         CustomParser = NumberFlag.Between(1, NodesMax),
     };

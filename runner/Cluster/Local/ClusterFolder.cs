@@ -37,7 +37,7 @@ internal sealed class ClusterFolder(string path)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException($"--data '{path}' cannot be made: {error.Message}");
+            throw new CommandException($"--data '{path}' cannot be created: {error.Message}");
         }
     }
 

@@ -46,7 +46,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
             {
                 progress.Clear();
                 await ended.Ended;
-                throw new CommandException($"node {ended.Node} does not start ({ended.Ending}).");
+                throw new CommandException($"node {ended.Node} failed to start ({ended.Ending}).");
             }
             ready = starting.Count(static node => node.Ready.IsCompleted);
         }
@@ -70,7 +70,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
         var started = Start(node);
         return await started.Ready
             ? $"node {node} serves {shape.AddressOf(node)}, process {started.Id}"
-            : throw new CommandException($"node {node} does not start; the cluster's output says why.");
+            : throw new CommandException($"node {node} failed to start; the cluster's output says why.");
     }
 
     /// <summary>

@@ -51,8 +51,8 @@ internal sealed class RestartSocket : IDisposable
         catch (Exception error) when (error is SocketException or IOException or UnauthorizedAccessException)
         {
             socket.Dispose();
-            throw new CommandException($"{path} cannot be made: {error.Message}. Set TMPDIR to a directory "
-                + "that this user can write.");
+            throw new CommandException($"{path} cannot be created: {error.Message}. Set TMPDIR to a "
+                + "directory that this user can write.");
         }
     }
 

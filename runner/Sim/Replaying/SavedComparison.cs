@@ -43,30 +43,30 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsStead
     /// Returns a message with the saved verdict if the new verdict differs; otherwise null.
     /// </summary>
     public static string? OtherVerdict(PlanOutcome? saved, string? promise) =>
-        saved is null || saved.Promise == promise ? null : $"not what was saved ({Verdict(saved)})";
+        saved is null || saved.Promise == promise ? null : $"differs from the saved run ({Verdict(saved)})";
 
     /// <summary>
     /// Handles a saved run whose process died or hung, and so left no trace hash to compare.
     /// </summary>
     private static SavedComparison HasEnded(PlanOutcome saved, PlanOutcome now)
     {
-        var start = $"not what was saved ({Verdict(saved)}): this time the run came to its end";
+        var start = $"differs from the saved run ({Verdict(saved)}): this time the run completed";
         return new SavedComparison([start, $"  {By(saved, now)}"], true);
     }
 
     private static SavedComparison Explain(Plan plan, PlanOutcome saved, PlanOutcome now, EventRange range)
     {
-        var start = $"not what was saved ({Verdict(saved)}): it differs within events {range}";
+        var start = $"differs from the saved run ({Verdict(saved)}): it diverges within events {range}";
         var found = new ProcessComparison(WorkerProgram.Unlike()).Find(plan, range);
         IReadOnlyList<string> why = found is null
             ? [$"  two processes of this build agree, so {WhatChanged(saved, now)}"]
-            : ["  two processes of this build differ too: a run is no function of its plan",
+            : ["  two processes of this build differ too: the run is not deterministic",
                 .. DifferenceWords.Of(found)];
         return new SavedComparison([start, .. why], found is null);
     }
 
     private static string WhatChanged(PlanOutcome saved, PlanOutcome now) => saved.Program == now.Program
-        ? "the plan was changed since, or the program before its last commit"
+        ? "the plan was changed since, or a build had uncommitted changes"
         : $"the program has changed, or the plan: {By(saved, now)}";
 
     private static string By(PlanOutcome saved, PlanOutcome now) =>

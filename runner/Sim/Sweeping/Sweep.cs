@@ -117,7 +117,7 @@ public sealed class Sweep
     {
         var found = new ProcessComparison(_settings.Programs).Find(result.Plan, range);
         IReadOnlyList<string> lines = found is null ? [] : DifferenceWords.Of(found);
-        return $"a plan is the same run in every process: they part within events {range}"
+        return $"two processes ran the same plan and diverged within events {range}"
             + string.Concat(lines.Select(static line => $"; {line.Trim()}"));
     }
 }

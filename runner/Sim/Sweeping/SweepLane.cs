@@ -17,7 +17,8 @@ internal sealed class SweepLane(SweepSettings settings, SeedQueue seeds, Channel
     /// </summary>
     public async Task Run(CancellationToken stop)
     {
-        var workers = settings.Programs.Select(program => new WorkerSeat(program, settings.Patience)).ToList();
+        var workers =
+            settings.Programs.Select(program => new WorkerSeat(program, settings.Patience)).ToList();
         try
         {
             while (!stop.IsCancellationRequested && seeds.Take() is { } seed)

@@ -97,7 +97,7 @@ internal static class SweepMerge
             if (joined.Count > 0 && range.First <= joined[^1].Last)
             {
                 throw new CommandException(
-                    $"seed {range.First} is in two of these sweeps: give each summary once, of other seeds.");
+                    $"seed {range.First} is in two of these sweeps: the seed ranges must not overlap.");
             }
             if (joined.Count > 0 && range.First == joined[^1].Last + 1)
             {
@@ -113,5 +113,5 @@ internal static class SweepMerge
 
     private static SeedRange Range(string text) => SeedRange.TryParse(text, out var range)
         ? range
-        : throw new CommandException($"'{text}' in a summary is no range of seeds.");
+        : throw new CommandException($"'{text}' in a summary is not a range of seeds.");
 }

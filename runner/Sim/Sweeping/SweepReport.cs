@@ -78,7 +78,7 @@ internal sealed record SweepReport
 
     /// <exception cref="JsonException">The line is not a valid report.</exception>
     public static SweepReport Read(string line) => JsonSerializer.Deserialize<SweepReport>(line, Options)
-        ?? throw new JsonException("null is no report");
+        ?? throw new JsonException("the report is null");
 
     public void Write(Utf8JsonWriter json) => JsonSerializer.Serialize(json, this, Options);
 }

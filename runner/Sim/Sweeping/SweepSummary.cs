@@ -32,9 +32,9 @@ internal static class SweepSummary
     private static IEnumerable<string> Lines(SweepReport report) =>
     [
         .. report.Failures.Count == 0 ? Marks(report) : [],
-        .. Unseen("not reached, though so many seeds should have done it:", report.MissedMarks),
+        .. Unseen("not reached, although expected within (n) seeds:", report.MissedMarks),
         .. report.Failures.Count == 0
-            ? Unseen("not reached yet, and usual within so many seeds:", report.MarksToCome)
+            ? Unseen("not reached yet, expected only within (n) seeds:", report.MarksToCome)
             : [],
         .. Failures(report),
         Speed(report),
@@ -59,7 +59,7 @@ internal static class SweepSummary
 
     private static IEnumerable<string> Failures(SweepReport report)
     {
-        var table = new TextTable("promise", "seeds", "first seed", "what the first one said");
+        var table = new TextTable("promise", "seeds", "first seed", "violation");
         foreach (var group in report.Failures)
         {
             table.Add(group.Promise, Text(group.Seeds), group.FirstSeed.ToString(), group.Violation);

@@ -99,11 +99,11 @@ class Recording {
         this.uptimes = this.nodes.map(() => []);
         for (let i = 0; i < this.count; i++) {
             const name = this.shapes[this.shape[i]].name;
-            const lives = this.uptimes[this.node[i]];
+            const uptimes = this.uptimes[this.node[i]];
             if (name === 'node-started') {
-                lives.push([this.time[i], Infinity]);
-            } else if (name === 'node-crashed' && lives.length > 0) {
-                lives.at(-1)[1] = Math.min(lives.at(-1)[1], this.time[i]);
+                uptimes.push([this.time[i], Infinity]);
+            } else if (name === 'node-crashed' && uptimes.length > 0) {
+                uptimes.at(-1)[1] = Math.min(uptimes.at(-1)[1], this.time[i]);
             }
         }
     }

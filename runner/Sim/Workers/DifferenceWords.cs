@@ -9,10 +9,11 @@ internal static class DifferenceWords
     {
         if (difference.Event is not { } number)
         {
-            return [$"they part at another place each time, the last time within events {difference.Range}"];
+            return ["the processes diverge at a different point each time, the last time within events "
+                + $"{difference.Range}"];
         }
         var alike = difference.One == difference.Other
-            ? " (alike but for a mark, an incarnation or less than a microsecond)"
+            ? " (the lines match; the difference is a mark, an incarnation or less than a microsecond)"
             : "";
         return
         [

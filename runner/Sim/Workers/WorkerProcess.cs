@@ -57,7 +57,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            var words = $"a run comes to its end: after {limit.TotalSeconds:F0} s it had not";
+            var words = $"the run did not finish within {limit.TotalSeconds:F0} s";
             return Failed(ProcessPromises.Ends, words);
         }
     }
@@ -72,8 +72,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         await _process.WaitForExitAsync(timeout);
         var errors = await _errors.WaitAsync(timeout);
-        var why = errors.Split('\n').FirstOrDefault(static line => line.Length > 0) ?? "it said nothing";
-        return $"a run comes to its end: its process ended with exit code {_process.ExitCode}: {why}";
+        var why = errors.Split('\n').FirstOrDefault(static line => line.Length > 0) ?? "no error output";
+        return $"the run did not finish: its process ended with exit code {_process.ExitCode}: {why}";
     }
 
     private WorkerAnswer Failed(string promise, string words)
