@@ -35,7 +35,7 @@ internal sealed class MetadataDirectory(IReadOnlyList<BootDisk> disks)
             if (hasMetadata && found is not null)
             {
                 return $"log.dirs: {found.Name} and {disk.Name} both have {MetadataQuorum.Directory}; "
-                    + "take away the one that is not this cluster's";
+                    + "remove the one that does not belong to this cluster";
             }
             var hasPartitions = await HasPartitions(disk, listing.Names);
             if ((hasMetadata || hasPartitions) && !listing.Names.Contains(MetaProperties.FileName))

@@ -157,7 +157,7 @@ public sealed class BrokerMembership(
         ErrorCode.InvalidRegistration =>
             "another broker has registered the same log directories; one of them is a copy, format it",
         ErrorCode.UnsupportedVersion =>
-            "the cluster works at a metadata.version that this program does not have; use a newer one",
+            "this release does not support the cluster's metadata.version; use a newer release",
         ErrorCode.InvalidRequest => $"node.id={self.Id} cannot be registered",
         _ => null,
     };

@@ -51,7 +51,7 @@ internal static class PartitionDirectory
         {
             return logDir.OfflineReason;
         }
-        var problem = $"{disk.Name}/{directory} cannot be made ready";
+        var problem = $"{disk.Name}/{directory} cannot be initialized";
         if (isThere != true)
         {
             logDir.Fail(problem);

@@ -137,8 +137,8 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         if (await _places.Find(name, topicId, image) is not { } logDir)
         {
             var any = directories.First(static logDir => !logDir.IsOffline);
-            return Offline(any, "it is in none of the log directories that work; put it back, or "
-                + "have another replica lead, with what that has, by an unclean election that names it");
+            return Offline(any, "it is in no online log directory; restore it, or "
+                + "request an unclean election for this partition, which may lose records");
         }
         if (logDir.OfflineReason is { } failure)
         {

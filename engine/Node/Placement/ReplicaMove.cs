@@ -104,7 +104,7 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
             node.Shard, target, directory, name, partition.Settings.Log, opening);
         if (!opened.IsOffline && opened.EndOffset != log.EndOffset)
         {
-            _problem = "the copy is not what was copied";
+            _problem = "the end offset of the copy differs from that of the source log";
         }
         else if (!opened.IsOffline && await KeepOffsets(log) && await opened.Rename($"{name}"))
         {

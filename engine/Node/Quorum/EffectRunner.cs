@@ -159,7 +159,7 @@ internal sealed class EffectRunner(
                 Tell(new VotersAppended(change.Epoch, change.At, change.Voters));
                 break;
             default:
-                throw new InvariantException($"nobody carries {effect} out");
+                throw new InvariantException($"unhandled effect {effect}");
         }
     }
 

@@ -53,11 +53,11 @@ public sealed class QuorumOpening
         var (status, saved) = await log.ReadState();
         if (log.Problem is null && saved is null && status != IoStatus.NotFound)
         {
-            return (null, $"{QuorumStateText.FileName} cannot be read: its votes are not known");
+            return (null, $"{QuorumStateText.FileName} cannot be read, so earlier votes are unknown");
         }
         if (log.Problem is null && log.Start > newest.End)
         {
-            return (null, $"the metadata log begins at {log.Start}, and no snapshot has what came before");
+            return (null, $"the metadata log begins at {log.Start}, but no snapshot covers earlier records");
         }
         if (log.Problem is null && !SnapshotRules.IsContinued(newest, log.Start, log.End, log.Epochs))
         {
@@ -74,7 +74,7 @@ public sealed class QuorumOpening
         }
         if (await ReadFounding() is not { } founding)
         {
-            return (null, "bootstrap.checkpoint beside it cannot be read; format the directory anew");
+            return (null, "bootstrap.checkpoint cannot be read; format the directory again");
         }
         var quorum = new MetadataQuorum(
             _shard,

@@ -21,7 +21,7 @@ public static class TopicSettingRules
             when !AreReplicas(value.Trim()) =>
             $"{name}={value}: allowed is * or a list such as 0:1,0:2, of partitions and their brokers",
         "remote.storage.enable" when value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) =>
-            $"{name}={value}: these brokers keep no logs on remote storage",
+            $"{name}={value}: remote storage is not supported",
         _ => null,
     };
 

@@ -67,13 +67,13 @@ public static class QuotaDescription
         }
         if (components.Count > 1 && components.Exists(static one => one.EntityType == SecurityRecords.IpType))
         {
-            return new AdminError(ErrorCode.InvalidRequest, "quotas of ip have no user or client-id");
+            return new AdminError(ErrorCode.InvalidRequest, "ip cannot be combined with user or client-id");
         }
         return components.Exists(static component => component.MatchType is < Exactly or > Any
                 || component.Match is null == (component.MatchType == Exactly))
             ? new AdminError(
                 ErrorCode.InvalidRequest,
-                "a part of the filter has a name (match type 0), or none and is the default (1) or any (2)")
+                "Match must be set for MatchType 0 (exact), and null for 1 (default) and 2 (any)")
             : null;
     }
 

@@ -28,7 +28,7 @@ internal static class BrokerRules
     /// <summary>Rejects cluster-wide values for per-broker configs, such as those of listeners.</summary>
     public static AdminError? PlaceProblem(ConfigResource resource, string name) =>
         resource == ConfigResource.Cluster && IsOfOneBroker(name)
-            ? new AdminError(ErrorCode.InvalidRequest, $"{name} is set for one broker at a time: name it")
+            ? new AdminError(ErrorCode.InvalidRequest, $"{name} is a per-broker config; specify a broker id")
             : null;
 
     private static bool IsOfListener(string name) =>

@@ -17,7 +17,7 @@ internal sealed record ConfigChange(string Name, ConfigOperation Operation, stri
         < ConfigOperation.Set or > ConfigOperation.Subtract => new AdminError(
             ErrorCode.InvalidRequest, $"{Name}: unknown operation {(sbyte)Operation}"),
         not ConfigOperation.Delete when Value is null => new AdminError(
-            ErrorCode.InvalidRequest, $"{Name} has no value; to take it away, delete it"),
+            ErrorCode.InvalidRequest, $"{Name} has no value; use the DELETE operation to remove it"),
         _ => null,
     };
 

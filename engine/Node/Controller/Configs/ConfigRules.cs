@@ -20,7 +20,7 @@ internal static class ConfigRules
             case ConfigResourceType.Broker when resource.Name.Length > 0 && !IsBroker(image, resource.Name):
                 return new AdminError(
                     ErrorCode.InvalidRequest,
-                    $"there is no broker '{resource.Name}'; the empty name stands for all");
+                    $"there is no broker '{resource.Name}'; use an empty name for the cluster-wide default");
             case ConfigResourceType.Group or ConfigResourceType.ClientMetrics when resource.Name.Length == 0:
                 return new AdminError(ErrorCode.InvalidRequest, "name the group or subscription");
             default:
@@ -28,7 +28,7 @@ internal static class ConfigRules
                     ? null
                     : new AdminError(
                         ErrorCode.InvalidRequest,
-                        $"resource type {(sbyte)resource.Type} has no settings that the cluster keeps");
+                        $"resource type {(sbyte)resource.Type} has no configs stored in the metadata");
         }
     }
 
@@ -52,7 +52,7 @@ internal static class ConfigRules
         else if (!isSet && !IsList(resource, definition))
         {
             error = new AdminError(
-                ErrorCode.InvalidConfig, $"{change.Name} takes no single elements: set the whole value");
+                ErrorCode.InvalidConfig, $"{change.Name} does not support APPEND or SUBTRACT; use SET");
         }
         else
         {

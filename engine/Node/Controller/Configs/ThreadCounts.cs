@@ -59,6 +59,6 @@ internal static class ThreadCounts
         var (least, most) = (Math.Max(1, now / 2), Math.Max(1, now) * 2L);
         return next == now || (next >= least && next <= most)
             ? null
-            : $"{setting}={next}: from {now}, one step goes to {least} at least and {most} at most";
+            : $"{setting}={next}: the current value is {now}, so the new value must be {least} to {most}";
     }
 }

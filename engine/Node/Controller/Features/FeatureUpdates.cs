@@ -120,7 +120,7 @@ public static class FeatureUpdates
         }
         return entry.MaxVersionLevel < current
             && entry.Feature is Features.MetadataVersion or Features.KraftVersion
-            ? "What was written since might be lost; this version cannot go back."
+            ? "This feature cannot be downgraded, because metadata might be lost."
             : null;
     }
 }

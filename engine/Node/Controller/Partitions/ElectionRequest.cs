@@ -115,7 +115,7 @@ public static class ElectionRequest
             return null;
         }
         return isUnclean
-            ? new AdminError(ErrorCode.EligibleLeadersNotAvailable, $"no replica of {name}-{index} is there")
+            ? new AdminError(ErrorCode.EligibleLeadersNotAvailable, $"no replica of {name}-{index} is alive")
             : new AdminError(
                 ErrorCode.PreferredLeaderNotAvailable,
                 $"broker {partition.Replicas[0]} is not in sync with {name}-{index}");

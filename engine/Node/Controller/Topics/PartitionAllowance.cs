@@ -9,7 +9,7 @@ public sealed class PartitionAllowance
 
     /// <summary>The error message for a request that exceeds the limit.</summary>
     public static string Excess =>
-        $"one request makes at most {Limits.PartitionsPerRequest} partitions; ask for fewer at a time";
+        $"one request can create at most {Limits.PartitionsPerRequest} partitions; ask for fewer at a time";
 
     /// <summary>
     /// Deducts partitions from the limit. Returns false and deducts nothing if too few are left.

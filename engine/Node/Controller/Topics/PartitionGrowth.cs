@@ -34,14 +34,14 @@ public static class PartitionGrowth
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidRequest,
-                $"'{entry.Name}' keeps its partitions: what is known of a group is found by their number");
+                $"'{entry.Name}' cannot get more partitions, because coordinator lookup uses their count");
         }
         var present = topic.Partitions.Count;
         if (entry.Count <= present)
         {
             return TopicPlan.Refused(
                 ErrorCode.InvalidPartitions,
-                $"topic '{entry.Name}' has {present} partitions; {entry.Count} is not more");
+                $"topic '{entry.Name}' has {present} partitions; the new count {entry.Count} must be higher");
         }
         var added = entry.Count - present;
         if (!allowance.TryTake(added))
@@ -58,7 +58,7 @@ public static class PartitionGrowth
                 : TopicPlan.Refused(
                     ErrorCode.InvalidReplicationFactor,
                     $"topic '{entry.Name}' has {replicationFactor} replicas, "
-                    + $"but only {brokers.Count} brokers are there");
+                    + $"but only {brokers.Count} brokers are available");
         }
         return PlanByHand(image, entry, present, replicationFactor);
     }

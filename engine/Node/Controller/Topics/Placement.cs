@@ -48,7 +48,7 @@ public static class Placement
         {
             if (replicas.Count == 0)
             {
-                return "an assignment names at least one broker for each partition";
+                return "an assignment must name at least one broker for each partition";
             }
             if (replicas.Distinct().Count() != replicas.Count)
             {
@@ -56,8 +56,8 @@ public static class Placement
             }
             if (replicas.Any(replica => !brokers.Contains(replica)))
             {
-                return $"the assignment {string.Join(',', replicas)} names a broker that is not there; "
-                    + $"there are {string.Join(',', brokers)}";
+                return $"the assignment {string.Join(',', replicas)} names an unregistered broker; "
+                    + $"the registered brokers are {string.Join(',', brokers)}";
             }
             if (replicas.Count != assignment[0].Count)
             {

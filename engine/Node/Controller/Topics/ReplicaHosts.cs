@@ -27,7 +27,7 @@ internal static class ReplicaHosts
             if (!assignment[i].Any(replica => image.Broker(new NodeId(replica))!.IsActive))
             {
                 problem = $"of the brokers {string.Join(',', assignment[i])} for partition "
-                    + $"{firstPartition + i} none is there: they are fenced or shutting down";
+                    + $"{firstPartition + i} none is active: they are fenced or shutting down";
             }
         }
         return problem;

@@ -39,7 +39,7 @@ public static class TopicCreation
         if (entry.Name == TopicNames.Metadata)
         {
             return TopicPlan.Refused(
-                ErrorCode.InvalidRequest, $"{entry.Name} is the cluster's own log and cannot be a topic");
+                ErrorCode.InvalidRequest, $"{entry.Name} is the metadata log and cannot be a topic");
         }
         if (image.Topic(entry.Name) is not null)
         {
@@ -150,7 +150,7 @@ public static class TopicCreation
             {
                 return TopicPlan.Refused(
                     ErrorCode.InvalidReplicaAssignment,
-                    "an assignment numbers the partitions from 0 without a gap");
+                    "an assignment must number the partitions from 0 without a gap");
             }
         }
         IReadOnlyList<IReadOnlyList<int>> assignment = [.. ordered.Select(static row => row.BrokerIds)];

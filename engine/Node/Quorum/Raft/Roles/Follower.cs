@@ -131,7 +131,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
             _download = new SnapshotDownload(snapshot, 0);
             return;
         }
-        // Accept the high watermark only now that this log is known to be a prefix of the leader's.
+        // Accept the high watermark only now that the log is known to match the leader's.
         _committed = answer.HighWatermark;
         if (answer.Batches.Count > 0)
         {
