@@ -61,7 +61,7 @@ public sealed class Node
         if (_quorum is null)
         {
             return new BootOutcome($"log.dirs: the metadata log cannot be used: {reason}; "
-                + "mend the disk, or put back a copy of the directory");
+                + "repair the disk, or restore the directory from a backup");
         }
         _context.Quorum = _quorum;
         var values = _context.Settings.Values;
@@ -98,7 +98,7 @@ public sealed class Node
         {
             await new EngineOp<bool>(_context.Shard);    // never completes
         }
-        return $"the metadata log is lost: {Metadata.Problem}; mend the disk and start the node again";
+        return $"the metadata log is lost: {Metadata.Problem}; repair the disk and start the node again";
     }
 
     /// <summary>

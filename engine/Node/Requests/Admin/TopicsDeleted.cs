@@ -67,7 +67,7 @@ internal sealed class TopicsDeleted(bool isAllowed)
         }
         if (name is null && id.IsZero)
         {
-            return new AdminError(ErrorCode.InvalidRequest, "a topic has neither a name nor an id here");
+            return new AdminError(ErrorCode.InvalidRequest, "each topic needs a name or an id");
         }
         if (!isAllowed)
         {

@@ -18,11 +18,11 @@ internal sealed class Undecided
 
     /// <summary>Used when the timeout has expired. The request may still have taken effect.</summary>
     public static Undecided InTime { get; } =
-        new("no controller has decided in time: are most of the controllers running and connected?");
+        new("timed out waiting for the controller; check that a majority of controllers is reachable");
 
     /// <summary>Used when the timeout was 0 or less, so the request was not attempted.</summary>
     public static Undecided AtOnce { get; } =
-        new("nothing was done: the request has a timeout of 0 ms or less, which is over at once");
+        new("the request was not attempted because its timeout is 0 ms or less; use a positive timeout");
 
     private string Message { get; }
 

@@ -28,7 +28,7 @@ internal static class ConsumerHeartbeatRules
         {
             return new ConsumerAnswer(
                 ErrorCode.InvalidRegularExpression,
-                $"'{Quoted(pattern)}' is no regular expression of RE2: {reason}");
+                $"'{Quoted(pattern)}' is not a valid RE2 regular expression: {reason}");
         }
         return null;
     }
@@ -40,35 +40,35 @@ internal static class ConsumerHeartbeatRules
     {
         if (request.GroupId.Length == 0)
         {
-            return "a group has to have a name: set group.id";
+            return "GroupId must not be empty; set group.id";
         }
         if (request.MemberId.Length == 0)
         {
-            return "MemberId is missing: since version 1 the client makes it";
+            return "MemberId must not be empty; from version 1 on the client generates it";
         }
         if (request.InstanceId is "" || request.RackId is "" || request.ServerAssignor is "")
         {
-            return "InstanceId, RackId and ServerAssignor are null or have some text";
+            return "InstanceId, RackId and ServerAssignor must be null or non-empty";
         }
         if (request.MemberEpoch < ConsumerWish.LeavesForAWhile)
         {
-            return $"MemberEpoch is {request.MemberEpoch}; below -2 it means nothing";
+            return $"MemberEpoch is {request.MemberEpoch}; it must be -2 or greater";
         }
         if (request is { MemberEpoch: ConsumerWish.LeavesForAWhile, InstanceId: null })
         {
-            return "only an instance leaves for a while (MemberEpoch -2): InstanceId is missing";
+            return "InstanceId is required with MemberEpoch -2 (a static member leaves temporarily)";
         }
         if (request.RebalanceTimeoutMs < -1)
         {
-            return $"RebalanceTimeoutMs is {request.RebalanceTimeoutMs}; it is 0 and more, or -1 to keep it";
+            return $"RebalanceTimeoutMs is {request.RebalanceTimeoutMs}; use 0 or more, or -1 if unchanged";
         }
         return request.MemberEpoch == ConsumerWish.Joins ? ProblemOfJoin(request) : null;
     }
 
     private static string? ProblemOfJoin(ConsumerGroupHeartbeatRequest request) =>
-        request.RebalanceTimeoutMs < 0 ? "who joins has to say its RebalanceTimeoutMs"
-        : request.TopicPartitions is not { Count: 0 } ? "who joins has nothing: TopicPartitions is to be []"
+        request.RebalanceTimeoutMs < 0 ? "RebalanceTimeoutMs is required when a member joins"
+        : request.TopicPartitions is not { Count: 0 } ? "TopicPartitions must be empty when a member joins"
         : (request.SubscribedTopicNames ?? (object?)request.SubscribedTopicRegex) is null
-            ? "who joins has to say what it reads: SubscribedTopicNames or SubscribedTopicRegex"
+            ? "SubscribedTopicNames or SubscribedTopicRegex is required when a member joins"
         : null;
 }

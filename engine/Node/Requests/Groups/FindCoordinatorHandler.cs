@@ -22,8 +22,8 @@ internal sealed class FindCoordinatorHandler(
     private const sbyte Transaction = 1;
     private const sbyte Share = 2;
     private const string NoShares = "Testbed has no share groups yet: use a consumer group";
-    private const string NoLeader = "nobody leads the group's part of __consumer_offsets yet";
-    private const string NoTopic = "__consumer_offsets cannot be made";
+    private const string NoLeader = "the group's __consumer_offsets partition has no leader yet";
+    private const string NoTopic = "__consumer_offsets cannot be created";
 
     protected override void Handle(Exchange exchange, FindCoordinatorRequest request)
     {
@@ -73,7 +73,7 @@ internal sealed class FindCoordinatorHandler(
                 topic.Problem is { } problem ? $"{NoTopic}: {problem}" : NoLeader),
             Transaction => (MissingTransactions.Error, MissingTransactions.Message),
             Share when exchange.Version >= FirstVersionWithShares => (ErrorCode.InvalidRequest, NoShares),
-            _ => (ErrorCode.InvalidRequest, $"nothing has coordinators by keys of type {type}"),
+            _ => (ErrorCode.InvalidRequest, $"coordinator key type {type} is not supported"),
         };
         return new FindCoordinatorResponseCoordinator
         {

@@ -24,8 +24,8 @@ internal static class EndpointTypes
             {
                 ErrorCode = ErrorCode.MismatchedEndpointType,
                 ErrorMessage = served == Brokers
-                    ? "this listener tells the brokers' endpoints only; ask a controller for the controllers'"
-                    : "this listener tells the controllers' endpoints only; ask a broker for the brokers'",
+                    ? "this is a broker listener; request controller endpoints from a controller"
+                    : "this is a controller listener; request broker endpoints from a broker",
             }
             : new DescribeClusterResponse
             {

@@ -42,7 +42,7 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
             ErrorCode.RequestTimedOut => new UpdateFeaturesResponse
             {
                 ErrorCode = ErrorCode.RequestTimedOut,
-                ErrorMessage = "Not all controllers take part at the moment; kraft.version stays as it is.",
+                ErrorMessage = "kraft.version was not changed; retry when all controllers are reachable.",
             },
             _ => null,
         };

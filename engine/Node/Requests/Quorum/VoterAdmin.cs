@@ -54,7 +54,7 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         {
             ErrorCode = error,
             ErrorMessage = isLast
-                ? $"controller {voter.Node.Value} is the last voter, without which nothing could be decided: "
+                ? $"controller {voter.Node.Value} is the last voter and cannot be removed; "
                     + "add another one first"
                 : Explain(error, voter),
         };

@@ -119,7 +119,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             ? null
             : new AdminError(
                 ErrorCode.InvalidRequest,
-                $"this is broker {own}; ask broker {name} for its settings itself");
+                $"this is broker {own}; ask broker {name} directly for its settings");
     }
 
     private static DescribeConfigsResponseResourceResult ToAnswer(

@@ -47,7 +47,7 @@ internal static class WithoutSecurity
         served.Add(new AnswerHandler<SaslAuthenticateRequest>(static _ => new SaslAuthenticateResponse
         {
             ErrorCode = ErrorCode.IllegalSaslState,
-            ErrorMessage = "this listener has no logins: connect with security.protocol=PLAINTEXT",
+            ErrorMessage = "this listener does not support SASL; connect with security.protocol=PLAINTEXT",
         }));
     }
 
