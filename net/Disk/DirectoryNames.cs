@@ -84,7 +84,7 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
-            disk.Failed("ask for the names", error);
+            disk.Failed("detect case sensitivity", error);
             return false;
         }
     }
@@ -98,7 +98,7 @@ internal sealed class DirectoryNames(FileDisk disk, string root, bool portable)
         }
         catch (Exception error) when (DiskFailures.IsFailure(error) || error is ArgumentException)
         {
-            disk.Failed("ask for the space left", error);    // a Windows network share has no drive
+            disk.Failed("query free space", error);    // a Windows network share has no drive
             return DiskSpace.Unknown;
         }
     }

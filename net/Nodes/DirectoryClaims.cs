@@ -79,7 +79,7 @@ internal sealed class DirectoryClaims
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
-            return $"log.dirs: {directory} cannot be made: {error.Message}; name another directory";
+            return $"log.dirs: {directory} cannot be created: {error.Message}; name another directory";
         }
         var claim = DirectoryLock.Acquire(directory);
         if (claim.Lock is null)

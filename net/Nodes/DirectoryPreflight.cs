@@ -57,8 +57,8 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
             if (path.StartsWith(other, StringComparison.Ordinal)
                 || other.StartsWith(path, StringComparison.Ordinal))
             {
-                return $"log.dirs: {directory} is, or lies in, another of the directories; "
-                    + "name directories that are apart";
+                return $"log.dirs: {directory} overlaps with another log directory; "
+                    + "list each directory once and do not nest them";
             }
         }
         seen.Add(path);
@@ -74,7 +74,7 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
         }
         var existing = Existing(directory);
         return File.Exists(existing)
-            ? $"log.dirs: {directory} lies below {existing}, which is a file; name another directory"
+            ? $"log.dirs: {directory} is under {existing}, which is a file; name another directory"
             : null;
     }
 

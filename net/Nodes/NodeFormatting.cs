@@ -31,7 +31,7 @@ public static class NodeFormatting
         claims.Release();
         return error is null
             ? await done.Task.ConfigureAwait(false)
-            : $"formatting broke: {error.Message}";
+            : $"formatting failed: {error.Message}";
 
         async EngineTask Format(IShard shard) =>
             done.SetResult(await NodeFormat.Run(shard, settings, wishes));

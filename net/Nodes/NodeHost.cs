@@ -128,7 +128,7 @@ public sealed class NodeHost : IAsyncDisposable
     {
         if (await _shard.Completion.ConfigureAwait(false) is { } error)
         {
-            _mustEnd.TrySetResult($"the node broke and stopped: {error}");
+            _mustEnd.TrySetResult($"the node failed and stopped: {error}");
         }
     }
 
@@ -159,7 +159,7 @@ public sealed class NodeHost : IAsyncDisposable
             return await step.ConfigureAwait(false);
         }
         var error = await _shard.Completion.ConfigureAwait(false);
-        return $"the node broke while it started: {error?.ToString() ?? "it was stopped"}";
+        return $"the node failed during startup: {error?.ToString() ?? "it was stopped"}";
     }
 
     private static TaskCompletionSource<string?> NewCompletion() =>

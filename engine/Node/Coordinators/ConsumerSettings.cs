@@ -16,9 +16,9 @@ internal static class ConsumerSettings
     /// <summary>Returns an error message if consumer groups are disabled, otherwise null.</summary>
     public static string? Obstacle(NodeContext node) =>
         !node.Settings.Values.List("group.coordinator.rebalance.protocols").Contains("consumer")
-            ? "group.coordinator.rebalance.protocols of the broker leaves consumer out"
+            ? "group.coordinator.rebalance.protocols of the broker does not include 'consumer'"
         : node.Image.FeatureLevel(Features.GroupVersion) < 1
-            ? "the cluster has no consumer groups yet: raise the feature group.version to 1"
+            ? "the consumer group protocol is not enabled; raise the feature group.version to 1"
         : null;
 
     /// <summary>

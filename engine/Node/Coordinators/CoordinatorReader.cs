@@ -59,7 +59,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
             }
             catch (MalformedMessageException)
             {
-                return $"its log has a record at or after {batch.BaseOffset} that means nothing";
+                return $"its log has a malformed record at or after offset {batch.BaseOffset}";
             }
             next = new Offset(batch.LastOffset + 1);
         }

@@ -40,7 +40,7 @@ internal sealed class ConsumerHeartbeats(
             {
                 return new ConsumerAnswer(
                     ErrorCode.GroupMaxSizeReached,
-                    $"the group has {terms.ConsumersMax} members, as many as group.consumer.max.size allows");
+                    $"the group has {terms.ConsumersMax} members, the limit of group.consumer.max.size");
             }
         }
         if (request.InstanceId is { } instance)
@@ -149,7 +149,7 @@ internal sealed class ConsumerHeartbeats(
                 ? null
                 : new ConsumerAnswer(
                     ErrorCode.UnreleasedInstanceId,
-                    $"the instance '{instance}' is in the group as '{known}': end that consumer first, or "
+                    $"the instance '{instance}' is in the group as '{known}': stop that consumer first, or "
                     + "give this one a group.instance.id of its own");
         }
         if (known is null)
@@ -160,7 +160,8 @@ internal sealed class ConsumerHeartbeats(
         if (known != request.MemberId)
         {
             return new ConsumerAnswer(
-                ErrorCode.FencedInstanceId, $"another consumer is the instance '{instance}' now: '{known}'");
+                ErrorCode.FencedInstanceId,
+                $"the member '{known}' has taken over the instance id '{instance}'");
         }
         return request.MemberEpoch < 0 ? null : ValidateEpoch(request);
     }
@@ -183,7 +184,7 @@ internal sealed class ConsumerHeartbeats(
         }
         return new ConsumerAnswer(
             ErrorCode.FencedMemberEpoch,
-            $"the member is in epoch {assignment.Epoch}, not {request.MemberEpoch}: it has to give up all "
+            $"the member is in epoch {assignment.Epoch}, not {request.MemberEpoch}: it must abandon all "
             + "partitions and join again");
     }
 

@@ -96,12 +96,12 @@ public sealed class ProtocolChange(GroupTerms terms, IGroupHost host)
 
     /// <summary>Returns the reason why the group cannot be upgraded, or null if it can.</summary>
     private string? Obstacle(ClassicGroup group) =>
-        !terms.CanUpgrade ? "group.consumer.migration.policy does not let it change"
-        : group.ProtocolType != Subscription.ProtocolType ? "they are no consumers"
-        : group.Members.Count > terms.ConsumersMax ? "they are too many"
+        !terms.CanUpgrade ? "group.consumer.migration.policy does not allow an upgrade"
+        : group.ProtocolType != Subscription.ProtocolType ? "they are not consumers"
+        : group.Members.Count > terms.ConsumersMax ? "they exceed group.consumer.max.size"
         : group.Members.Any(static member => Subscription.Read(member.Protocols[0].Metadata) is null)
-            ? "what they read is not known"
+            ? "a member's subscription cannot be parsed"
         : !group.Members.All(static member => Subscription.IsPlainAssignment(member.Assignment))
-            ? "their assignor tells them more than which partitions to read"
+            ? "their assignments contain user data from a custom assignor"
         : null;
 }

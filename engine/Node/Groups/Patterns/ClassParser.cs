@@ -60,7 +60,7 @@ internal sealed class ClassParser(PatternText text)
         {
             return isNegated ? ~letters : letters;
         }
-        text.Fail("a class in [::] has to be one such as [:alpha:]");
+        text.Fail("invalid POSIX class; use a name such as [:alpha:]");
         return default;
     }
 
@@ -113,7 +113,7 @@ internal sealed class ClassParser(PatternText text)
                 .Contains(letter):
                 return letter;
             default:
-                text.Fail($"\\{(letter == PatternText.End ? ' ' : letter)} means nothing here");
+                text.Fail($"\\{(letter == PatternText.End ? ' ' : letter)} is not a valid escape");
                 return -1;
         }
     }
@@ -136,7 +136,7 @@ internal sealed class ClassParser(PatternText text)
         {
             return code;
         }
-        text.Fail("\\x is followed by two digits, or by any number of them in {}");
+        text.Fail("\\x must be followed by two hex digits, or by a hex code point in {}");
         return -1;
     }
 
@@ -148,7 +148,7 @@ internal sealed class ClassParser(PatternText text)
         {
             return isNegated ? ~letters : letters;
         }
-        text.Fail($"names of topics have no letters of \\p{{{name}}}");
+        text.Fail($"unsupported character class \\p{{{name}}}");
         return default;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class PatternParser(string pattern)
         var node = Choice();
         if (!_text.IsAtEnd)
         {
-            _text.Fail("a ) closes nothing");
+            _text.Fail("a ) has no matching (");
         }
         problem = _text.Problem;
         return problem is null ? node : null;
@@ -69,7 +69,7 @@ internal sealed class PatternParser(string pattern)
         var again = _text.Next;
         if (TakeCounts(out _, out _))
         {
-            _text.Fail($"{again} repeats what is repeated already: put that in brackets");
+            _text.Fail($"{again} follows another quantifier; put the inner repetition in parentheses");
         }
         return new PatternNode(PatternKind.Repeat) { Parts = [node], Min = min, Max = max };
     }
@@ -114,7 +114,7 @@ internal sealed class PatternParser(string pattern)
         }
         if (min > RepeatMax || max > RepeatMax || (max >= 0 && max < min))
         {
-            _text.Fail($"{{{min},{max}}} repeats too often, or more than it may: the most is {RepeatMax}");
+            _text.Fail($"{{{min},{max}}} is not a valid repeat count; use min <= max <= {RepeatMax}");
         }
         return true;
     }
@@ -149,7 +149,7 @@ internal sealed class PatternParser(string pattern)
         var ignoredCase = _ignoresCase;
         if (_depth > DepthMax)
         {
-            _text.Fail($"there are more than {DepthMax} brackets in each other");
+            _text.Fail($"there are more than {DepthMax} nested parentheses");
         }
         else if (_text.Take("?") && !TakeKind())
         {
@@ -175,7 +175,7 @@ internal sealed class PatternParser(string pattern)
         {
             if (_text.Next is '=' or '!' || _text.TakeUntil(">") is null or "")
             {
-                _text.Fail("a group is named as in (?P<name>...); there is no looking behind");
+                _text.Fail("a named group must have the form (?P<name>...); lookbehind is not supported");
             }
             return true;
         }
@@ -197,7 +197,7 @@ internal sealed class PatternParser(string pattern)
                 case ')':
                     return false;
                 default:
-                    _text.Fail("(? is followed by a name, by flags of i, m, s and U, or by a colon");
+                    _text.Fail("(? must be followed by a name, by the flags i, m, s or U, or by a colon");
                     return true;
             }
         }

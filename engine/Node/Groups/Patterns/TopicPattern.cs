@@ -38,7 +38,7 @@ public sealed class TopicPattern
         var start = program.Add(node, 0);
         if (program.IsTooLarge)
         {
-            problem = "it repeats too much";
+            problem = "the pattern is too large; shorten it or lower its repeat counts";
             return null;
         }
         return new TopicPattern(program.Steps, start);
