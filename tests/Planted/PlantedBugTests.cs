@@ -38,7 +38,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         var found = Directory.GetFiles(Path.Combine(program.Folder, "found")).Order().First();
         var replay = await program.Run("sim", "replay", found);
         Assert.Equal(1, replay.ExitCode);
-        Assert.DoesNotContain("not what was saved", replay.Output);
+        Assert.DoesNotContain("differs from the saved run", replay.Output);
 
         var shrink = await program.Run("sim", "shrink", found, "-o", "small.json", "--runs-max", "1000");
         output.WriteLine(shrink.Output);

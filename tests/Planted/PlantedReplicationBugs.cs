@@ -150,8 +150,8 @@ internal static class PlantedReplicationBugs
         new("end-without-epoch", ["I5", "L5", "I1", "V3"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
-                "if (end.Epoch.Value < lastFetched || end.Start.Value < part.Wish.FetchOffset)",
-                "if (end.Start.Value < part.Wish.FetchOffset)"),
+                "if (end.Epoch.Value < lastFetched || end.Start.Value < part.Spec.FetchOffset)",
+                "if (end.Start.Value < part.Spec.FetchOffset)"),
         ]) { Replicas = Most },
 
         // Who caught up, and has lost that with its power since, comes into the ISR all the same (KIP-903).

@@ -140,7 +140,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         var noPartition = await Run("consume --topic limits --partition 4");
         Assert.Contains("--partition 4: topic 'limits' has partitions 0 to 0", noPartition.Error);
         var noOffset = await Run("consume --topic limits --partition 0 --offset 99");
-        Assert.Contains("--offset 99: partition 0 of 'limits' has 0 to 3", noOffset.Error);
+        Assert.Contains("--offset 99: partition 0 of 'limits' has offsets 0 to 3", noOffset.Error);
         var idle = await Run("consume --topic limits --timeout-ms 300");
         Assert.Equal((ExitCode.Ok, "0 records consumed\n"), (idle.ExitCode, idle.Error));
     }

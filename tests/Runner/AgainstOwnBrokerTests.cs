@@ -73,7 +73,7 @@ public sealed class AgainstOwnBrokerTests(OwnBroker broker) : IClassFixture<OwnB
         var produced = await RunWith(
             Encoding.UTF8.GetBytes("\uFEFF{\"value\":\"1\"}\r\n\r\n{\"value\":\"2\"}\r\n\r\n{\r\n"),
             "produce --topic saved --json");
-        Assert.Contains("line 5 is no JSON", produced.Error);
+        Assert.Contains("line 5 is not valid JSON", produced.Error);
         Assert.Equal(["1", "2"], (await Run("consume --topic saved --from-beginning --exit-at-end")).Lines);
     }
 
@@ -119,7 +119,7 @@ public sealed class AgainstOwnBrokerTests(OwnBroker broker) : IClassFixture<OwnB
         Assert.Contains("testbed topics --create --topic NAME", missing.Error);
         var beyond = await Run("consume --topic limits --partition 0 --offset 99");
         Assert.Contains(
-            "--offset 99: partition 0 of 'limits' has 0 to 0; begin there, or with --offset earliest",
+            "--offset 99: partition 0 of 'limits' has offsets 0 to 0; use an offset in that range",
             beyond.Error);
         var copies = await Run("topics --create --topic copies --replication-factor 3");
         Assert.Contains("topic 'copies': INVALID_REPLICATION_FACTOR: replication factor 3", copies.Error);

@@ -21,7 +21,7 @@ public sealed class BootstrapServersTests
     [InlineData("localhost", "has no port: write localhost:9092")]
     [InlineData("[::1]", "has no port")]
     [InlineData("a:1,,b:2", "names no host")]
-    [InlineData("a:zero", "'zero' is no port")]
+    [InlineData("a:zero", "'zero' is not a port")]
     [InlineData("a:0", "from 1 to 65535")]
     [InlineData("a:70000", "from 1 to 65535")]
     [InlineData("::1:9092", "write an IPv6 address in brackets, [::1]:9092")]

@@ -34,6 +34,6 @@ public sealed class ConfigListTests
     public void What_is_no_setting_is_told(string text)
     {
         Assert.False(ConfigList.TryParse(text, [], out var mistake));
-        Assert.Contains("is no setting: write name=value", mistake);
+        Assert.Contains("is not a setting: write name=value", mistake);
     }
 }

@@ -54,7 +54,7 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         Assert.Empty((await Run($"{Consume} now {Reset}by_duration:PT0S --timeout-ms 3000")).Lines);
         var refused = await Run($"{Consume} none {Reset}none");
         Assert.Equal(ExitCode.Failed, refused.ExitCode);
-        Assert.Contains("group 'none' has committed no offset of partition 0 of 'begin'", refused.Error);
+        Assert.Contains("group 'none' has no valid committed offset for partition 0", refused.Error);
     }
 
     [Fact]
@@ -81,15 +81,15 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await HasReader("set");
         var refused = await Run("groups --reset-offsets --group set --topic set --to-earliest --execute");
         Assert.Equal((ExitCode.Failed, ""), (refused.ExitCode, refused.Text));
-        Assert.Contains("group 'set' is Stable: offsets can be set when nobody reads", refused.Error);
-        Assert.Contains("it has members that read", (await Run("groups --delete --group set")).Error);
+        Assert.Contains("group 'set' is Stable: offsets can be reset only when", refused.Error);
+        Assert.Contains("the group has active members", (await Run("groups --delete --group set")).Error);
         await stop.CancelAsync();
         Assert.Equal(["c"], (await reading).Lines);
         Assert.Equal(
             "Deletion of requested consumer groups ('set') was successful.\n",
             (await Run("groups --delete --group set")).Text);
         Assert.Contains(
-            "group 'set' does not exist. To see which do: testbed groups --list",
+            "group 'set' does not exist. To list the groups: testbed groups --list",
             (await Run("groups --describe --group set")).Error);
     }
 
@@ -105,7 +105,7 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await File.WriteAllLinesAsync(file, exported.Lines);
         Assert.Equal(exported.Lines, (await Run($"{Groups} --from-file {file} --export")).Lines);
         await File.WriteAllTextAsync(file, "exported,4294967296,5\n");
-        Assert.Contains("line 1 is none of the form", (await Run($"{Groups} --from-file {file}")).Error);
+        Assert.Contains("line 1 does not have the", (await Run($"{Groups} --from-file {file}")).Error);
         await File.WriteAllTextAsync(file, "\n\"exported,0,5\n");
         Assert.Contains("quotes in line 2 do not match", (await Run($"{Groups} --from-file {file}")).Error);
         File.Delete(file);
@@ -142,7 +142,7 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await stop.CancelAsync();
         await reading;
         Assert.Equal((ExitCode.Failed, ""), (run.ExitCode, run.Text));
-        Assert.Contains("group 'part': the offset of read-0 stays", run.Error);
+        Assert.Contains("group 'part': the offset of read-0 was not deleted", run.Error);
         Assert.Contains("group 'part': the other offsets are deleted", run.Error);
     }
 

@@ -19,7 +19,7 @@ public sealed class LogAcceptTests : System.IDisposable
         await File.WriteAllTextAsync(Path.Combine(_folder.Path, "meta.properties"), "version=1\n");
         var accepted = await Run();
         Assert.Equal(
-            (ExitCode.Ok, $"accepted {_folder.Path}: the next start uses it as after a power cut\n"),
+            (ExitCode.Ok, $"accepted {_folder.Path}: the next start recovers it as after a power failure\n"),
             (accepted.ExitCode, accepted.Text));
         Assert.True(File.Exists(Path.Combine(_folder.Path, "failed-sync-accepted")));
     }
@@ -41,7 +41,7 @@ public sealed class LogAcceptTests : System.IDisposable
     {
         var refused = await Run();
         Assert.Equal(ExitCode.Usage, refused.ExitCode);
-        Assert.Contains("is no log directory: name one of log.dirs.", refused.Error);
+        Assert.Contains("is not a log directory: name one of log.dirs.", refused.Error);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -66,13 +66,13 @@ public sealed class RecordFormatTests
     }
 
     [Theory]
-    [InlineData("{", "line 3 is no JSON")]
-    [InlineData("[1]", "line 3 is no JSON object")]
+    [InlineData("{", "line 3 is not valid JSON")]
+    [InlineData("[1]", "line 3 is not a JSON object")]
     [InlineData("""{"value":1}""", "\"value\" is neither a string nor null")]
-    [InlineData("""{"valueBase64":"?"}""", "ends with Base64 is none")]
-    [InlineData("""{"partition":-1}""", "\"partition\" is no whole number")]
-    [InlineData("""{"partition":3000000000}""", "\"partition\" is no whole number")]
-    [InlineData("""{"timestamp":"now"}""", "\"timestamp\" is no whole number")]
+    [InlineData("""{"valueBase64":"?"}""", "is not valid Base64")]
+    [InlineData("""{"partition":-1}""", "\"partition\" is not a whole number")]
+    [InlineData("""{"partition":3000000000}""", "\"partition\" is not a whole number")]
+    [InlineData("""{"timestamp":"now"}""", "\"timestamp\" is not a whole number")]
     [InlineData("""{"headers":1}""", "\"headers\" is neither")]
     [InlineData("""{"headers":[{}]}""", "has no \"key\"")]
     public void What_is_wrong_with_a_JSON_line_is_told_with_its_number(string line, string expected)

@@ -16,15 +16,15 @@ public sealed class UsageTests
     [InlineData("topics --delete --topic t --config a=b", "--config goes with --create only")]
     [InlineData("topics --create --topic t --config a", "write name=value")]
     [InlineData("topics --create --topic t --partitions 0",
-        "--partitions '0' is no whole number from 1 to 2147483647")]
+        "--partitions '0' is not a whole number from 1 to 2147483647")]
     [InlineData("topics --create --topic t --partitions many",
-        "--partitions 'many' is no whole number from 1")]
+        "--partitions 'many' is not a whole number from 1")]
     [InlineData("topics --list --at-min-isr-partitions", "--at-min-isr-partitions goes with --describe only")]
     [InlineData("topics --delete --topic t --exclude-internal", "goes with --list or --describe only")]
     [InlineData("topics --describe --unavailable-partitions --topics-with-overrides", "exclude each other")]
     [InlineData("topics --describe --topic t --exclude-internal",
         "--exclude-internal and --topic exclude each other")]
-    [InlineData("topics --describe --topic-id t", "--topic-id 't' is no id: it has 22 characters")]
+    [InlineData("topics --describe --topic-id t", "--topic-id 't' is not a topic id: give the 22 characters")]
     [InlineData("topics --alter --topic t --partitions 3 --replica-assignment 1,1",
         "--replica-assignment lists 2 partitions, --partitions says 3")]
     [InlineData("topics --list --bootstrap-server localhost", "--bootstrap-server: 'localhost' has no port")]
@@ -33,38 +33,38 @@ public sealed class UsageTests
     [InlineData("produce --topic t --acks 2", "2")]
     [InlineData("produce --topic t --compression-codec rar", "rar")]
     [InlineData("produce --topic t --property parse.key", "write name=value")]
-    [InlineData("produce --topic t --property parse.keys=true", "parse.keys is unknown: there are parse.key")]
-    [InlineData("produce --topic t --json --key-separator :", "--key-separator does not go with --json")]
+    [InlineData("produce --topic t --property parse.keys=true", "parse.keys is unknown: use one of parse")]
+    [InlineData("produce --topic t --json --key-separator :", "--key-separator cannot be used with --json")]
     [InlineData("consume", "--topic")]
     [InlineData("consume --topic t --offset 5", "--offset with a number needs --partition")]
-    [InlineData("consume --topic t --offset first", "'first' is none of earliest, latest")]
-    [InlineData("consume --topic t --offset -1 --partition 0", "'-1' is none of earliest, latest")]
+    [InlineData("consume --topic t --offset first", "'first' must be earliest, latest")]
+    [InlineData("consume --topic t --offset -1 --partition 0", "'-1' must be earliest, latest")]
     [InlineData("consume --topic t --offset earliest --from-beginning", "exclude each other")]
-    [InlineData("consume --topic t --max-messages 0", "--max-messages '0' is no whole number from 1")]
+    [InlineData("consume --topic t --max-messages 0", "--max-messages '0' is not a whole number from 1")]
     [InlineData("consume --topic t --property print.keys=true", "print.keys is unknown")]
     [InlineData("sim run", "--seed")]
-    [InlineData("sim run --seed seven", "--seed 'seven' is no whole number")]
-    [InlineData("sim run --seed 9..1", "--seed '9..1' is no whole number")]
-    [InlineData("sim run --seed 1 --seconds 0", "--seconds '0' is no whole number from 1 to 86400")]
-    [InlineData("sim run --seed 1 --mode foo", "--mode 'foo' is none of fixed, swarm, edge, damage.")]
-    [InlineData("sim run --seed 1 --trace --json", "--trace does not go with --json")]
+    [InlineData("sim run --seed seven", "--seed 'seven' is neither a whole number")]
+    [InlineData("sim run --seed 9..1", "--seed '9..1' is neither a whole number")]
+    [InlineData("sim run --seed 1 --seconds 0", "--seconds '0' is not a whole number from 1 to 86400")]
+    [InlineData("sim run --seed 1 --mode foo", "--mode 'foo' is not one of fixed, swarm, edge, damage.")]
+    [InlineData("sim run --seed 1 --trace --json", "--trace cannot be used with --json")]
     [InlineData("sim sweep", "--seed")]
-    [InlineData("sim sweep --seeds 1..9 --jobs 0", "--jobs '0' is no whole number from 1 to 1024")]
-    [InlineData("sim sweep --seeds 1..9 --minutes soon", "--minutes 'soon' is no whole number")]
+    [InlineData("sim sweep --seeds 1..9 --jobs 0", "--jobs '0' is not a whole number from 1 to 1024")]
+    [InlineData("sim sweep --seeds 1..9 --minutes soon", "--minutes 'soon' is not a whole number")]
     [InlineData("sim merge", "files")]
     [InlineData("sim plan", "--seed")]
     [InlineData("sim replay", "Required argument 'plan'")]
     [InlineData("sim replay nowhere.json", "there is no file 'nowhere.json': `testbed sim plan --seed 7")]
-    [InlineData("sim replay nowhere.json --until later", "--until 'later' is no time in seconds")]
-    [InlineData("sim replay testbed.dll --trace --json", "--trace does not go with --json")]
+    [InlineData("sim replay nowhere.json --until later", "--until 'later' is not a time in seconds")]
+    [InlineData("sim replay testbed.dll --trace --json", "--trace cannot be used with --json")]
     [InlineData("sim shrink nowhere.json", "--output")]
-    [InlineData("sim shrink nowhere.json -o small.json --test a-b", "--test 'a-b' is no name of a class")]
-    [InlineData("sim shrink nowhere.json -o no/such/small.json", "its folder must be there")]
+    [InlineData("sim shrink nowhere.json -o small.json --test a-b", "--test 'a-b' is not a class name")]
+    [InlineData("sim shrink nowhere.json -o no/such/small.json", "a file in an existing directory")]
     [InlineData("log dump", "Required argument 'path'")]
     [InlineData("log dump /nowhere/at/all", "there is no file or directory '/nowhere/at/all'")]
     [InlineData("log verify /nowhere/at/all", "there is no directory '/nowhere/at/all'")]
     [InlineData("frobnicate", "testbed: there is no command 'frobnicate'.")]
-    [InlineData("log verify /", "'/' is neither a log directory nor a partition's")]
+    [InlineData("log verify /", "'/' is neither a log directory nor a partition directory")]
     public async Task A_wrong_flag_is_named_and_the_exit_code_is_2(string commandLine, string expected)
     {
         var run = await Invocation.Run(commandLine.Split(' '));
@@ -111,7 +111,7 @@ public sealed class UsageTests
     {
         var run = await Invocation.Run("topics", "--list", "--bootstrap-server", "127.0.0.1:1");
         Assert.Equal(ExitCode.Failed, run.ExitCode);
-        Assert.Contains("no broker of 127.0.0.1:1 has answered: nobody listens there", run.Error);
+        Assert.Contains("no broker of 127.0.0.1:1 has answered: the connection was refused", run.Error);
         Assert.Contains("--bootstrap-server", run.Error);
     }
 }

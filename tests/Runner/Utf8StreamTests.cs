@@ -50,6 +50,6 @@ public sealed class Utf8StreamTests
         Assert.StartsWith("line 3 is not UTF-8; save it as UTF-8, or convert it", error.Message);
         error = Assert.Throws<CommandException>(
             () => new JsonRecordFormat("t").Read("{\"value\":\"\\ud800\"}"u8.ToArray(), 3));
-        Assert.Equal("line 3: a \\u escape is half of a character", error.Message);
+        Assert.Equal("line 3: a \\u escape is an unpaired surrogate", error.Message);
     }
 }

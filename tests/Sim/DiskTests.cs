@@ -212,7 +212,7 @@ public class DiskTests
         lease.Release();
         Assert.False(bench.World.RunForMs(1_000));
         Assert.Equal(
-            "bytes given to a write do not change before it completes: log at 0",
+            "the buffer of a write changed before the write completed: log at 0",
             bench.World.Violation!.Promise.Words);
         Assert.Equal(Bench.Id, bench.World.Violation.Node);
     }

@@ -157,11 +157,11 @@ public class WorldTests
         Assert.False(world.RunForMs(100));
         Assert.Equal(new Instant(70_000), world.Violation!.Time);
         Assert.Equal(Two, world.Violation.Node);
-        Assert.Equal("no exception escapes: no such thing", world.Violation.Promise.Words);
+        Assert.Equal("unhandled exception: no such thing", world.Violation.Promise.Words);
         Assert.IsType<InvalidOperationException>(world.Error);
         Assert.False(world.Step());
         Assert.Equal(
-            "0.007000 n2: no-exception: no exception escapes: no such thing", world.Violation.ToString());
+            "0.007000 n2: no-exception: unhandled exception: no such thing", world.Violation.ToString());
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public class WorldTests
             shard.Post(again, 0);
         });
         Assert.False(world.RunForMs(1));
-        Assert.Contains("time goes on", world.Violation!.Promise.Words);
+        Assert.Contains("virtual time is stuck", world.Violation!.Promise.Words);
     }
 
     [Fact]

@@ -182,7 +182,7 @@ public sealed class EngineTaskTests
     {
         Boot(shard => _ = Fail(shard, delays: 3));
         Assert.False(_world.RunForMs(1_000));
-        var promise = new BrokenPromise(WorldPromises.NoException, "no exception escapes: late failure");
+        var promise = new BrokenPromise(WorldPromises.NoException, "unhandled exception: late failure");
         var expected = new Violation(promise, One, new Instant(30_000));
         Assert.Equal(expected, _world.Violation);
         Assert.Equal(["finally"], _lines);

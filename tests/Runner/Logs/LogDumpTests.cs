@@ -107,7 +107,7 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
 
         Assert.Equal(ExitCode.Failed, run.ExitCode);
         Assert.Single(run.Lines, static line => line.Contains("\"valid\":false"));
-        Assert.Contains("bytes 868 to 1001 are no sound batch", run.Lines[^1]);
+        Assert.Contains("bytes 868 to 1001 are not a valid batch", run.Lines[^1]);
     }
 
     [Fact]

@@ -40,12 +40,12 @@ public sealed class LogVerifyTests(GoldenDirectories golden) : IClassFixture<Gol
         var run = await Invocation.Run("log", "verify", golden.PathOf("single-damaged/before"));
 
         Assert.Equal(ExitCode.Failed, run.ExitCode);
-        Told("problem", "__consumer_offsets-1/00000000000000000000.log: bytes 868 to 1001 are no sound");
-        Told("problem", "__transaction_state-0/00000000000000000000.timeindex: 5 bytes are no whole number");
+        Told("problem", "__consumer_offsets-1/00000000000000000000.log: bytes 868 to 1001 are not a valid");
+        Told("problem", "__transaction_state-0/00000000000000000000.timeindex: 5 bytes are not a multiple");
         Told("note", "__transaction_state-0/00000000000000000000.index: is missing");
         Told("note", "plain-0/00000000000000000136.log: torn tail");
-        Told("note", "plain-0/00000000000000000000.log.cleaned: is left over");
-        Told("note", "plain-0/00000000000000000777.log.deleted: is left over");
+        Told("note", "plain-0/00000000000000000000.log.cleaned: is a leftover");
+        Told("note", "plain-0/00000000000000000777.log.deleted: is a leftover");
         Told("note", "txn-0/00000000000000000270.log: torn tail");
         Told("note", "txn-0/00000000000000000091.snapshot: is missing");
         Told("note", "replication-offset-checkpoint: plain-0 has offset 143, beyond the log's end 136");

@@ -55,7 +55,7 @@ public sealed class LostSegmentTests(GoldenDirectories golden) : IClassFixture<G
             file.SetLength(3L << 30);
         }
 
-        await Verify("has 3221225472 bytes, which no segment has");
+        await Verify("has 3221225472 bytes, too many for a segment");
     }
 
     /// <summary>Opening the log ends the swap: nothing is lost.</summary>

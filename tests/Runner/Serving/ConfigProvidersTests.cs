@@ -39,7 +39,8 @@ public sealed class ConfigProvidersTests
     [InlineData(
         Variables + "config.providers.env.param.allowlist.pattern=X.*|a=${env:DATA}", "no variable DATA")]
     [InlineData(
-        "config.providers=v|config.providers.v.class=com.Vault|a=${v:k}", "v.class=com.Vault: there are")]
+        "config.providers=v|config.providers.v.class=com.Vault|a=${v:k}",
+        "v.class=com.Vault: the supported classes are")]
     public void What_cannot_be_replaced_is_refused(string settings, string expected) =>
         Assert.Contains(expected, Assert.Throws<CommandException>(() => Resolve(settings)).Message);
 

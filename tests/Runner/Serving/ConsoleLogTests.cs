@@ -22,7 +22,7 @@ public sealed class ConsoleLogTests
     public void An_offline_log_is_told_with_its_reason() =>
         Assert.Equal(
             "warning: partition 2 of 'orders' is offline here: log directory /data is full. Unless other "
-                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; mend the disk or the "
+                + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "
                 + "file and restart the broker.\n",
             Told(new LogWentOffline(Partition, "log directory /data is full")));
 
@@ -44,31 +44,32 @@ public sealed class ConsoleLogTests
     [Fact]
     public void A_replica_that_is_lost_is_told_with_the_way_to_a_new_one() =>
         Assert.Equal(
-            "warning: partition 2 of 'orders' is left to other brokers, if they have its records. To have it "
-                + "copied from them anew, delete /data/orders-2 or move it away, and restart the broker. If "
-                + "nobody else has them, the partition waits for that directory.\n",
+            "warning: partition 2 of 'orders' is served by other brokers, if they have its records. To "
+                + "replicate it from them again, delete or move /data/orders-2 and restart the broker. If "
+                + "no other broker has the records, the partition stays offline until that directory is "
+                + "usable.\n",
             Told(new ReplicaLost(Partition, "/data", "orders-2")));
 
     [Fact]
     public void A_refused_disk_operation_is_told_with_its_directory() =>
         Assert.Equal(
-            "warning: the disk refuses an operation in /data: write: no space. "
-                + "See whether the disk is full, broken or mounted read-only.\n",
+            "warning: a disk operation failed in /data: write: no space. "
+                + "Check whether the disk is full, broken or mounted read-only.\n",
             Told(new DiskOperationFailed("/data", "write: no space")));
 
     [Fact]
     public void A_listener_that_rests_is_told_with_the_limit_to_raise() =>
         Assert.Equal(
             "warning: no new connections on port 9092 for a moment: TooManyOpenSockets. If this goes on, "
-                + "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit) or have "
-                + "clients connect less.\n",
+                + "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit) or "
+                + "reduce the number of client connections.\n",
             Told(new AcceptingPaused(9092, "TooManyOpenSockets")));
 
     [Fact]
     public void Files_that_wait_to_be_opened_are_told_with_the_limit_to_raise() =>
         Assert.Equal(
-            "warning: /data waits for files to be opened: the broker has as many files and connections "
-                + "open as it may. If this goes on, let the broker open more files (`ulimit -n`, or "
+            "warning: /data waits for files to be opened: the broker has reached its limit of open files "
+                + "and connections. If this goes on, let the broker open more files (`ulimit -n`, or "
                 + "LimitNOFILE in its systemd unit).\n",
             Told(new DescriptorsAwaited("/data")));
 
@@ -94,8 +95,8 @@ public sealed class ConsoleLogTests
     public void A_log_with_a_torn_end_is_told_and_a_whole_one_is_not()
     {
         Assert.Equal(
-            "warning: partition 2 of 'orders' ended in 5 bytes that were not completely written; they are "
-                + "cut off, and offset 9 is next. That is usual after a crash; nothing needs to be done.\n",
+            "warning: partition 2 of 'orders' ended in 5 bytes that were not completely written; they were "
+                + "truncated, and offset 9 is next. That is usual after a crash; nothing needs to be done.\n",
             Told(new LogOpened(Partition, new Offset(0), new Offset(9), 5)));
         Assert.Equal("", Told(new LogOpened(Partition, new Offset(0), new Offset(9), 0)));
         Assert.Equal("", Told(new LogWritten(Partition, new Offset(9), true)));

@@ -60,7 +60,7 @@ public sealed class KafkaFilesTests
         var refused = await Invocation.Run(["start", .. flags]);
         Assert.Equal(ExitCode.Usage, refused.ExitCode);
         Assert.Contains("`testbed format --standalone`", refused.Error);
-        Assert.Contains("add --standalone to found", (await Invocation.Run(["format", .. flags])).Error);
+        Assert.Contains("add --standalone to create", (await Invocation.Run(["format", .. flags])).Error);
         Assert.Equal(ExitCode.Ok, (await Invocation.Run(["format", "--standalone", .. flags])).ExitCode);
         Assert.StartsWith("broker 1 of cluster AAAAAAAAAAAAAAAAAAAAAw", await Start(config));
     }

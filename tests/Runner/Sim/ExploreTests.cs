@@ -34,7 +34,7 @@ public sealed class ExploreTests : IDisposable
 
         var replay = await Invocation.Run("sim", "replay", saved[0]);
         Assert.Equal(ExitCode.Failed, replay.ExitCode);
-        Assert.DoesNotContain("not what was saved", replay.Text);
+        Assert.DoesNotContain("differs from the saved run", replay.Text);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -39,7 +39,7 @@ public sealed class PlanCommandsTests
         await File.WriteAllTextAsync(path, """{"version": 1, "seed": 1, "durationMs": 9, "nodes": []}""");
         var run = await Invocation.Run("sim", "replay", path);
         Assert.Equal(ExitCode.Usage, run.ExitCode);
-        Assert.Contains($"{path}: nodes: a cluster has 1..7", run.Error);
+        Assert.Contains($"{path}: nodes: list 1..7 nodes", run.Error);
     }
 
     [Fact]

@@ -114,7 +114,7 @@ public sealed class SimReplayTests : IDisposable
 
         Assert.Equal(ExitCode.Ok, replay.ExitCode);
         Assert.Equal(3, replay.Lines.Length);
-        var start = $"not what was saved (broken {saved.Promise}): it differs within events ";
+        var start = $"differs from the saved run (broken {saved.Promise}): it diverges within events ";
         Assert.StartsWith(start, replay.Lines[0]);
         var events = replay.Lines[0][start.Length..].Split("..");
         Assert.InRange(int.Parse(events[1]) - int.Parse(events[0]), 1, 512);
@@ -131,7 +131,7 @@ public sealed class SimReplayTests : IDisposable
 
         Assert.Equal((ExitCode.Ok, 3), (replay.ExitCode, replay.Lines.Length));
         Assert.Equal(
-            "not what was saved (broken run-ends): this time the run came to its end", replay.Lines[0]);
+            "differs from the saved run (broken run-ends): this time the run completed", replay.Lines[0]);
         Assert.StartsWith("  saved by 1.0.0+then, this is ", replay.Lines[1]);
         Assert.StartsWith("seed 1 ok ", replay.Lines[2]);
 

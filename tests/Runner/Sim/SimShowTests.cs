@@ -78,7 +78,8 @@ public sealed class SimShowTests
         var shown = await folder.Show(plan);
         Assert.Equal("every promise held", shown.Run.Lines[0]);
         Assert.Equal(
-            $"not what was saved (broken V1): `testbed sim replay {plan}` tells more", shown.Run.Lines[1]);
+            $"differs from the saved run (broken V1): see `testbed sim replay {plan}` for details",
+            shown.Run.Lines[1]);
     }
 
     [Fact]

@@ -80,7 +80,7 @@ public sealed class SweepTests : IDisposable
             Patience = TimeSpan.FromSeconds(1),
         });
         Assert.Equal(ExitCode.Failed, run.ExitCode);
-        Assert.Equal("seed 3 broke run-ends: a run comes to its end: after 3 s it had not", run.Lines[0]);
+        Assert.Equal("seed 3 broke run-ends: the run did not finish within 3 s", run.Lines[0]);
     }
 
     [Fact]
@@ -101,7 +101,7 @@ public sealed class SweepTests : IDisposable
         });
         Assert.Equal(ExitCode.Failed, run.ExitCode);
         Assert.Contains("  never (4)", run.Lines);
-        var later = Array.IndexOf(run.Lines, "not reached yet, and usual within so many seeds:");
+        var later = Array.IndexOf(run.Lines, "not reached yet, expected only within (n) seeds:");
         Assert.Equal("  not-yet (5)", run.Lines[later + 1]);
         var mark = run.Lines.First(static line => line.StartsWith("fault.power-cut "));
         Assert.Equal(["4", "4", "1"], mark.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..]);

@@ -15,10 +15,10 @@ internal sealed record ConsumerMistake(ConsumerRules Rules, int Steps, string Ha
     {
         [nameof(ConsumerRules.AssignsBeforeRevoked)] = new(
             Right with { AssignsBeforeRevoked = true }, 10,
-            "member 2 has partition 2, as has another"),
+            "member 2 is a second owner of partition 2"),
         [nameof(ConsumerRules.RevokesUnheard)] = new(
             Right with { RevokesUnheard = true }, 10,
-            "member 2 has partition 2, as has another"),
+            "member 2 is a second owner of partition 2"),
         [nameof(ConsumerRules.StaysInEpoch)] = new(
             Right with { StaysInEpoch = true }, 13,
             "member 0 commits [0], which it does not have any more"),

@@ -139,7 +139,7 @@ public sealed class GroupOracleTests
         _groups.Bench.Until(() => _groups.Table.Find(WatchedGroups.Group)!.Members.IsRebalancing);
         Forget();
         Assert.Equal("G8", _groups.Broken);
-        Assert.Contains("its members join again", _groups.Bench.World.Violation!.Promise.Words);
+        Assert.Contains("the group is rebalancing", _groups.Bench.World.Violation!.Promise.Words);
     }
 
     [Theory]

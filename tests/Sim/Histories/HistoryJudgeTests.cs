@@ -63,7 +63,7 @@ public sealed class HistoryJudgeTests
         _history.Send(D, null);
         _history.Poll(_history.Reader, (0, D));
         Assert.Contains(
-            "offset 0 of t-0 is told to have record 0 of producer 1 and record 0 of producer 2",
+            "offset 0 of t-0 was reported for record 0 of producer 1 and record 0 of producer 2",
             _history.WordsOf("inconsistent-offsets"));
     }
 
@@ -175,7 +175,7 @@ public sealed class HistoryJudgeTests
         }
         var broken = _history.Judge().Broken;
         Assert.Equal(11, broken.Count);
-        Assert.Equal("unsent-read: 50 in all, of which 10 are told", broken[^1].ToString());
+        Assert.Equal("unsent-read: 50 violations, of which 10 are listed", broken[^1].ToString());
     }
 
     [Fact]

@@ -77,7 +77,7 @@ public sealed class PartitionHistoryTests
     public void A_record_that_is_said_not_to_be_stored_is_never_read()
     {
         Assert.Null(_history.OnFailed(A));
-        AssertBroken("aborted-read", "though it is said not to be stored", _history.OnRead(0, A));
+        AssertBroken("aborted-read", "although its send failed", _history.OnRead(0, A));
     }
 
     [Fact]

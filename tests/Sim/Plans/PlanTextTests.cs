@@ -53,11 +53,11 @@ public sealed class PlanTextTests
     }
 
     [Theory]
-    [InlineData("", "This is no plan")]
+    [InlineData("", "Invalid plan")]
     [InlineData("{}", "has version ''; this program runs version 1")]
     [InlineData("""{"version": 2}""", "has version '2'")]
     [InlineData("""{"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}], "sed": 2}""", "sed is")]
-    [InlineData("""{"version": 1, "seed": 1, "durationMs": 9, "nodes": []}""", "a cluster has 1..7")]
+    [InlineData("""{"version": 1, "seed": 1, "durationMs": 9, "nodes": []}""", "list 1..7 nodes")]
     [InlineData(
         """
         {"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}], "faults": [{"kind": "powr-cut"}]}
@@ -93,7 +93,7 @@ public sealed class PlanTextTests
         {"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}, {"id": 2}],
          "faults": [{"kind": "partition", "id": 3, "atMs": 4, "side": [1, 2], "forMs": 1}]}
         """,
-        "has everybody on one side, so nobody is cut off")]
+        "has all nodes and clients on one side, so no link is cut")]
     [InlineData(
         """{"version": 1, "seed": 1, "durationMs": 0, "nodes": [{"id": 1}]}""", "durationMs and convergeMs")]
     public void What_is_wrong_with_a_plan_is_told(string text, string problem) =>

@@ -94,7 +94,7 @@ public sealed class QuorumRefusalTests
     {
         Accept(_trace.OnAppended(Two, new Offset(1), First), _trace.OnCommitted(Two, new Offset(1)));
         Refuse(
-            "K4: node 2 takes for committed what is not, at 1",
+            "K4: node 2 treats an uncommitted entry as committed at 1",
             _trace.OnCommitted(Two, new Offset(2)));
     }
 

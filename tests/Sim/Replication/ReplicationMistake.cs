@@ -38,7 +38,7 @@ internal sealed record ReplicationMistake(
             "node 1 is eligible without the committed record 0", "I2"),
         [nameof(ReplicationRules.BelievesBeforeTruncating)] = new(
             Right with { BelievesBeforeTruncating = true }, Epochs: 2, MinInSync: 1, Crashes: 0, Steps: 9,
-            "node 0 believes committed what is not, at 0", "I12"),
+            "node 0 treats an uncommitted record as committed at 0", "I12"),
         [nameof(ReplicationRules.CountsDivergingLogs)] = new(
             Right with { CountsDivergingLogs = true }, Epochs: 2, MinInSync: 1, Crashes: 0, Steps: 10,
             "node 1 is in sync without the committed record 0", "I5"),

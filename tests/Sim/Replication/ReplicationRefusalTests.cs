@@ -125,7 +125,7 @@ public sealed class ReplicationRefusalTests
     public void A_follower_believes_what_is_committed()
     {
         Accept(Append(One, 1, First), Append(Two, 1, First), _trace.OnCommitted(Two, First, At(1)));
-        Refuse("I12", "believes committed what is not, at 1", _trace.OnCommitted(Two, First, At(2)));
+        Refuse("I12", "uncommitted record as committed at 1", _trace.OnCommitted(Two, First, At(2)));
     }
 
     [Fact]

@@ -186,7 +186,7 @@ public sealed class LogCleanerTests
         var outcome = _bench.Clean(0, 1, Now);
 
         Assert.Equal(CleanStatus.Uncleanable, outcome.Status);
-        Assert.Contains("unpack to more than", outcome.Reason);
+        Assert.Contains("decompress to more than", outcome.Reason);
         AssertUntouched(content);
     }
 

@@ -45,7 +45,7 @@ public sealed class LeaderEpochCheckpointTests
     [InlineData("0\n", "second line")]
     [InlineData("0\n1\n", "second line")]
     [InlineData("0\n-0\n", "second line")]
-    [InlineData("0\n1\n0 0", "no end")]
+    [InlineData("0\n1\n0 0", "newline")]
     [InlineData("0\n1\n0 0\n\n", "second line")]
     [InlineData("0\n1\n0  0\n", "'0  0' is not")]
     [InlineData("0\n1\n+1 0\n", "'+1 0' is not")]

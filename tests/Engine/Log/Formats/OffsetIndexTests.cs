@@ -93,7 +93,7 @@ public sealed class OffsetIndexTests
         }).QuickCheckThrowOnFailure();
 
     [Theory]
-    [InlineData("00000001000000", "no whole number of entries")]
+    [InlineData("00000001000000", "not a multiple of the entry size")]
     [InlineData("0000000a00000064 0000000a000000c8", "entry 1")]
     [InlineData("0000000a00000064 0000000b00000064", "entry 1")]
     [InlineData("0000000a00000064 0000000000000000 0000000b000000c8", "entry 1")]

@@ -28,8 +28,8 @@ public sealed class PartitionCheckTests
 
     [Theory]
     [InlineData(First + ".log", 100, "the checksum")]
-    [InlineData(First + ".log", 16, "there is no batch of magic 88")]
-    [InlineData(First + ".log", 8, "there is no batch of length")]
+    [InlineData(First + ".log", 16, "invalid magic 88")]
+    [InlineData(First + ".log", 8, "invalid batch length")]
     [InlineData(Last + ".log", 2700, "the checksum")]
     [InlineData(First + ".index", 3, "entry 1 has offset 25")]
     [InlineData(First + ".index", 7, "position")]
@@ -81,7 +81,7 @@ public sealed class PartitionCheckTests
     }
 
     [Theory]
-    [InlineData("0\n1\n0 0", "no end")]
+    [InlineData("0\n1\n0 0", "newline")]
     [InlineData("0\n0\n", "offset 0 is of epoch -1 here")]
     [InlineData("0\n2\n0 0\n1 360\n", "is of epoch 1 here and of epoch 0")]
     [InlineData("0\n2\n0 0\n1 375\n", "epoch 1 begins at 375, beyond the log's end 374")]
@@ -122,7 +122,7 @@ public sealed class PartitionCheckTests
     {
         _folder.Remove(Second + suffix);
 
-        Expect(FindingLevel.Note, Second + suffix, "is missing; it is made anew when somebody needs it");
+        Expect(FindingLevel.Note, Second + suffix, "is missing; the broker rebuilds it when needed");
     }
 
     [Fact]
@@ -160,7 +160,7 @@ public sealed class PartitionCheckTests
     [InlineData(9, "epoch")]              // producer epoch
     [InlineData(37, "coordinator epoch")]
     [InlineData(45, "a transaction from")]
-    [InlineData(7, "is not in the log before")]
+    [InlineData(7, "is not in the log below this snapshot")]
     public void A_snapshot_that_the_log_contradicts_is_found(int atInRow, string said)
     {
         var file = _folder[Second + ".snapshot"];
@@ -216,7 +216,7 @@ public sealed class PartitionCheckTests
         var log = _folder[First + ".log"];
         _folder[First + ".log"] = [.. log.AsSpan(0, 1451), .. new byte[300], .. log.AsSpan(1451)];
 
-        Expect(FindingLevel.Problem, First + ".log", "bytes 1451 to 1750 are no sound batch");
+        Expect(FindingLevel.Problem, First + ".log", "bytes 1451 to 1750 are not a valid batch");
     }
 
     [Fact]
@@ -238,7 +238,7 @@ public sealed class PartitionCheckTests
 
         Assert.True(findings.ProblemCount > FindingList.MaxPerFile);
         Assert.Equal(FindingList.MaxPerFile + 1, findings.All.Count);
-        Assert.Equal("there is more of this kind", findings.All[^1].Text);
+        Assert.Equal("further findings for this file are omitted", findings.All[^1].Text);
     }
 
     private void Expect(FindingLevel level, string file, string said)

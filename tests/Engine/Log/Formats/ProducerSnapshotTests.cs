@@ -80,8 +80,8 @@ public sealed class ProducerSnapshotTests
         Refused(Sealed(With(good, 9, 200)), "cannot hold 200 producers");
         Refused(Sealed(With(good, 10, 0xff)), "is negative");
         Refused(Sealed(With(good, 17, 2)), "the same id");
-        Refused(Sealed(With(good, 10 + 92, 9)), "behind the producers are not known");
-        Refused(Sealed([.. good, 0]), "behind the producers are not known");
+        Refused(Sealed(With(good, 10 + 92, 9)), "after the producers have an unknown format");
+        Refused(Sealed([.. good, 0]), "after the producers have an unknown format");
         Refused(Sealed(With(good, 10 + 92 + 8 + 7, 3)), "producer 3 cannot have a batch");
         Refused(good, "last offset", new Offset(3));
         Refused(Sealed(With(good, 101, 9)), "transaction from 9", new Offset(9));

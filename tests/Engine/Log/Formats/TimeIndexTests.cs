@@ -91,7 +91,7 @@ public sealed class TimeIndexTests
     }
 
     [Theory]
-    [InlineData("0000000000000102000000", "no whole number of entries")]
+    [InlineData("0000000000000102000000", "not a multiple of the entry size")]
     [InlineData("000000000000010200000003 000000000000010200000004", "entry 1")]
     [InlineData("000000000000010200000003 000000000000010300000003", "entry 1")]
     [InlineData("ffffffffffffffff00000003", "entry 0")]

@@ -14,7 +14,7 @@ public sealed class DamagedGoldenTests
 {
     private const string Before = "single-damaged/before";
     private const string After = "single-damaged/data1";
-    private const string Offline = "although a sound batch follows";
+    private const string Offline = "although a valid batch follows";
 
     /// <summary>Partition; its damage; end without sync; end with sync, or why it is offline.</summary>
     public static TheoryData<string, string, long, long?> Outcomes => new()

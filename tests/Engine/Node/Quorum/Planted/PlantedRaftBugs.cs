@@ -62,7 +62,7 @@ internal static class PlantedRaftBugs
         new("a high watermark is believed before the logs agree", [
             ("        if (answer.Diverging is { } end)",
                 "        _committed = answer.HighWatermark;\n        if (answer.Diverging is { } end)"),
-            ("        // Only now is it certain that this log is the leader's as far as it goes.\n"
+            ("        // Accept the high watermark only now that the log is known to match the leader's.\n"
                 + "        _committed = answer.HighWatermark;\n", ""),
         ]) { IsRare = true },
         new("voters change twice at a time", [
