@@ -48,7 +48,7 @@ public sealed class Output : IDisposable
 
     /// <summary>The streams that the process was started with.</summary>
     public static Output Standard() =>
-        new(Console.OpenStandardInput(), StandardOutput.Open(), new ErrorText(Console.Error))
+        new(Console.OpenStandardInput(), StandardOutput.Open(), new StandardErrorWriter(Console.Error))
         {
             OwnsProcess = true,
             IsErrorTerminal = !Console.IsErrorRedirected,

@@ -108,7 +108,7 @@ public sealed class World
     public void At(Instant due, IWork work, long token) =>
         Push(due, new SimEvent(null, work, token, SimEventKind.World));
 
-    public void At(Instant due, Action action) => At(due, new ActionWork(action), 0);
+    public void At(Instant due, Action action) => At(due, new ClosureWork(action), 0);
 
     /// <summary>Runs the next event. Returns false if there is none or a promise was broken before.</summary>
     public bool Step()

@@ -26,7 +26,7 @@ public sealed class LogDirectory
         RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);
         LogStarts = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.LogStartFile, Fail);
         HighWatermarks = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.HighWatermarkFile, Fail);
-        CleanerPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.CleanerFile, Fail);
+        CleanerOffsets = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.CleanerFile, Fail);
         CopiedGaps = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.CopiedGapsFile, Fail);
     }
 
@@ -44,7 +44,7 @@ public sealed class LogDirectory
     public OffsetCheckpointFile HighWatermarks { get; }
 
     /// <summary>The cleaner checkpoint of each log: its first dirty offset.</summary>
-    public OffsetCheckpointFile CleanerPoints { get; }
+    public OffsetCheckpointFile CleanerOffsets { get; }
 
     /// <summary>
     /// For each log, the offset below which it may have gaps that the cleaner checkpoint does not cover. Such
@@ -53,10 +53,10 @@ public sealed class LogDirectory
     public OffsetCheckpointFile CopiedGaps { get; }
 
     /// <summary>The checkpoint files that are only optimizations. Losing one causes repeated work.</summary>
-    public IReadOnlyList<OffsetCheckpointFile> Hints => [RecoveryPoints, HighWatermarks, CleanerPoints];
+    public IReadOnlyList<OffsetCheckpointFile> Hints => [RecoveryPoints, HighWatermarks, CleanerOffsets];
 
     private IReadOnlyList<OffsetCheckpointFile> Checkpoints =>
-        [RecoveryPoints, LogStarts, HighWatermarks, CleanerPoints, CopiedGaps];
+        [RecoveryPoints, LogStarts, HighWatermarks, CleanerOffsets, CopiedGaps];
 
     /// <summary>Whether a sync failed here before the node restarted, with no remount since.</summary>
     public bool NeedsMount { get; init; }
@@ -110,7 +110,7 @@ public sealed class LogDirectory
     /// above that offset means corruption.
     /// </summary>
     public Offset GapsEnd(TopicPartition partition) =>
-        Offset.Max(CleanerPoints.Of(partition), CopiedGaps.Of(partition));
+        Offset.Max(CleanerOffsets.Of(partition), CopiedGaps.Of(partition));
 
     /// <summary>
     /// Removes the cleaner checkpoint of a log that was restored from an older copy, which may contain
@@ -118,9 +118,10 @@ public sealed class LogDirectory
     /// </summary>
     public async EngineTask ForgetCompaction(TopicPartition partition)
     {
-        if (CleanerPoints.Find(partition) is not null && await CopiedGaps.Keep(partition, GapsEnd(partition)))
+        if (CleanerOffsets.Find(partition) is not null
+            && await CopiedGaps.Save(partition, GapsEnd(partition)))
         {
-            await CleanerPoints.Forget(partition);
+            await CleanerOffsets.Forget(partition);
         }
     }
 

@@ -54,7 +54,7 @@ public sealed class PartitionLog
     public TopicPartition Partition { get; }
 
     /// <summary>The log directory that contains this log.</summary>
-    public LogDirectory Place => _store.Place;
+    public LogDirectory LogDir => _store.LogDir;
 
     /// <summary>The partition's directory inside its log directory.</summary>
     public string Directory => _store.Directory;
@@ -107,7 +107,7 @@ public sealed class PartitionLog
 
     public LogCompaction Compaction => field ??= new LogCompaction(_shard, this);
 
-    internal ExclusiveTurns Turns => _upkeep.Turns;
+    internal AsyncLock SegmentLock => _upkeep.SegmentLock;
 
     internal LogStore Store => _store;
 
@@ -148,7 +148,7 @@ public sealed class PartitionLog
     {
         Invariant.Assert(!IsOffline);
         Invariant.Assert(epoch >= Epochs.Latest);
-        return Add(StoredBatch.Place(batch.Span, EndOffset, epoch), batch, owner);
+        return Add(StoredBatch.AssignOffset(batch.Span, EndOffset, epoch), batch, owner);
     }
 
     /// <summary>
@@ -270,7 +270,7 @@ public sealed class PartitionLog
 
     /// <summary>Whether compaction may have left a gap just below the offset.</summary>
     internal bool MayHaveGap(Offset offset) =>
-        Settings.IsCompacted || offset <= Place.GapsEnd(Partition);
+        Settings.IsCompacted || offset <= LogDir.GapsEnd(Partition);
 
     internal void OnRetired() => _flushTimer.End();
 
@@ -278,7 +278,7 @@ public sealed class PartitionLog
     {
         if (!IsOffline)
         {
-            _writer.GiveUp();
+            _writer.Abort();
             _flushTimer.End();
             OfflineReason = reason;
             Emit(new LogWentOffline(Partition, reason));
@@ -304,13 +304,13 @@ public sealed class PartitionLog
     internal EngineTask<IoStatus> SaveEpochs() => _epochFile.Write();
 
     /// <summary>
-    /// Syncs the active segment and starts a new one. The caller must hold <see cref="Turns"/>. Returns false
-    /// if the disk failed.
+    /// Syncs the active segment and starts a new one. The caller must hold <see cref="SegmentLock"/>. Returns
+    /// false if the disk failed.
     /// </summary>
     internal EngineOp<bool> Roll()
     {
         _roller.Begin(EndOffset, Settings);
-        return _upkeep.Reach(beginsSegment: true);
+        return _upkeep.QueueCheckpoint(beginsSegment: true);
     }
 
     internal void OnGroupWritten(Offset end, long sizeBytes, bool isSynced)
@@ -346,7 +346,7 @@ public sealed class PartitionLog
     internal void OnFailure(IoStatus status)
     {
         var name = Disk.Name;
-        Place.Fail(status == IoStatus.NoSpace
+        LogDir.Fail(status == IoStatus.NoSpace
             ? $"log directory {name} is full; free space and start the node again"
             : $"writing to log directory {name} failed");
     }

@@ -63,13 +63,13 @@ internal static class BrokerApis
         served.Add(new DescribeConfigsHandler(node));
         served.Add(new DescribeClusterHandler(node));
         served.Add(new DescribeTopicPartitionsHandler(node));
-        served.Add(new AnswerHandler<ListConfigResourcesRequest>(
+        served.Add(new ImmediateHandler<ListConfigResourcesRequest>(
             (request, version) => ConfigResourceListing.Answer(
                 node.Image,
                 version == 0 ? [(sbyte)ConfigResourceType.ClientMetrics] : request.ResourceTypes)));
-        served.Add(new AnswerHandler<DescribeClientQuotasRequest>(
+        served.Add(new ImmediateHandler<DescribeClientQuotasRequest>(
             request => QuotaDescription.Answer(node.Image, request)));
-        served.Add(new AnswerHandler<DescribeUserScramCredentialsRequest>(
+        served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
             request => ScramDescription.Answer(node.Image, request)));
     }
 
@@ -108,7 +108,7 @@ internal static class BrokerApis
         Add<RemoveRaftVoterRequest>(static _ => DefaultTimeoutMs);
         served.Add(new DescribeQuorumHandler(async request =>
             await admin.Controller.Ask<DescribeQuorumResponse>(request, DefaultTimeoutMs)
-                ?? Undecided.InTime.Answer(request)));
+                ?? TimeoutResponses.Expired.Answer(request)));
         Add<IncrementalAlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterClientQuotasRequest>(static _ => DefaultTimeoutMs);

@@ -52,11 +52,11 @@ internal sealed class ControllerServer(NodeContext node)
         _served.Add(new QuorumHandler<FetchSnapshotRequest>(quorum));
         admin.AddTo(_served);
         _served.Add(new DescribeConfigsHandler(node));
-        _served.Add(new AnswerHandler<DescribeUserScramCredentialsRequest>(
+        _served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
             request => ScramDescription.Answer(node.Image, request)));
         WithoutSecurity.AddTo(_served);
         _served.Add(new EnvelopeHandler(node.Shard, controller));
-        _served.Add(new AnswerHandler<DescribeClusterRequest>(
+        _served.Add(new ImmediateHandler<DescribeClusterRequest>(
             request => ControllersDescription.Answer(quorum, request)));
         foreach (var api in controller.Decisions)
         {

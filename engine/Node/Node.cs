@@ -87,7 +87,7 @@ public sealed class Node
     /// broker's id, or the local metadata log has failed and the node would miss metadata changes. If the
     /// quorum has only one voter, the node keeps serving after such a failure.
     /// </summary>
-    public async EngineTask<string> MustEnd()
+    public async EngineTask<string> WaitForFatalError()
     {
         if (await Metadata.Until(() => _broker is { IsReplaced: true }))
         {

@@ -13,7 +13,7 @@ internal sealed class ClassicEncoding(GroupBounds bounds)
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 
-    public int Encode(ClassicState state, Span<byte> bytes)
+    public int Encode(ClassicModelState state, Span<byte> bytes)
     {
         for (var member = 0; member < bounds.Members; member++)
         {
@@ -31,7 +31,7 @@ internal sealed class ClassicEncoding(GroupBounds bounds)
         return size;
     }
 
-    private ulong Known(ClassicState state, int member)
+    private ulong Known(ClassicModelState state, int member)
     {
         var bits = bounds.Instances.Has(member) ? 1UL : 0;
         bits = (bits << 1) + (state.Members.Has(member) ? 1UL : 0);
@@ -45,7 +45,7 @@ internal sealed class ClassicEncoding(GroupBounds bounds)
         return bits;
     }
 
-    private static ulong Known(ClassicState state, int partition, ImmutableArray<int> order)
+    private static ulong Known(ClassicModelState state, int partition, ImmutableArray<int> order)
     {
         var bits = state.Sent?.Partition == partition ? 1UL : 0;
         bits = (bits << Bits) + (ulong)state.Acknowledged[partition];
@@ -55,7 +55,7 @@ internal sealed class ClassicEncoding(GroupBounds bounds)
         }
         foreach (var content in state.Log)
         {
-            bits = (bits << Bits) + GroupEncoding.PlaceOf(content.Owners[partition], order);
+            bits = (bits << Bits) + GroupEncoding.PositionOf(content.Owners[partition], order);
             bits = (bits << Bits) + (ulong)content.Offsets[partition];
         }
         return bits;

@@ -1,5 +1,5 @@
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ClassicState, Testbed.Models.Groups.ClassicStep>>;
+    Testbed.Models.Groups.ClassicModelState, Testbed.Models.Groups.ClassicStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -9,9 +9,9 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules, ClassicLog log)
 {
-    private readonly Sharing _sharing = new(bounds.Members, bounds.Partitions);
+    private readonly BalancedAssignments _sharing = new(bounds.Members, bounds.Partitions);
 
-    public void AddSteps(ClassicState state, Steps steps)
+    public void AddSteps(ClassicModelState state, Steps steps)
     {
         if (state.Phase == ClassicPhase.Loading)
         {
@@ -30,7 +30,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// <summary>
     /// JoinGroup. The joining member needs an assignment, so all other members must rejoin.
     /// </summary>
-    private void Join(ClassicState state, int member, Steps steps)
+    private void Join(ClassicModelState state, int member, Steps steps)
     {
         if (state.Joined.Has(member))
         {
@@ -39,7 +39,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         if (!state.Members.Has(member) && state.Sent?.Member == member)
         {
             // The consumer gets a new member id, so its in-flight commit no longer comes from a member.
-            state = state with { Sent = state.Sent.Value with { Member = Sharing.Nobody } };
+            state = state with { Sent = state.Sent.Value with { Member = BalancedAssignments.NoMember } };
         }
         var former = bounds.FormerOf(member);
         if (state.Members.Has(former))
@@ -55,7 +55,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// A static member replaces the process with the same group.instance.id. In a stable group it inherits
     /// the assignment without a rebalance.
     /// </summary>
-    private void Replace(ClassicState state, int former, int member, Steps steps)
+    private void Replace(ClassicModelState state, int former, int member, Steps steps)
     {
         var replaced = state with { Members = state.Members.Without(former).With(member) };
         if (state.Phase != ClassicPhase.Stable)
@@ -68,9 +68,9 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
             var content = state.Newest with
             {
                 Members = replaced.Members,
-                Owners = Sharing.Rename(state.Newest.Owners, former, member),
+                Owners = BalancedAssignments.Rename(state.Newest.Owners, former, member),
             };
-            var client = new ClassicClient(state.Generation, default);
+            var client = new ClassicModelClient(state.Generation, default);
             steps.Add(ClassicStepKind.Join, log.Write(replaced.With(member, client), content), member);
         }
     }
@@ -79,7 +79,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// Removes a member, whose process may keep running unaware. This also covers LeaveGroup, because a
     /// member that leaves takes only a subset of those steps.
     /// </summary>
-    private static void Drop(ClassicState state, int member, Steps steps)
+    private static void Drop(ClassicModelState state, int member, Steps steps)
     {
         if (state.Members.Has(member))
         {
@@ -88,14 +88,14 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
     }
 
-    private static ClassicState Rejoin(ClassicState state, NumberSet joined) =>
+    private static ClassicModelState Rejoin(ClassicModelState state, NumberSet joined) =>
         state with { Phase = ClassicPhase.Joining, Joined = joined };
 
     /// <summary>
     /// Starts the next generation without the members that have not rejoined. Absent static members may be
     /// kept, so that they have time to return.
     /// </summary>
-    private void Begin(ClassicState state, Steps steps)
+    private void Begin(ClassicModelState state, Steps steps)
     {
         if (state.Phase != ClassicPhase.Joining || state.Generation == bounds.Generations)
         {
@@ -109,18 +109,18 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
         }
     }
 
-    private void Begin(ClassicState state, NumberSet members, Steps steps)
+    private void Begin(ClassicModelState state, NumberSet members, Steps steps)
     {
         var begun = state with
         {
             Phase = ClassicPhase.Assigning,
-            Generation = members.Count == 0 && rules.CountsAnew ? 0 : state.Generation + 1,
+            Generation = members.Count == 0 && rules.ResetsGenerationWhenEmpty ? 0 : state.Generation + 1,
             Members = members,
             Joined = default,
         };
         foreach (var member in state.Joined.All)
         {
-            begun = begun.With(member, new ClassicClient(begun.Generation, default));
+            begun = begun.With(member, new ClassicModelClient(begun.Generation, default));
         }
         steps.Add(ClassicStepKind.Begin, begun);
     }
@@ -128,7 +128,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// <summary>
     /// Writes an assignment to the log. An empty generation takes this step too, without a leader.
     /// </summary>
-    private void Assign(ClassicState state, Steps steps)
+    private void Assign(ClassicModelState state, Steps steps)
     {
         var isAssigned = state.Newest.Generation == state.Generation;
         if (state.Phase != ClassicPhase.Assigning || isAssigned || !log.HasRoom(state))
@@ -150,7 +150,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// <summary>
     /// The SyncGroup response. A member receives its assignment only after it is committed.
     /// </summary>
-    private void Sync(ClassicState state, int member, Steps steps)
+    private void Sync(ClassicModelState state, int member, Steps steps)
     {
         var told = rules.AnswersLoaded ? state.Newest : log.Told(state);
         var client = state.Clients[member];
@@ -160,7 +160,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
             && told.Generation == state.Generation
             && told.Members.Has(member))
         {
-            var synced = client with { Holds = Sharing.Of(told.Owners, member) };
+            var synced = client with { Holds = BalancedAssignments.Of(told.Owners, member) };
             steps.Add(ClassicStepKind.Sync, state.With(member, synced), member);
         }
     }

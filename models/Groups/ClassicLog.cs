@@ -1,6 +1,6 @@
 using Testbed.Foundation;
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ClassicState, Testbed.Models.Groups.ClassicStep>>;
+    Testbed.Models.Groups.ClassicModelState, Testbed.Models.Groups.ClassicStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -10,9 +10,9 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
 {
-    public bool HasRoom(ClassicState state) => state.Log.Length <= bounds.Uncommitted;
+    public bool HasRoom(ClassicModelState state) => state.Log.Length <= bounds.Uncommitted;
 
-    public ClassicState Write(ClassicState state, ClassicContent next)
+    public ClassicModelState Write(ClassicModelState state, ClassicContent next)
     {
         Invariant.Assert(HasRoom(state));
         return Answer(state with { Log = state.Log.Add(next) });
@@ -21,9 +21,10 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
     /// <summary>
     /// Returns the group state that responses may reveal, which is normally the committed state.
     /// </summary>
-    public ClassicContent Told(ClassicState state) => rules.AnswersUncommitted ? state.Newest : state.Log[0];
+    public ClassicContent Told(ClassicModelState state) =>
+        rules.AnswersUncommitted ? state.Newest : state.Log[0];
 
-    public void AddSteps(ClassicState state, Steps steps)
+    public void AddSteps(ClassicModelState state, Steps steps)
     {
         if (state.Log.Length > 1)
         {
@@ -56,7 +57,7 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
     }
 
     /// <summary>Completes the requests that were waiting for their records to be committed.</summary>
-    private ClassicState Answer(ClassicState state)
+    private ClassicModelState Answer(ClassicModelState state)
     {
         var told = Told(state);
         var isAssigned = state.Phase == ClassicPhase.Assigning && told.Generation == state.Generation;

@@ -1,5 +1,5 @@
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ClassicState, Testbed.Models.Groups.ClassicStep>>;
+    Testbed.Models.Groups.ClassicModelState, Testbed.Models.Groups.ClassicStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -9,7 +9,7 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, ClassicLog log)
 {
-    public void AddSteps(ClassicState state, Steps steps)
+    public void AddSteps(ClassicModelState state, Steps steps)
     {
         for (var partition = 0; partition < bounds.Partitions; partition++)
         {
@@ -20,7 +20,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
         Arrive(state, steps);
     }
 
-    private void Send(ClassicState state, int partition, Steps steps)
+    private void Send(ClassicModelState state, int partition, Steps steps)
     {
         for (var member = 0; member < bounds.Members && state.Sent is null; member++)
         {
@@ -38,7 +38,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
     /// An offset commit reaches the coordinator. While the coordinator is loading, the commit stays in
     /// flight, because a real client would retry it.
     /// </summary>
-    private void Arrive(ClassicState state, Steps steps)
+    private void Arrive(ClassicModelState state, Steps steps)
     {
         if (state.Sent is not { } sent || state.Phase == ClassicPhase.Loading)
         {
@@ -57,7 +57,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
         }
     }
 
-    private bool IsCurrent(ClassicState state, SentCommit sent)
+    private bool IsCurrent(ClassicModelState state, SentCommit sent)
     {
         var isMember = state.Members.Has(sent.Member)
             || (rules.AcceptsReplaced && state.Members.Has(bounds.FormerOf(sent.Member)));
@@ -66,7 +66,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
             && (sent.Epoch == state.Generation || rules.AcceptsOldGenerations);
     }
 
-    private void Fetch(ClassicState state, int partition, Steps steps)
+    private void Fetch(ClassicModelState state, int partition, Steps steps)
     {
         if (state.Phase != ClassicPhase.Loading)
         {
@@ -80,7 +80,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
     }
 
     /// <summary>An offset can expire only while the group is empty.</summary>
-    private void Expire(ClassicState state, int partition, Steps steps)
+    private void Expire(ClassicModelState state, int partition, Steps steps)
     {
         var isUsed = state.Members.Count > 0 && !rules.ExpiresWhileRead;
         if (state.Phase == ClassicPhase.Stable

@@ -11,7 +11,7 @@ public static class ClassicPromises
     /// Checks that no two members own a partition in the same generation. A static member and its replacement
     /// are exempt, because the old process may not know yet that it was replaced.
     /// </summary>
-    public static string? Judge(ClassicState state, GroupBounds bounds)
+    public static string? Judge(ClassicModelState state, GroupBounds bounds)
     {
         for (var member = 0; member < state.Clients.Length; member++)
         {
@@ -29,7 +29,7 @@ public static class ClassicPromises
         return null;
     }
 
-    public static string? Judge(ClassicState before, ClassicStep step, ClassicState after)
+    public static string? Judge(ClassicModelState before, ClassicStep step, ClassicModelState after)
     {
         var (partition, member) = (step.Partition, step.Member);
         return step.Kind switch
@@ -38,7 +38,7 @@ public static class ClassicPromises
                 $"member {member} commits partition {partition}, which it does not have any more",
             ClassicStepKind.Fetch when step.Number < before.Acknowledged[partition] =>
                 $"partition {partition} was at commit {before.Acknowledged[partition]}",
-            ClassicStepKind.Expire when before.Newest.Owners[partition] != Sharing.Nobody =>
+            ClassicStepKind.Expire when before.Newest.Owners[partition] != BalancedAssignments.NoMember =>
                 $"partition {partition} is still read",
             ClassicStepKind.Commit when after.Log[0].Generation < before.Log[0].Generation =>
                 $"generation {before.Log[0].Generation} is followed by {after.Log[0].Generation}",

@@ -27,7 +27,7 @@ public sealed record ClassicRules
     public bool AcceptsReplaced { get; init; }
 
     /// <summary>The generation id is reset to 0 when the group becomes empty.</summary>
-    public bool CountsAnew { get; init; }
+    public bool ResetsGenerationWhenEmpty { get; init; }
 
     /// <summary>Offsets expire while a member still reads the partition (KIP-211).</summary>
     public bool ExpiresWhileRead { get; init; }

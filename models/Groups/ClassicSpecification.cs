@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using Testbed.Models.Checking;
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ClassicState, Testbed.Models.Groups.ClassicStep>>;
+    Testbed.Models.Groups.ClassicModelState, Testbed.Models.Groups.ClassicStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -17,7 +17,7 @@ namespace Testbed.Models.Groups;
 /// <item>Offset commits are represented by numbers. A later commit has a larger number.</item>
 /// </list>
 /// </summary>
-public sealed class ClassicSpecification : ISpecification<ClassicState, ClassicStep>
+public sealed class ClassicSpecification : ISpecification<ClassicModelState, ClassicStep>
 {
     private readonly GroupBounds _bounds;
     private readonly ClassicLog _log;
@@ -33,33 +33,33 @@ public sealed class ClassicSpecification : ISpecification<ClassicState, ClassicS
         _offsets = new ClassicOffsets(bounds, rules, _log);
         _encoding = new ClassicEncoding(bounds);
         var nothing = new int[bounds.Partitions];
-        var owners = Enumerable.Repeat(Sharing.Nobody, bounds.Partitions);
-        Start = new ClassicState(
+        var owners = Enumerable.Repeat(BalancedAssignments.NoMember, bounds.Partitions);
+        Start = new ClassicModelState(
             [new ClassicContent(Generation: 0, Members: default, [.. owners], [.. nothing])],
             ClassicPhase.Stable,
             Generation: 0,
             Members: default,
             Joined: default,
-            [.. new ClassicClient[bounds.Members]],
+            [.. new ClassicModelClient[bounds.Members]],
             Sent: null,
             Acknowledged: [.. nothing],
             Commits: 0);
     }
 
     /// <summary>The initial state is a group that has never had a member.</summary>
-    public ClassicState Start { get; }
+    public ClassicModelState Start { get; }
 
-    public void AddSteps(ClassicState state, Steps steps)
+    public void AddSteps(ClassicModelState state, Steps steps)
     {
         _generations.AddSteps(state, steps);
         _offsets.AddSteps(state, steps);
         _log.AddSteps(state, steps);
     }
 
-    public string? Judge(ClassicState state) => ClassicPromises.Judge(state, _bounds);
+    public string? Judge(ClassicModelState state) => ClassicPromises.Judge(state, _bounds);
 
-    public string? Judge(ClassicState before, ClassicStep step, ClassicState after) =>
+    public string? Judge(ClassicModelState before, ClassicStep step, ClassicModelState after) =>
         ClassicPromises.Judge(before, step, after);
 
-    public int Encode(ClassicState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
+    public int Encode(ClassicModelState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
 }

@@ -1,6 +1,6 @@
 using Testbed.Models.Checking;
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ClassicState, Testbed.Models.Groups.ClassicStep>>;
+    Testbed.Models.Groups.ClassicModelState, Testbed.Models.Groups.ClassicStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -10,9 +10,9 @@ internal static class ClassicStepping
     public static void Add(
         this Steps steps,
         ClassicStepKind kind,
-        ClassicState after,
-        int member = Sharing.Nobody,
-        int partition = Sharing.Nobody,
-        int? number = null) => steps.Add(new Transition<ClassicState, ClassicStep>(
+        ClassicModelState after,
+        int member = BalancedAssignments.NoMember,
+        int partition = BalancedAssignments.NoMember,
+        int? number = null) => steps.Add(new Transition<ClassicModelState, ClassicStep>(
             new ClassicStep(kind, member, partition, number ?? after.Generation), after));
 }

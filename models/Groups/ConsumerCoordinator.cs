@@ -6,12 +6,12 @@ namespace Testbed.Models.Groups;
 /// <summary>Models how a KIP-848 coordinator computes target assignments and reconciles members.</summary>
 internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rules)
 {
-    private readonly Sharing _sharing = new(bounds.Members, bounds.Partitions);
+    private readonly BalancedAssignments _sharing = new(bounds.Members, bounds.Partitions);
 
     /// <summary>Returns the group in its next epoch, once for each balanced target assignment.</summary>
     public IEnumerable<ConsumerContent> Retarget(ConsumerContent content)
     {
-        var isForgotten = content.Present.Count == 0 && rules.CountsAnew;
+        var isForgotten = content.Present.Count == 0 && rules.ResetsEpochWhenEmpty;
         return _sharing.Among(content.Present).Select(target => content with
         {
             Epoch = isForgotten ? 0 : content.Epoch + 1,
@@ -28,7 +28,7 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
     public ConsumerContent Reconcile(ConsumerContent content, int member, NumberSet held)
     {
         var known = content.Members[member];
-        var target = Sharing.Of(content.Target, member);
+        var target = BalancedAssignments.Of(content.Target, member);
         var kept = rules.RevokesUnheard ? default : held;
         if (known.Revoking.Common(kept).Count > 0)
         {
@@ -38,8 +38,9 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
         var leaves = known.Assigned.Except(target);
         var hasRevoked = known.Revoking.Count > 0 && !rules.StaysInEpoch;
         var next = leaves.Common(kept).Count > 0
-            ? new ConsumerMember(known.Epoch + (hasRevoked ? 1 : 0), stays, leaves)
-            : new ConsumerMember(content.Epoch, stays.Union(target.Except(Taken(content, member))), default);
+            ? new ConsumerModelMember(known.Epoch + (hasRevoked ? 1 : 0), stays, leaves)
+            : new ConsumerModelMember(
+                content.Epoch, stays.Union(target.Except(Taken(content, member))), default);
         return next == known ? content : content with { Members = content.Members.SetItem(member, next) };
     }
 

@@ -13,7 +13,7 @@ internal sealed class ConsumerEncoding(GroupBounds bounds)
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 
-    public int Encode(ConsumerState state, Span<byte> bytes)
+    public int Encode(ConsumerModelState state, Span<byte> bytes)
     {
         for (var member = 0; member < bounds.Members; member++)
         {
@@ -28,7 +28,7 @@ internal sealed class ConsumerEncoding(GroupBounds bounds)
         return size;
     }
 
-    private static ulong Known(ConsumerState state, int member)
+    private static ulong Known(ConsumerModelState state, int member)
     {
         var bits = state.Sent?.Member == member ? 1UL : 0;
         bits = (bits << Bits) + (ulong)state.Clients[member].Epoch;
@@ -39,7 +39,7 @@ internal sealed class ConsumerEncoding(GroupBounds bounds)
         return bits;
     }
 
-    private static ulong Known(ConsumerState state, int partition, ImmutableArray<int> order)
+    private static ulong Known(ConsumerModelState state, int partition, ImmutableArray<int> order)
     {
         var bits = state.Sent?.Partition == partition ? 1UL : 0;
         foreach (var member in order)
@@ -48,7 +48,7 @@ internal sealed class ConsumerEncoding(GroupBounds bounds)
         }
         foreach (var content in state.Log)
         {
-            bits = (bits << Bits) + GroupEncoding.PlaceOf(content.Target[partition], order);
+            bits = (bits << Bits) + GroupEncoding.PositionOf(content.Target[partition], order);
             foreach (var member in order)
             {
                 bits = (bits << 1) + (content.Members[member].Assigned.Has(partition) ? 1UL : 0);

@@ -11,7 +11,7 @@ public static class ConsumerPromises
     /// Checks that no two members own a partition at the same time, even in different epochs. A removed
     /// member is exempt, because it may not know yet that it was removed.
     /// </summary>
-    public static string? Judge(ConsumerState state)
+    public static string? Judge(ConsumerModelState state)
     {
         var taken = default(NumberSet);
         foreach (var member in state.Log[0].Present.All)
@@ -26,7 +26,7 @@ public static class ConsumerPromises
         return null;
     }
 
-    public static string? Judge(ConsumerState before, ConsumerStep step, ConsumerState after)
+    public static string? Judge(ConsumerModelState before, ConsumerStep step, ConsumerModelState after)
     {
         var member = step.Member;
         var others = member < 0 ? default : step.Partitions.Except(before.Newest.Members[member].Kept);

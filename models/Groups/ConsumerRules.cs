@@ -30,5 +30,5 @@ public sealed record ConsumerRules
     public bool AcceptsDropped { get; init; }
 
     /// <summary>The group epoch is reset to 0 when the group becomes empty.</summary>
-    public bool CountsAnew { get; init; }
+    public bool ResetsEpochWhenEmpty { get; init; }
 }

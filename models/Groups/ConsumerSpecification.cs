@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using Testbed.Models.Checking;
 using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition<
-    Testbed.Models.Groups.ConsumerState, Testbed.Models.Groups.ConsumerStep>>;
+    Testbed.Models.Groups.ConsumerModelState, Testbed.Models.Groups.ConsumerStep>>;
 
 namespace Testbed.Models.Groups;
 
@@ -18,23 +18,23 @@ namespace Testbed.Models.Groups;
 /// </list>
 /// </summary>
 public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rules)
-    : ISpecification<ConsumerState, ConsumerStep>
+    : ISpecification<ConsumerModelState, ConsumerStep>
 {
     private readonly ConsumerCoordinator _coordinator = new(bounds, rules);
     private readonly ConsumerEncoding _encoding = new(bounds);
 
     /// <summary>The initial state is a group that has never had a member.</summary>
-    public ConsumerState Start { get; } = new(
+    public ConsumerModelState Start { get; } = new(
         [
             new ConsumerContent(
                 Epoch: 0,
-                [.. Enumerable.Repeat(Sharing.Nobody, bounds.Partitions)],
-                [.. new ConsumerMember[bounds.Members]]),
+                [.. Enumerable.Repeat(BalancedAssignments.NoMember, bounds.Partitions)],
+                [.. new ConsumerModelMember[bounds.Members]]),
         ],
         [.. new ConsumerClient[bounds.Members]],
         Sent: null);
 
-    public void AddSteps(ConsumerState state, Steps steps)
+    public void AddSteps(ConsumerModelState state, Steps steps)
     {
         for (var member = 0; member < bounds.Members; member++)
         {
@@ -55,23 +55,23 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    public string? Judge(ConsumerState state) => ConsumerPromises.Judge(state);
+    public string? Judge(ConsumerModelState state) => ConsumerPromises.Judge(state);
 
-    public string? Judge(ConsumerState before, ConsumerStep step, ConsumerState after) =>
+    public string? Judge(ConsumerModelState before, ConsumerStep step, ConsumerModelState after) =>
         ConsumerPromises.Judge(before, step, after);
 
-    public int Encode(ConsumerState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
+    public int Encode(ConsumerModelState state, Span<byte> bytes) => _encoding.Encode(state, bytes);
 
     /// <summary>
     /// Adds a member. A consumer that rejoins after its removal has revoked all partitions.
     /// </summary>
-    private void Join(ConsumerState state, int member, Steps steps)
+    private void Join(ConsumerModelState state, int member, Steps steps)
     {
         if (state.IsKnown(member) || state.Newest.Epoch == bounds.Generations)
         {
             return;
         }
-        var members = state.Newest.Members.SetItem(member, new ConsumerMember(1, default, default));
+        var members = state.Newest.Members.SetItem(member, new ConsumerModelMember(1, default, default));
         foreach (var content in _coordinator.Retarget(state.Newest with { Members = members }))
         {
             var joined = _coordinator.Reconcile(content, member, held: default);
@@ -81,7 +81,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
     }
 
     /// <summary>Removes a member, whose process may keep running unaware.</summary>
-    private void Drop(ConsumerState state, int member, Steps steps)
+    private void Drop(ConsumerModelState state, int member, Steps steps)
     {
         if (state.Newest.Members[member].Epoch == 0 || state.Newest.Epoch == bounds.Generations)
         {
@@ -94,7 +94,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    private void Heartbeat(ConsumerState state, int member, Steps steps)
+    private void Heartbeat(ConsumerModelState state, int member, Steps steps)
     {
         var (content, client) = (state.Newest, state.Clients[member]);
         if (client.Epoch == 0 || client.Epoch != content.Members[member].Epoch)
@@ -112,7 +112,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
     /// <summary>
     /// Delivers a heartbeat response. A member waits for one response at a time and ignores older responses.
     /// </summary>
-    private void Hear(ConsumerState state, int member, Steps steps)
+    private void Hear(ConsumerModelState state, int member, Steps steps)
     {
         var told = state.Newest.Members[member];
         var client = new ConsumerClient(told.Epoch, told.Assigned);
@@ -123,7 +123,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    private static void Send(ConsumerState state, int member, Steps steps)
+    private static void Send(ConsumerModelState state, int member, Steps steps)
     {
         var client = state.Clients[member];
         foreach (var partition in state.Sent is null ? client.Holds.All : [])
@@ -133,7 +133,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
         }
     }
 
-    private void Arrive(ConsumerState state, Steps steps)
+    private void Arrive(ConsumerModelState state, Steps steps)
     {
         if (state.Sent is not { } sent)
         {
@@ -153,9 +153,9 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
 
     private static void Add(
         ConsumerStepKind kind,
-        ConsumerState after,
+        ConsumerModelState after,
         Steps steps,
-        int member = Sharing.Nobody,
+        int member = BalancedAssignments.NoMember,
         NumberSet partitions = default)
     {
         var isMembers = kind is ConsumerStepKind.Hear or ConsumerStepKind.Send;

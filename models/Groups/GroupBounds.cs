@@ -30,5 +30,5 @@ public sealed record GroupBounds(int Generations)
     /// Returns the other consumer with the same group.instance.id, or -1 for a dynamic member.
     /// </summary>
     internal int FormerOf(int member) =>
-        Instances.Has(member) ? Instances.Without(member).All.Single() : Sharing.Nobody;
+        Instances.Has(member) ? Instances.Without(member).All.Single() : BalancedAssignments.NoMember;
 }

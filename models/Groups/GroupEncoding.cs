@@ -62,7 +62,8 @@ internal sealed class GroupEncoding(int members, int partitions)
     }
 
     /// <summary>Returns the member's 1-based position in the order, or 0 for member -1 (none).</summary>
-    public static ulong PlaceOf(int member, ImmutableArray<int> order) => (ulong)(order.IndexOf(member) + 1);
+    public static ulong PositionOf(int member, ImmutableArray<int> order) =>
+        (ulong)(order.IndexOf(member) + 1);
 
     private bool IsRising(ImmutableArray<int> order)
     {

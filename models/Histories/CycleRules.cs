@@ -49,7 +49,7 @@ internal sealed class CycleRules(
         foreach (var order in orders)
         {
             HistoryRecord? before = null;
-            foreach (var place in order.Places)
+            foreach (var place in order.Positions)
             {
                 if (place.Record.Sender is { IsTransaction: true } sender)
                 {

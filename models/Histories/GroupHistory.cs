@@ -11,7 +11,7 @@ public sealed class GroupHistory
 {
     private readonly string _group;
     private readonly bool _isKept;
-    private readonly List<GroupPlace> _partitions = [];
+    private readonly List<GroupPartitionProgress> _partitions = [];
     private readonly SortedDictionary<(int Generation, int Partition), string> _owners = [];
     private readonly SortedDictionary<int, (int Generation, string Member)> _newestOwners = [];
 
@@ -24,7 +24,7 @@ public sealed class GroupHistory
         (_group, Topic, _isKept) = (group, topic, isKept);
         for (var i = 0; i < partitions; i++)
         {
-            _partitions.Add(new GroupPlace());
+            _partitions.Add(new GroupPartitionProgress());
         }
     }
 
@@ -110,7 +110,7 @@ public sealed class GroupHistory
     public void OnForgotten(int partition) => _partitions[partition].OnForgotten();
 
     /// <summary>The group no longer exists. A new group with the same id may reuse generation ids.</summary>
-    public void BeginAnew()
+    public void OnGroupDeleted()
     {
         _owners.Clear();
         _newestOwners.Clear();

@@ -94,8 +94,8 @@ public sealed class HistoryJudge
         for (var i = 0; i < _orders.Count; i++)
         {
             var name = _history.Partitions[i].Name;
-            HistoryPlace? before = null;
-            foreach (var place in _orders[i].Places)
+            HistoryPosition? before = null;
+            foreach (var place in _orders[i].Positions)
             {
                 if (before is { } last && last.Offset == place.Offset)
                 {

@@ -55,7 +55,7 @@ public sealed class HistoryOperation
     {
         var record = Client.Find(identity);
         Invariant.Assert(record.Sender == this);
-        record.SentTo!.Places.Add(new HistoryPlace(offset, record, IsPolled: false));
+        record.SentTo!.Positions.Add(new HistoryPosition(offset, record, IsPolled: false));
     }
 
     /// <summary>Call for each record that a poll returned, in order.</summary>

@@ -26,7 +26,7 @@ public sealed class HistoryPartition
     internal int Number { get; }
 
     /// <summary>The pairs of offset and record that were reported to producers or consumers.</summary>
-    internal List<HistoryPlace> Places { get; } = [];
+    internal List<HistoryPosition> Positions { get; } = [];
 
     /// <summary>The highest end offset seen by a poll or by the final full read.</summary>
     internal long KnownEnd { get; private set; }
@@ -51,7 +51,7 @@ public sealed class HistoryPartition
     internal void OnPolled(long offset, HistoryRecord record)
     {
         KnownEnd = Math.Max(KnownEnd, offset + 1);
-        Places.Add(new HistoryPlace(offset, record, IsPolled: true));
+        Positions.Add(new HistoryPosition(offset, record, IsPolled: true));
     }
 }
 
@@ -59,10 +59,10 @@ public sealed class HistoryPartition
 /// A record and its offset, taken from a poll or, with less certainty, from a produce response. Sorts by
 /// offset, then by the order in which records entered the history.
 /// </summary>
-internal readonly record struct HistoryPlace(long Offset, HistoryRecord Record, bool IsPolled)
-    : IComparable<HistoryPlace>
+internal readonly record struct HistoryPosition(long Offset, HistoryRecord Record, bool IsPolled)
+    : IComparable<HistoryPosition>
 {
-    public int CompareTo(HistoryPlace other) =>
+    public int CompareTo(HistoryPosition other) =>
         Offset != other.Offset
             ? Offset.CompareTo(other.Offset)
             : Record.Number.CompareTo(other.Record.Number);

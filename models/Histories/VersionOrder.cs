@@ -9,12 +9,12 @@ namespace Testbed.Models.Histories;
 internal sealed class VersionOrder
 {
     private readonly HistoryPartition _partition;
-    private readonly List<HistoryPlace> _places = [];
+    private readonly List<HistoryPosition> _places = [];
 
     public VersionOrder(HistoryPartition partition)
     {
         _partition = partition;
-        var told = partition.Places.FindAll(
+        var told = partition.Positions.FindAll(
             static place => place.IsPolled ? !place.Record.IsFailed : place.Record.Sender!.IsCommitted);
         told.Sort();
         foreach (var place in told)
@@ -27,12 +27,12 @@ internal sealed class VersionOrder
     }
 
     /// <summary>The distinct pairs of offset and record, sorted by offset.</summary>
-    public IReadOnlyList<HistoryPlace> Places => _places;
+    public IReadOnlyList<HistoryPosition> Positions => _places;
 
     /// <summary>
     /// Returns the first record strictly between the offsets that must still exist, or null.
     /// </summary>
-    public HistoryPlace? FirstBetween(long after, long before)
+    public HistoryPosition? FirstBetween(long after, long before)
     {
         if (before - after <= 1)
         {

@@ -41,17 +41,17 @@ internal sealed class ModelContent
     {
         _batches.Clear();
         Epochs.Clear();
-        History.Cut(knowsProducers ? end : Offset.Zero);
+        History.Truncate(knowsProducers ? end : Offset.Zero);
         IsThinned = History.Batches.Count > 0;
         Base = end;
     }
 
     /// <summary>Truncates to the offset. If no batch remains, the log also starts at that offset.</summary>
-    public void Cut(Offset end)
+    public void Truncate(Offset end)
     {
         _batches.RemoveAll(batch => batch.EndOffset > end);
-        Epochs.Cut(end);
-        History.Cut(end);
+        Epochs.Truncate(end);
+        History.Truncate(end);
         Base = _batches.Count == 0 ? end : Base;
     }
 
@@ -87,7 +87,7 @@ internal sealed class ModelContent
     /// Removes the batches below <paramref name="found"/>, the real log's first base offset after retention.
     /// Returns a violation if that offset has decreased or is above <paramref name="most"/>.
     /// </summary>
-    public string? TakeAway(Offset found, Offset most)
+    public string? DeleteBelow(Offset found, Offset most)
     {
         if (found < Base || found > most)
         {

@@ -19,7 +19,7 @@ public sealed class ModelEpochs
         _spans.Add(new ModelSpan(batch.BaseOffset, batch.EndOffset, batch.Epoch));
 
     /// <summary>Removes everything at or above the offset.</summary>
-    public void Cut(Offset end)
+    public void Truncate(Offset end)
     {
         _spans.RemoveAll(span => span.Base >= end);
         if (_spans.Count > 0)

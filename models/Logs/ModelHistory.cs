@@ -42,7 +42,7 @@ public sealed class ModelHistory
     public void OnCompacted(IEnumerable<ModelBatch> batches) => _versions.AddRange(batches);
 
     /// <summary>Forgets all batches at or above the offset, as if they were never appended.</summary>
-    public void Cut(Offset end)
+    public void Truncate(Offset end)
     {
         _versions.RemoveAll(batch => batch.EndOffset > end);
         if (_batches.RemoveAll(batch => batch.EndOffset > end) > 0)

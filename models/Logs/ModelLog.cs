@@ -18,7 +18,7 @@ public sealed class ModelLog
     // Every epoch with every offset at which it could have started. After a crash, the epoch cache may list
     // an epoch that has no records left.
     private readonly SortedSet<(Offset Start, LeaderEpoch Epoch)> _begun = [];
-    private ModelCut? _truncation;                   // the truncation in progress
+    private ModelTruncation? _truncation;                   // the truncation in progress
     private ModelCompaction? _compaction;     // the compaction in progress
     private Offset? _baseMost;                // the base offset that running retention may reach
 
@@ -104,13 +104,13 @@ public sealed class ModelLog
     /// Starts a truncation. If a crash interrupts it, fewer batches than requested may have been removed, but
     /// never more.
     /// </summary>
-    public void BeginTruncation(Offset target) => _truncation = ModelCut.At(target, this);
+    public void BeginTruncation(Offset target) => _truncation = ModelTruncation.At(target, this);
 
     /// <summary>
     /// Starts a truncation of the whole log, after which the next record gets the given offset.
     /// </summary>
     public void BeginEmptying(Offset start, bool knowsProducers) =>
-        _truncation = ModelCut.Whole(start, knowsProducers);
+        _truncation = ModelTruncation.Whole(start, knowsProducers);
 
     /// <summary>Call when the truncation is complete and durable.</summary>
     /// <param name="known">The producer state that the real log reports now.</param>
@@ -125,7 +125,7 @@ public sealed class ModelLog
         }
         else
         {
-            Cut(truncation.End);
+            Truncate(truncation.End);
             Start = Offset.Min(Start, End);
         }
         Election = LeaderEpoch.None;
@@ -170,7 +170,7 @@ public sealed class ModelLog
         var most = _baseMost!.Value;
         _baseMost = null;
         Start = Offset.Max(Start, found);
-        return _content.TakeAway(found, most);
+        return _content.DeleteBelow(found, most);
     }
 
     /// <summary>
@@ -191,7 +191,7 @@ public sealed class ModelLog
             Clear(end, _truncation!.KnowsProducers);
         }
         _truncation = null;
-        Cut(end);
+        Truncate(end);
         if (ProblemOfPieces(found) is { } broken)
         {
             return broken;
@@ -249,7 +249,7 @@ public sealed class ModelLog
         var most = Offset.Max(_baseMost ?? Base, Base);
         _baseMost = null;
         var startMost = Offset.Max(Offset.Max(Start, most), Base);
-        if (_content.TakeAway(found.Base, most) is { } broken)
+        if (_content.DeleteBelow(found.Base, most) is { } broken)
         {
             return broken;
         }
@@ -267,9 +267,9 @@ public sealed class ModelLog
         CleanedEnd = Offset.Zero;
     }
 
-    private void Cut(Offset end)
+    private void Truncate(Offset end)
     {
-        _content.Cut(end);
+        _content.Truncate(end);
         CleanedEnd = Offset.Min(CleanedEnd, end);
     }
 
@@ -280,7 +280,7 @@ public sealed class ModelLog
     private string? Relearn(IReadOnlyList<ModelKnown> known)
     {
         Producers = IsThinned ? ModelProducers.Of(known) : ModelProducers.Of(Batches);
-        return IsThinned ? new ModelMemory(History, Batches).Problem(known) : null;
+        return IsThinned ? new ModelProducerRecovery(History, Batches).Problem(known) : null;
     }
 
     private string? RelearnEpochs(IReadOnlyList<(LeaderEpoch Epoch, Offset Start)> found)

@@ -22,5 +22,5 @@ public sealed record QuorumBounds(int Voters, int Epochs, int Entries)
 
     internal int Majority => (Voters / 2) + 1;
 
-    internal bool HasRoom(QuorumLog log) => log.End.Value < Entries;
+    internal bool HasRoom(QuorumModelLog log) => log.End.Value < Entries;
 }

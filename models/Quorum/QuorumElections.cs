@@ -38,7 +38,7 @@ internal sealed class QuorumElections(QuorumBounds bounds, QuorumRules rules)
             steps.Add(QuorumStepKind.Ask, state, id, asking with
             {
                 Role = QuorumRole.Prospective,
-                Votes = default(VoterSet).With(id),
+                Votes = default(VoterBitSet).With(id),
             });
         }
     }

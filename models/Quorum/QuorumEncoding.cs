@@ -106,7 +106,7 @@ internal sealed class QuorumEncoding(int voters)
     /// <summary>
     /// Writes the end offset and number of each epoch, newest first, and a terminating zero.
     /// </summary>
-    private static int Write(QuorumLog log, Span<byte> bytes)
+    private static int Write(QuorumModelLog log, Span<byte> bytes)
     {
         var size = 0;
         for (; log.End > Offset.Zero; log = log.Before)

@@ -19,7 +19,7 @@ public sealed record QuorumNode
     public NodeId VoteGiven { get; init; } = NodeId.None;
 
     /// <summary>The node's log, which is durable below <see cref="Flushed"/>.</summary>
-    public QuorumLog Log { get; init; } = QuorumLog.Empty;
+    public QuorumModelLog Log { get; init; } = QuorumModelLog.Empty;
 
     public Offset Flushed { get; init; }
 
@@ -31,7 +31,7 @@ public sealed record QuorumNode
     /// <summary>
     /// The votes that a candidate has received, or the pre-votes of a prospective candidate.
     /// </summary>
-    public VoterSet Votes { get; init; }
+    public VoterBitSet Votes { get; init; }
 
     /// <summary>On a leader, the log end offset that each voter has reported, indexed by node id.</summary>
     public ImmutableArray<Offset> Reported { get; init; } = [];
@@ -88,11 +88,11 @@ public enum QuorumRole
 }
 
 /// <summary>A bit set of voter ids from 0 to 31.</summary>
-public readonly record struct VoterSet(uint Bits)
+public readonly record struct VoterBitSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);
 
     public bool Has(NodeId node) => ((Bits >> node.Value) & 1) != 0;
 
-    public VoterSet With(NodeId node) => new(Bits | (1u << node.Value));
+    public VoterBitSet With(NodeId node) => new(Bits | (1u << node.Value));
 }

@@ -68,7 +68,7 @@ public static class QuorumPromises
     private static string? JudgeElected(QuorumState before, QuorumNode leader, NodeId id) =>
         leader.Epoch > before.CommittedIn ? JudgeLeader(before.Committed, leader, id) : null;
 
-    private static string? JudgeLeader(QuorumLog committed, QuorumNode leader, NodeId id) =>
+    private static string? JudgeLeader(QuorumModelLog committed, QuorumNode leader, NodeId id) =>
         leader.Log.StartsWith(committed)
             ? null
             : $"node {id} leads epoch {leader.Epoch} without the committed entry at "
@@ -79,7 +79,7 @@ public static class QuorumPromises
     /// </summary>
     private static string? JudgeCommit(QuorumState before, QuorumStep step, QuorumState after)
     {
-        var committed = after[step.Node].Log.Cut(step.End);
+        var committed = after[step.Node].Log.Truncate(step.End);
         if (committed.CommonEnd(before.Committed) < Offset.Min(committed.End, before.Committed.End))
         {
             return $"node {step.Node} commits another entry at {committed.CommonEnd(before.Committed)}";

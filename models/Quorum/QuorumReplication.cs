@@ -90,7 +90,7 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         }
     }
 
-    private static QuorumLog WithNext(QuorumLog log, QuorumLog leader) =>
+    private static QuorumModelLog WithNext(QuorumModelLog log, QuorumModelLog leader) =>
         log.End < leader.End ? log.Append(leader.EpochAt(log.End)) : log;
 
     /// <summary>
@@ -98,10 +98,10 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
     /// for the closest earlier epoch that it has. The follower removes everything after that. Several rounds
     /// may be needed.
     /// </summary>
-    private static QuorumLog TruncateDiverging(QuorumLog log, QuorumLog leader)
+    private static QuorumModelLog TruncateDiverging(QuorumModelLog log, QuorumModelLog leader)
     {
         var known = leader.UpTo(log.Epoch);
-        return log.UpTo(known.Epoch).Cut(known.End);
+        return log.UpTo(known.Epoch).Truncate(known.End);
     }
 
     /// <summary>
@@ -120,7 +120,7 @@ internal sealed class QuorumReplication(QuorumBounds bounds, QuorumRules rules)
         if (end > node.HighWatermark
             && (rules.CommitsEarlierEpochs || node.Log.EpochAt(end - 1) == node.Epoch))
         {
-            var committed = node.Log.Cut(end);
+            var committed = node.Log.Truncate(end);
             var known = committed.End > state.Committed.End
                 ? state with { Committed = committed, CommittedIn = node.Epoch }
                 : state;

@@ -27,7 +27,7 @@ public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
     private readonly QuorumEncoding _encoding = new(bounds.Voters);
 
     public QuorumState Start { get; } =
-        new([.. bounds.Nodes.Select(static _ => new QuorumNode())], QuorumLog.Empty, LeaderEpoch.None);
+        new([.. bounds.Nodes.Select(static _ => new QuorumNode())], QuorumModelLog.Empty, LeaderEpoch.None);
 
     public void AddSteps(QuorumState state, Steps steps)
     {
@@ -62,7 +62,7 @@ public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
         {
             steps.Add(QuorumStepKind.Crash, crashed, id, Restart(node, id) with
             {
-                Log = node.Log.Cut(end),
+                Log = node.Log.Truncate(end),
                 Flushed = end,
             });
         }
@@ -82,7 +82,7 @@ public sealed class QuorumSpecification(QuorumBounds bounds, QuorumRules rules)
             QuorumRole.Leader when rules.ResumesLeadership =>
                 restarted with { Role = QuorumRole.Leader, Reported = bounds.NothingReported },
             QuorumRole.Candidate when restarted.Vote == id =>
-                restarted with { Role = QuorumRole.Candidate, Votes = default(VoterSet).With(id) },
+                restarted with { Role = QuorumRole.Candidate, Votes = default(VoterBitSet).With(id) },
             _ => restarted,
         };
     }

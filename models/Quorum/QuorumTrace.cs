@@ -36,7 +36,7 @@ public sealed class QuorumTrace
     }
 
     /// <summary>All entries that any leader has committed.</summary>
-    public QuorumLog Committed { get; private set; } = QuorumLog.Empty;
+    public QuorumModelLog Committed { get; private set; } = QuorumModelLog.Empty;
 
     /// <summary>The node has learned of a later epoch, or has restarted in this epoch.</summary>
     public BrokenPromise? OnEpoch(NodeId id, LeaderEpoch epoch)
@@ -119,7 +119,7 @@ public sealed class QuorumTrace
                 "K4", node,
                 $"commits up to {end}, after {node.HighWatermark}, and its log ends at {node.Log.End}");
         }
-        var log = node.Log.Cut(end);
+        var log = node.Log.Truncate(end);
         if (node.IsLeader && end > node.HighWatermark)
         {
             if (_epochs[node.Epoch].Commit(log, _voters) is { } wrong)
@@ -148,7 +148,7 @@ public sealed class QuorumTrace
                 $"loads a snapshot up to {end}, after {node.HighWatermark} of {Committed.End} committed");
         }
         _epochs[node.Epoch].Report(node);
-        node.Log = Committed.Cut(end);
+        node.Log = Committed.Truncate(end);
         node.Flushed = end;
         return null;
     }
@@ -168,7 +168,7 @@ public sealed class QuorumTrace
                 "S1", node,
                 $"had flushed {node.Flushed} of {node.Log.End} entries, and has {end} after a crash");
         }
-        node.Log = node.Log.Cut(end);
+        node.Log = node.Log.Truncate(end);
         node.Flushed = end;
         node.IsLeader = false;
         node.HighWatermark = Offset.Zero;
@@ -182,7 +182,7 @@ public sealed class QuorumTrace
     public BrokenPromise? OnRestartedEmpty(NodeId id, Offset end) =>
         (end > Node(id).Log.End ? OnSnapshotLoaded(id, end) : null) ?? OnRestarted(id, end);
 
-    private void Commit(QuorumLog log, LeaderEpoch epoch)
+    private void Commit(QuorumModelLog log, LeaderEpoch epoch)
     {
         if (log.End > Committed.End && log.StartsWith(Committed))
         {

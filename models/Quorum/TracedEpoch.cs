@@ -11,11 +11,11 @@ namespace Testbed.Models.Quorum;
 internal sealed class TracedEpoch(LeaderEpoch number)
 {
     private readonly SortedDictionary<int, NodeId> _votes = [];       // voter id to candidate
-    private readonly SortedDictionary<int, QuorumLog> _claims = [];   // candidate id to its log
+    private readonly SortedDictionary<int, QuorumModelLog> _claims = [];   // candidate id to its log
     private readonly SortedDictionary<int, Offset> _reported = [];    // voter id to replicated end offset
 
     private NodeId _leader = NodeId.None;
-    private QuorumLog _log = QuorumLog.Empty;    // the leader's log, which only grows in the epoch
+    private QuorumModelLog _log = QuorumModelLog.Empty;    // the leader's log, which only grows in the epoch
 
     public string? Vote(TracedNode voter, NodeId candidate)
     {
@@ -76,7 +76,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
         {
             return $"appends an entry of epoch {epoch} at {start}, unlike the leader of epoch {number}";
         }
-        node.Log = _log.Cut(log.End);    // the same entries, but sharing memory with the leader's log
+        node.Log = _log.Truncate(log.End);    // the same entries, but sharing memory with the leader's log
         return null;
     }
 
@@ -87,7 +87,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
             return $"truncates the entry at {end}, and no leader of epoch {number} lacks it";
         }
         Report(node);
-        node.Cut(end);
+        node.Truncate(end);
         return null;
     }
 
@@ -104,7 +104,7 @@ internal sealed class TracedEpoch(LeaderEpoch number)
     }
 
     /// <summary>Checks that the leader may commit this prefix of its log.</summary>
-    public string? Commit(QuorumLog log, IReadOnlyList<TracedNode> voters)
+    public string? Commit(QuorumModelLog log, IReadOnlyList<TracedNode> voters)
     {
         foreach (var voter in voters.Where(voter => voter.Epoch == number))
         {

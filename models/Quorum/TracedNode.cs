@@ -12,18 +12,18 @@ internal sealed class TracedNode(NodeId id)
     /// <summary>Whether the node won its current epoch and has not resigned or restarted since.</summary>
     public bool IsLeader { get; set; }
 
-    public QuorumLog Log { get; set; } = QuorumLog.Empty;
+    public QuorumModelLog Log { get; set; } = QuorumModelLog.Empty;
 
     public Offset Flushed { get; set; }
 
     public Offset HighWatermark { get; set; }
 
-    public QuorumLog FlushedLog => Log.Cut(Flushed);
+    public QuorumModelLog FlushedLog => Log.Truncate(Flushed);
 
     /// <summary>Truncates the log and caps the flushed offset at the new end.</summary>
-    public void Cut(Offset end)
+    public void Truncate(Offset end)
     {
-        Log = Log.Cut(end);
+        Log = Log.Truncate(end);
         Flushed = Offset.Min(Flushed, end);
     }
 }

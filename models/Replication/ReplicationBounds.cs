@@ -25,7 +25,7 @@ public sealed record ReplicationBounds(int Epochs, int Records, int MinInSync)
     internal ImmutableArray<NodeId> Nodes { get; } =
         [.. Enumerable.Range(0, Replicas).Select(static number => new NodeId(number))];
 
-    internal bool HasRoom(QuorumLog log) => log.End.Value < Records;
+    internal bool HasRoom(QuorumModelLog log) => log.End.Value < Records;
 
     internal bool HasRoom(ReplicationPartition partition) => partition.LeaderEpoch.Value <= Epochs;
 }

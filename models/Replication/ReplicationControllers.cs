@@ -30,7 +30,7 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
             var crashed = bounds.Crashes is null ? state : state with { Crashes = state.Crashes + 1 };
             for (var end = Offset.Zero; end <= state[id].Log.End; end += 1)
             {
-                Crash(crashed, id, state[id].Log.Cut(end), steps);
+                Crash(crashed, id, state[id].Log.Truncate(end), steps);
             }
         }
     }
@@ -95,18 +95,18 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     /// The broker starts with the partition state as of its registration. Electing it while it is down is
     /// equivalent to electing it before the crash.
     /// </summary>
-    private void Crash(ReplicationState state, NodeId id, QuorumLog log, Steps steps)
+    private void Crash(ReplicationState state, NodeId id, QuorumModelLog log, Steps steps)
     {
         var unreliable = rules.KeepsUncleanReplicas ? default : default(ReplicaSet).With(id);
         var fenced = state with { Fenced = state.Fenced.With(id) };
-        var forgotten = rules.AdmitsEarlierLives ? fenced : Forget(fenced, id);
+        var forgotten = rules.AdmitsOldIncarnations ? fenced : Forget(fenced, id);
         foreach (var next in _elections.Next(fenced, state.Partition.Isr.Without(id), unreliable))
         {
             var node = new ReplicationNode
             {
                 Epoch = next.LeaderEpoch,
                 Log = log,
-                Earlier = rules.CountsEarlierLives ? state[id] with { Earlier = null } : null,
+                Earlier = rules.CountsOldIncarnations ? state[id] with { Earlier = null } : null,
             };
             var decided = forgotten with { Partition = next };
             steps.Add(ReplicationStepKind.Crash, decided, id, node, next.Leader);

@@ -97,10 +97,10 @@ internal sealed class ReplicationEncoding
     /// <summary>
     /// Packs the records' epochs, with the last record in the lowest bits. No record has epoch 0.
     /// </summary>
-    private static ulong Of(QuorumLog log)
+    private static ulong Of(QuorumModelLog log)
     {
         var (bits, position) = (0UL, 0);
-        for (; log.End > Offset.Zero; log = log.Cut(log.End - 1))
+        for (; log.End > Offset.Zero; log = log.Truncate(log.End - 1))
         {
             bits += (ulong)log.Epoch.Value << (Bits * position++);
         }

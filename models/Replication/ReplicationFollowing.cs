@@ -84,9 +84,9 @@ internal sealed class ReplicationFollowing(ReplicationBounds bounds, Replication
     /// epoch, or for the closest earlier epoch that it has. The follower removes everything after that.
     /// Several rounds may be needed.
     /// </summary>
-    private static QuorumLog TruncateDiverging(QuorumLog log, QuorumLog leader)
+    private static QuorumModelLog TruncateDiverging(QuorumModelLog log, QuorumModelLog leader)
     {
         var known = leader.UpTo(log.Epoch);
-        return log.UpTo(known.Epoch).Cut(known.End);
+        return log.UpTo(known.Epoch).Truncate(known.End);
     }
 }

@@ -38,7 +38,7 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
         {
             if (node.Epoch < partition.LeaderEpoch)
             {
-                var log = rules.TruncatesToHighWatermark ? node.Log.Cut(node.HighWatermark) : node.Log;
+                var log = rules.TruncatesToHighWatermark ? node.Log.Truncate(node.HighWatermark) : node.Log;
                 var following = node with { Epoch = partition.LeaderEpoch, Log = log, Leading = null };
                 steps.Add(ReplicationStepKind.Learn, state, id, following);
             }
@@ -79,7 +79,7 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
         if (end > node.HighWatermark
             && (leading.Isr.Count >= bounds.MinInSync || rules.CommitsBelowMinInSync))
         {
-            var committed = node.Log.Cut(end);
+            var committed = node.Log.Truncate(end);
             var known = committed.End > state.Committed.End ? state with { Committed = committed } : state;
             steps.Add(ReplicationStepKind.Commit, known, id, node with { HighWatermark = end });
         }

@@ -13,7 +13,7 @@ public sealed record ReplicationNode
     public LeaderEpoch Epoch { get; init; } = new(0);
 
     /// <summary>The replica's log. It is never flushed, so a crash may lose any suffix.</summary>
-    public QuorumLog Log { get; init; } = QuorumLog.Empty;
+    public QuorumModelLog Log { get; init; } = QuorumModelLog.Empty;
 
     /// <summary>The offset below which the broker knows that records are committed.</summary>
     public Offset HighWatermark { get; init; }
@@ -23,7 +23,7 @@ public sealed record ReplicationNode
 
     /// <summary>
     /// The broker's state before its last crash, from which fetches may still be in flight. Set only with
-    /// <see cref="ReplicationRules.CountsEarlierLives"/>.
+    /// <see cref="ReplicationRules.CountsOldIncarnations"/>.
     /// </summary>
     public ReplicationNode? Earlier { get; init; }
 

@@ -44,7 +44,7 @@ public static class ReplicationPromises
             : $"is {role} without the committed record {state[id].Log.CommonEnd(state.Committed)}";
     }
 
-    private static string? JudgeKnowledge(QuorumLog committed, ReplicationNode node) =>
+    private static string? JudgeKnowledge(QuorumModelLog committed, ReplicationNode node) =>
         node.Log.CommonEnd(committed) < node.HighWatermark
             ? $"treats an uncommitted record as committed at {node.Log.CommonEnd(committed)}"
             : null;

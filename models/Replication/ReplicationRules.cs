@@ -40,13 +40,13 @@ public sealed record ReplicationRules
     public bool CountsOtherEpochs { get; init; }
 
     /// <summary>A follower joins the ISR based on a fetch offset from before its crash (KIP-903).</summary>
-    public bool AdmitsEarlierLives { get; init; }
+    public bool AdmitsOldIncarnations { get; init; }
 
     /// <summary>
     /// A leader counts a delayed fetch from before the follower's crash, once the follower is back in the ISR
     /// (KAFKA-14617).
     /// </summary>
-    public bool CountsEarlierLives { get; init; }
+    public bool CountsOldIncarnations { get; init; }
 
     /// <summary>
     /// A new leader adds a follower to the ISR at its stale high watermark, although more records are

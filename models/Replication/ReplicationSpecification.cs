@@ -39,7 +39,7 @@ public sealed class ReplicationSpecification(ReplicationBounds bounds, Replicati
             new NodeId(0), new LeaderEpoch(1), 0, ReplicaSet.First(ReplicationBounds.Replicas), default),
         [.. bounds.Nodes.Select(static _ => new ReplicationNode())],
         Fenced: default,
-        QuorumLog.Empty);
+        QuorumModelLog.Empty);
 
     public void AddSteps(ReplicationState state, Steps steps)
     {

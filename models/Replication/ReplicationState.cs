@@ -19,7 +19,7 @@ public sealed record ReplicationState(
     ReplicationPartition Partition,
     ImmutableArray<ReplicationNode> Nodes,
     ReplicaSet Fenced,
-    QuorumLog Committed,
+    QuorumModelLog Committed,
     int Crashes = 0)
 {
     public ReplicationNode this[NodeId node] => Nodes[node.Value];

@@ -236,7 +236,7 @@ public sealed class ReplicationTrace
             return Wrong("I5", leader, $"commits up to {end}, and has written {leader.Written}");
         }
         var term = Term(leader.Epoch);
-        if (term.FirstBehind(leader.Id, end) is not { } member)
+        if (term.FirstLagging(leader.Id, end) is not { } member)
         {
             return null;
         }
@@ -268,7 +268,7 @@ public sealed class ReplicationTrace
     {
         if (start == end)
         {
-            replica.BeginAnewAt(end);
+            replica.ResetAt(end);
         }
         else
         {

@@ -62,7 +62,7 @@ internal sealed class TracedReplica(NodeId id)
     }
 
     /// <summary>Restarts the log empty at the offset, and forgets any earlier divergence.</summary>
-    public void BeginAnewAt(Offset start)
+    public void ResetAt(Offset start)
     {
         EndAt(start);
         Differs = null;

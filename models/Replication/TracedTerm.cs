@@ -23,7 +23,7 @@ internal sealed class TracedTerm
         _fetched[follower] = Offset.Max(Fetched(follower), end);
 
     /// <summary>Returns an ISR or ELR member that has not fetched up to the offset, or null.</summary>
-    public NodeId? FirstBehind(NodeId leader, Offset end)
+    public NodeId? FirstLagging(NodeId leader, Offset end)
     {
         foreach (var member in Decision?.Members ?? [])
         {

@@ -22,10 +22,10 @@ public sealed class FileDisk : IDisk, IWork
     private const FileShare Anyone = FileShare.ReadWrite | FileShare.Delete;    // .lock guards the directory
 
     private readonly ShardHost _shard;
-    private readonly DirectoryNames _names;
+    private readonly PathOperations _names;
     private readonly bool _portable;
     private readonly DiskThread _thread;
-    private readonly NameJobs _nameJobs;
+    private readonly PathJobs _nameJobs;
     private readonly HashSet<LogFile> _open = [];    // files whose handles are not released yet
     private KeptNumbers? _kept;                      // created on first use
     private long _busyUntilMs;                       // no inline I/O before this Environment.TickCount64
@@ -37,9 +37,9 @@ public sealed class FileDisk : IDisk, IWork
     {
         _shard = shard;
         _portable = portable;
-        _names = new DirectoryNames(this, root, portable);
+        _names = new PathOperations(this, root, portable);
         _thread = new DiskThread($"disk {root}", shard.Fail);
-        _nameJobs = new NameJobs(shard, _thread, root);
+        _nameJobs = new PathJobs(shard, _thread, root);
         Name = root;
     }
 
@@ -88,8 +88,8 @@ public sealed class FileDisk : IDisk, IWork
     {
         var log = Own(file);
         var size = LogFile.DiskFile.SizeOf(pieces);
-        Invariant.Assert(offset >= 0 && offset <= log.LengthAsked);
-        log.Ask(Math.Max(log.LengthAsked, offset + size));
+        Invariant.Assert(offset >= 0 && offset <= log.ExpectedLength);
+        log.ExpectLength(Math.Max(log.ExpectedLength, offset + size));
         if (size > NetLimits.InlineWriteMaxBytes || !MayRunInline(log))
         {
             return EnqueueWrite(log, offset, pieces);
@@ -121,8 +121,8 @@ public sealed class FileDisk : IDisk, IWork
     public EngineOp<IoResult> Truncate(IFile file, long length)
     {
         var log = Own(file);
-        Invariant.Assert(length >= 0 && length <= log.LengthAsked);
-        log.Ask(length);
+        Invariant.Assert(length >= 0 && length <= log.ExpectedLength);
+        log.ExpectLength(length);
         return Enqueue(log, () => log.Contents.Truncate(length));
     }
 
@@ -209,7 +209,7 @@ public sealed class FileDisk : IDisk, IWork
     }
 
     /// <summary>Closes the handle of a file that is no longer in use.</summary>
-    internal void GiveBack(LogFile file)
+    internal void ReleaseHandle(LogFile file)
     {
         _open.Remove(file);
         _thread.Add(new CloseJob(file.Handle));

@@ -21,7 +21,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     public long Length { get; private set; } = contents.Length;
 
     /// <summary>The length that the file will have once all submitted operations have completed.</summary>
-    public long LengthAsked { get; private set; } = contents.Length;
+    public long ExpectedLength { get; private set; } = contents.Length;
 
     /// <summary>Whether the engine has closed the file. The handle may still be open.</summary>
     public bool IsClosed { get; private set; }
@@ -36,10 +36,10 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     public bool IsOf(FileDisk other) => ReferenceEquals(disk, other);
 
     /// <summary>Records the length that a newly submitted write or truncation will produce.</summary>
-    public void Ask(long length)
+    public void ExpectLength(long length)
     {
         Invariant.Assert(!IsClosed);
-        LengthAsked = length;
+        ExpectedLength = length;
     }
 
     /// <summary>Called when an operation is submitted to the disk thread.</summary>
@@ -94,7 +94,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     {
         if (QueuedCount == 0)
         {
-            LengthAsked = Length;
+            ExpectedLength = Length;
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     {
         if (IsClosed && _sends == 0 && QueuedCount == 0)
         {
-            disk.GiveBack(this);
+            disk.ReleaseHandle(this);
         }
     }
 

@@ -38,7 +38,7 @@ internal static class Btrfs
         try
         {
             using var handle = LinuxFiles.OpenToRead(directory);
-            return LinuxCalls.Ask(handle, request, ref buffer[0]) == 0;
+            return LinuxCalls.Ioctl(handle, request, ref buffer[0]) == 0;
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {

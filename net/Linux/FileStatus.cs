@@ -13,7 +13,7 @@ internal struct FileStatus
     public ulong Inode;
 
     [FieldOffset(80)]
-    public FileTime Made;       // stx_btime: creation time; zero if the file system does not store it
+    public FileTime Created;       // stx_btime: creation time; zero if the file system does not store it
 
     [FieldOffset(96)]
     public FileTime Changed;    // stx_ctime: contents, name, owner or mode changed; programs cannot set it

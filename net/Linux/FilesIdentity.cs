@@ -28,6 +28,6 @@ internal static class FilesIdentity
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"{file.Inode}-{file.Changed.Seconds}.{file.Changed.Nanoseconds}-{numbers.Inode}"
-                    + $"-{numbers.Made.Seconds}.{numbers.Made.Nanoseconds}")
+                    + $"-{numbers.Created.Seconds}.{numbers.Created.Nanoseconds}")
             : "";
 }

@@ -9,7 +9,7 @@ namespace Testbed.Net;
 public static class NodeFormatting
 {
     /// <returns>Null on success; otherwise an error message that names the problem and the fix.</returns>
-    public static async Task<string?> Run(NodeSettings settings, FormatWishes wishes)
+    public static async Task<string?> Run(NodeSettings settings, NodeFormatOptions wishes)
     {
         var preflight = new DirectoryPreflight(settings);
         var claims = new DirectoryClaims();

@@ -146,7 +146,7 @@ public sealed class NodeHost : IAsyncDisposable
         if (outcome.Problem is null)
         {
             _ = WatchShard();
-            _mustEnd.TrySetResult(await _node.MustEnd());
+            _mustEnd.TrySetResult(await _node.WaitForFatalError());
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
     {
         while (_pieces.TryDequeue(out var piece))
         {
-            piece.LetGo();
+            piece.Release();
         }
         _headSent = 0;
         UnsentBytes = 0;
@@ -69,7 +69,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             if (_headSent == head.Count)
             {
                 _headSent = 0;
-                _pieces.Dequeue().LetGo();
+                _pieces.Dequeue().Release();
             }
         }
         if (IsEmpty && _pieces.Capacity > CapacityKept)
@@ -247,7 +247,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
 
 /// <summary>
 /// A non-empty byte range in a send queue, from either a pooled buffer (lease) or a file, never both. The
-/// piece retains its buffer or file until <see cref="LetGo"/> is called.
+/// piece retains its buffer or file until <see cref="Release"/> is called.
 /// </summary>
 internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
 {
@@ -260,7 +260,7 @@ internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Star
         return whole.Slice((int)Start + skip, Count - skip);
     }
 
-    public void LetGo()
+    public void Release()
     {
         Lease?.Release();
         File?.EndSend();

@@ -36,9 +36,9 @@ internal sealed class BrokersCommand
     {
         var withFenced = parsed.GetValue(_fenced);
         await using var session = new ClientSession(_client.Bootstrap(parsed));
-        var cluster = await session.Ask(
-            admin => admin.DescribeCluster(ClientSession.PatienceMs, withFenced), cancel);
-        var topics = await session.Ask(admin => admin.ListTopics(ClientSession.PatienceMs), cancel);
+        var cluster = await session.Query(
+            admin => admin.DescribeCluster(ClientSession.QueryTimeoutMs, withFenced), cancel);
+        var topics = await session.Query(admin => admin.ListTopics(ClientSession.QueryTimeoutMs), cancel);
         var controller = await Controller(session, cluster, cancel);
         var printer = new BrokersPrinter(
             output, cluster with { Controller = controller }, PartitionCounts.Of(topics));
@@ -62,7 +62,7 @@ internal sealed class BrokersCommand
         ClientSession session, ClusterDescription cluster, CancellationToken cancel)
     {
         var quorum = await session.Run(
-            client => new Admin(client).DescribeQuorum(ClientSession.PatienceMs), cancel);
+            client => new Admin(client).DescribeQuorum(ClientSession.QueryTimeoutMs), cancel);
         return quorum.IsOk ? quorum.Value.Leader
             : quorum.Error == ErrorCode.UnsupportedVersion ? cluster.Controller
             : NodeId.None;

@@ -21,7 +21,7 @@ internal sealed class ConfigsCommand
     private readonly ConfigsPrinter _printer;
     private readonly ConfigEntity _entity;
     private readonly bool _isAlter;
-    private readonly IReadOnlyList<ConfigChange> _changes;    // empty with --describe
+    private readonly IReadOnlyList<AlterConfigOp> _changes;    // empty with --describe
 
     private ConfigsCommand(ConfigsFlags flags, Output output, ParseResult parsed)
     {
@@ -68,8 +68,8 @@ internal sealed class ConfigsCommand
             : await new EntityNames(session).List(_entity.Kind, cancel);
         var described = names.Count == 0
             ? []
-            : await session.Ask(
-                admin => admin.DescribeConfigs(_entity.Kind, names, ClientSession.PatienceMs), cancel);
+            : await session.Query(
+                admin => admin.DescribeConfigs(_entity.Kind, names, ClientSession.QueryTimeoutMs), cancel);
         foreach (var one in described)
         {
             ThrowIfFailed(_entity with { Name = one.Name }, one.Error, one.Message);
@@ -87,14 +87,14 @@ internal sealed class ConfigsCommand
     /// </summary>
     private async Task ThrowIfMissing(ClientSession session, string name, CancellationToken cancel)
     {
-        if (_entity.Kind is ConfigResource.Topic or ConfigResource.Broker)
+        if (_entity.Kind is ConfigResourceKind.Topic or ConfigResourceKind.Broker)
         {
             return;
         }
         var known = await new EntityNames(session).List(_entity.Kind, cancel);
         if (!known.Contains(name))
         {
-            var type = ConfigWords.Type(_entity.Kind);
+            var type = ConfigTypeNames.Type(_entity.Kind);
             throw new CommandException($"{_entity} does not exist and has no settings. To list the existing "
                 + $"ones: testbed configs --describe --entity-type {type}");
         }
@@ -104,7 +104,7 @@ internal sealed class ConfigsCommand
     {
         if (error != ErrorCode.None)
         {
-            throw entity.Kind == ConfigResource.Topic
+            throw entity.Kind == ConfigResourceKind.Topic
                 ? ClientErrors.OfTopic(entity.Name!, error, message)
                 : new CommandException($"{entity}: {ClientErrors.Words(error, message)}");
         }

@@ -66,7 +66,7 @@ internal sealed class ConsumeCommand
     {
         await using var session = new ClientSession(_bootstrap);
         IReadOnlyList<ReadingPlan> plans = _group is null ? await Plan(session, cancel) : [];
-        IRecordSource source = _group is null
+        IConsumeSource source = _group is null
             ? await PlannedSource.Begin(session, _options, plans, cancel)
             : await GroupSource.Begin(session, _group, _options, _topic, cancel);
         var isInterrupted = false;
@@ -92,7 +92,7 @@ internal sealed class ConsumeCommand
             cluster => new ReadingPlanner(cluster, _topic, _options.Isolation, _bootstrap)
                 .Plan(_partition, _begin, _exitsAtEnd), cancel);
 
-    private async Task ReadAll(IRecordSource source, ReadingProgress progress, CancellationToken cancel)
+    private async Task ReadAll(IConsumeSource source, ReadingProgress progress, CancellationToken cancel)
     {
         var sinceRecord = Stopwatch.StartNew();
         while (_count < _countMax && !progress.IsAtEnd)
@@ -114,7 +114,7 @@ internal sealed class ConsumeCommand
             }
             else if (poll.Error != ErrorCode.None)
             {
-                throw GroupQuestions.Failure(_group!.GroupId, poll.Error);
+                throw GroupAdminQueries.Failure(_group!.GroupId, poll.Error);
             }
             if (poll.Records.Count > 0)
             {
@@ -128,7 +128,7 @@ internal sealed class ConsumeCommand
     }
 
     private void Print(
-        in ConsumerPoll poll, TopicPartition partition, ReadingProgress progress, IRecordSource source)
+        in ConsumerPoll poll, TopicPartition partition, ReadingProgress progress, IConsumeSource source)
     {
         var next = poll.Next;
         foreach (var record in poll.Records)

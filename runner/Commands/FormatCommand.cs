@@ -37,7 +37,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         {
             return Refuse(problem);
         }
-        start.TellNotice(output);
+        start.PrintNotice(output);
         var id = parsed.GetValue(flags.ClusterId);
         if (id is not null && !Uuid.TryParse(id, out _))
         {
@@ -81,11 +81,11 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             return Refuse("this node joins an existing cluster: set --cluster-id to the id that `testbed "
                 + "quorum describe` shows");
         }
-        problem = await NodeFormatting.Run(settings, new FormatWishes
+        problem = await NodeFormatting.Run(settings, new NodeFormatOptions
         {
-            SparesFormatted = parsed.GetValue(flags.IgnoreFormatted),
+            IgnoresFormatted = parsed.GetValue(flags.IgnoreFormatted),
             IsStandalone = isStandalone,
-            Founders = founders,
+            InitialVoters = founders,
         });
         if (problem is not null)
         {

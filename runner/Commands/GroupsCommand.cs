@@ -30,7 +30,7 @@ internal sealed class GroupsCommand
         _output = output;
         _printer = new GroupsPrinter(output);
         _json = parsed.GetValue(flags.Json) ? new GroupsJson(output) : null;
-        _timeoutMs = parsed.GetValue(flags.TimeoutMs) ?? ClientSession.PatienceMs;
+        _timeoutMs = parsed.GetValue(flags.TimeoutMs) ?? ClientSession.QueryTimeoutMs;
     }
 
     public static Command Build(Output output)
@@ -46,7 +46,7 @@ internal sealed class GroupsCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_flags.Client.Bootstrap(_parsed));
-        var queries = new GroupQuestions(session, _timeoutMs, cancel);
+        var queries = new GroupAdminQueries(session, _timeoutMs, cancel);
         await session.FindBrokers(cancel);
         var work = _flags.Verb(_parsed) switch
         {
@@ -60,7 +60,7 @@ internal sealed class GroupsCommand
         return ExitCode.Ok;
     }
 
-    private async Task<IReadOnlyList<string>> Names(GroupQuestions queries) =>
+    private async Task<IReadOnlyList<string>> Names(GroupAdminQueries queries) =>
         _parsed.GetValue(_flags.AllGroups)
             ? [.. (await queries.List()).Where(IsOfConsumers).Select(static group => group.Id)]
             : [.. _parsed.GetValue(_flags.Groups)!.Distinct()];
@@ -71,7 +71,7 @@ internal sealed class GroupsCommand
     /// </summary>
     private static bool IsOfConsumers(GroupListing group) => group.ProtocolType is "consumer" or "";
 
-    private async Task List(GroupQuestions queries)
+    private async Task List(GroupAdminQueries queries)
     {
         var states = GroupsFlags.Filter(_parsed.GetValue(_flags.State));
         var types = GroupsFlags.Filter(_parsed.GetValue(_flags.Type));
@@ -88,7 +88,7 @@ internal sealed class GroupsCommand
         _printer.PrintList(groups, withTypes, withStates);
     }
 
-    private async Task Describe(GroupQuestions queries)
+    private async Task Describe(GroupAdminQueries queries)
     {
         var withMembers = _parsed.GetValue(_flags.Members);
         var withState = FlagRules.IsGiven(_parsed.CommandResult, _flags.State);
@@ -126,7 +126,7 @@ internal sealed class GroupsCommand
         }
     }
 
-    private async Task Reset(ClientSession session, GroupQuestions queries, CancellationToken cancel)
+    private async Task Reset(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var reset = new OffsetsReset(
@@ -163,7 +163,7 @@ internal sealed class GroupsCommand
             cluster => new Admin(cluster).AlterGroupOffsets(group, offsets, _timeoutMs), cancel);
         if (!result.IsOk)
         {
-            throw GroupQuestions.Failure(group, result.Error);
+            throw GroupAdminQueries.Failure(group, result.Error);
         }
     }
 
@@ -190,7 +190,7 @@ internal sealed class GroupsCommand
 
     /// <summary>Deletes as many of the offsets as possible, then reports all failures.</summary>
     private async Task DeleteOffsets(
-        ClientSession session, GroupQuestions queries, CancellationToken cancel)
+        ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var partitions = await queries.Partitions(_flags.Topics(_parsed));
         var done = new List<string>();
@@ -212,7 +212,7 @@ internal sealed class GroupsCommand
                 $"group '{name}': the offset of {one.Key} was not deleted: {ClientErrors.Words(one.Value)}"));
             if (result.Refused.Count == 0)
             {
-                problems.Add(GroupQuestions.Failure(name, result.Error).Message);
+                problems.Add(GroupAdminQueries.Failure(name, result.Error).Message);
             }
             else if (result.Refused.Count < partitions.Count)
             {
@@ -227,7 +227,7 @@ internal sealed class GroupsCommand
     }
 
     /// <summary>Deletes as many of the groups as possible, then reports the first failure.</summary>
-    private async Task Delete(ClientSession session, GroupQuestions queries, CancellationToken cancel)
+    private async Task Delete(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var deleted = new List<string>();
         var failures = new List<GroupOutcome>();
@@ -257,7 +257,7 @@ internal sealed class GroupsCommand
         }
         if (failures.Count > 0)
         {
-            throw GroupQuestions.Failure(failures[0].Id, failures[0].Error, failures[0].Message);
+            throw GroupAdminQueries.Failure(failures[0].Id, failures[0].Error, failures[0].Message);
         }
     }
 }

@@ -53,9 +53,9 @@ internal static class LogDumpCommand
         var path = result.GetValueOrDefault<string>();
         if (Directory.Exists(path))
         {
-            if (!PartitionFolder.IsOne(path))
+            if (!PartitionFolder.IsPartitionDirectory(path))
             {
-                result.AddError(LogDirectoryVerifier.IsOne(path)
+                result.AddError(LogDirectoryVerifier.IsLogDirectory(path)
                     ? $"'{path}' is a whole log directory: name a partition's directory or a file in it."
                     : $"'{path}' is not a partition directory.");
             }

@@ -41,7 +41,7 @@ internal static class LogVerifyCommand
                 ? $"'{path}' is a file. verify takes a directory; `testbed log dump --verify` takes a file."
                 : $"there is no directory '{path}'.");
         }
-        else if (!PartitionFolder.IsOne(path) && !LogDirectoryVerifier.IsOne(path))
+        else if (!PartitionFolder.IsPartitionDirectory(path) && !LogDirectoryVerifier.IsLogDirectory(path))
         {
             result.AddError(
                 $"'{path}' is neither a log directory nor a partition directory: give a directory from "
@@ -53,7 +53,7 @@ internal static class LogVerifyCommand
     {
         var findings = new FindingList();
         var verifier = new LogDirectoryVerifier(path, findings);
-        if (PartitionFolder.IsOne(path))
+        if (PartitionFolder.IsPartitionDirectory(path))
         {
             verifier.RunPartition(path);
         }

@@ -14,7 +14,7 @@ internal static class PathCheck
         {
             check(result);
         }
-        catch (Exception refusal) when (PartitionFolder.IsRefusal(refusal))
+        catch (Exception refusal) when (PartitionFolder.IsAccessError(refusal))
         {
             result.AddError($"'{result.GetValueOrDefault<string>()}' cannot be read: {refusal.Message}");
         }

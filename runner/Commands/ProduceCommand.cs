@@ -89,7 +89,7 @@ internal sealed class ProduceCommand
         ClusterClient cluster)
     {
         var producer = new Producer(cluster, _options);
-        var error = await producer.Prepare(_topic, cluster.Shard.Now.PlusMs(ClientSession.PatienceMs));
+        var error = await producer.Prepare(_topic, cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs));
         return (producer, error, cluster.LastFailure);
     }
 

@@ -49,8 +49,9 @@ internal sealed class QuorumDescribeCommand
         ClientFlags client, Output output, ParseResult parsed, CancellationToken cancel)
     {
         await using var session = new ClientSession(client.Bootstrap(parsed));
-        var cluster = await session.Ask(admin => admin.DescribeCluster(ClientSession.PatienceMs), cancel);
-        var quorum = await session.Ask(admin => admin.DescribeQuorum(ClientSession.PatienceMs), cancel);
+        var cluster =
+            await session.Query(admin => admin.DescribeCluster(ClientSession.QueryTimeoutMs), cancel);
+        var quorum = await session.Query(admin => admin.DescribeQuorum(ClientSession.QueryTimeoutMs), cancel);
         if (!quorum.Voters.Any(voter => voter.Id == quorum.Leader))
         {
             throw new CommandException("the controllers have no leader at the moment; try again, and if that "

@@ -18,11 +18,11 @@ internal static class SimFaultsCommand
         {
             json,
         };
-        command.SetAction(parsed => Run(output, new FaultWords(), parsed.GetValue(json)));
+        command.SetAction(parsed => Run(output, new FaultDescriptions(), parsed.GetValue(json)));
         return command;
     }
 
-    private static int Run(Output output, FaultWords words, bool isJson)
+    private static int Run(Output output, FaultDescriptions words, bool isJson)
     {
         if (isJson)
         {
@@ -46,7 +46,8 @@ internal static class SimFaultsCommand
         return ExitCode.Ok;
     }
 
-    private static void WriteJson(Output output, FaultWords words, FaultKind kind) => output.WriteJson(json =>
+    private static void WriteJson(Output output, FaultDescriptions words, FaultKind kind) =>
+        output.WriteJson(json =>
     {
         json.WriteStartObject();
         json.WriteString("kind", kind.Name);

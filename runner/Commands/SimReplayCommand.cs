@@ -89,7 +89,7 @@ internal sealed class SimReplayCommand
             (isJson ? output.Error : output.Text).WriteLine(line);
         }
         new SimRunPrinter(output, isJson).Print(result);
-        return result.IsOk && comparison.IsSteady ? ExitCode.Ok : ExitCode.Failed;
+        return result.IsOk && comparison.IsDeterministic ? ExitCode.Ok : ExitCode.Failed;
     }
 
     private static void PrintState(Output output, SimRunResult result, int id, bool isJson)

@@ -48,7 +48,7 @@ internal sealed class StartCommand
         {
             return Refuse(problem);
         }
-        _settings.TellNotice(_output);
+        _settings.PrintNotice(_output);
         var reading = NodeSettingsReader.Read(given, ThisMachine.HostName, DirectoryOwner.Of);
         foreach (var warning in reading.Warnings)
         {

@@ -67,7 +67,7 @@ internal sealed class TopicsCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_bootstrap);
-        var queries = new TopicQuestions(session, cancel);
+        var queries = new TopicAdminQueries(session, cancel);
         var work = _verb switch
         {
             TopicsVerb.Create => CreateTopic(session, cancel),
@@ -80,14 +80,14 @@ internal sealed class TopicsCommand
         return ExitCode.Ok;
     }
 
-    private async Task PrintNames(TopicQuestions queries)
+    private async Task PrintNames(TopicAdminQueries queries)
     {
         var listed = await queries.List();
         _printer.PrintNames(
             [.. listed.Where(topic => _filter.Lists(topic) && (_name is null || topic.Name == _name))]);
     }
 
-    private async Task Describe(TopicQuestions queries)
+    private async Task Describe(TopicAdminQueries queries)
     {
         var known = await Known(queries);
         var configs = await queries.Configs(known);
@@ -107,7 +107,7 @@ internal sealed class TopicsCommand
     /// <summary>
     /// Describes the topic selected by name or id, or else all topics that pass the filter.
     /// </summary>
-    private async Task<IReadOnlyList<TopicDescription>> Known(TopicQuestions queries)
+    private async Task<IReadOnlyList<TopicDescription>> Known(TopicAdminQueries queries)
     {
         if (_name is null && _id is null)
         {
@@ -151,7 +151,7 @@ internal sealed class TopicsCommand
         _printer.PrintDone("deleted", Topic, !isMissing, "");
     }
 
-    private async Task Alter(ClientSession session, TopicQuestions queries, CancellationToken cancel)
+    private async Task Alter(ClientSession session, TopicAdminQueries queries, CancellationToken cancel)
     {
         var count = _partitionCount!.Value;
         IReadOnlyList<IReadOnlyList<int>>? added = null;

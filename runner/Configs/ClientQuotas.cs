@@ -30,12 +30,12 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         }
         else
         {
-            var described = await session.Ask(
-                admin => admin.DescribeQuotas(_entity, ClientSession.PatienceMs), cancel);
+            var described = await session.Query(
+                admin => admin.DescribeQuotas(_entity, ClientSession.QueryTimeoutMs), cancel);
             Print(
             [
                 .. described.Select(static one => one with { Entity = UserFirst(one.Entity) })
-                    .OrderBy(static one => QuotaWords.Described(one.Entity), StringComparer.Ordinal),
+                    .OrderBy(static one => QuotaFormatter.Described(one.Entity), StringComparer.Ordinal),
             ]);
         }
         return ExitCode.Ok;
@@ -49,7 +49,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
     {
         if (!_isJson)
         {
-            output.WriteLine(QuotaWords.Altered(entity));
+            output.WriteLine(QuotaFormatter.Altered(entity));
             return;
         }
         output.WriteJson(json =>
@@ -62,7 +62,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
     }
 
     /// <summary>Prints one line per entity that has quotas, or a JSON array.</summary>
-    private void Print(IReadOnlyList<QuotaDescription> described)
+    private void Print(IReadOnlyList<EntityQuotas> described)
     {
         if (_isJson)
         {
@@ -72,9 +72,9 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         foreach (var (entity, quotas) in described)
         {
             var values = Ordered(quotas).Select(
-                static quota => $"{quota.Key}={QuotaWords.Number(quota.Value)}");
+                static quota => $"{quota.Key}={QuotaFormatter.Number(quota.Value)}");
             output.WriteLine(
-                $"Quota configs for {QuotaWords.Described(entity)} are {string.Join(", ", values)}");
+                $"Quota configs for {QuotaFormatter.Described(entity)} are {string.Join(", ", values)}");
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         IReadOnlyList<KeyValuePair<string, double>> quotas) =>
         quotas.OrderBy(static quota => quota.Key, StringComparer.Ordinal);
 
-    private static void Write(Utf8JsonWriter json, IReadOnlyList<QuotaDescription> described)
+    private static void Write(Utf8JsonWriter json, IReadOnlyList<EntityQuotas> described)
     {
         json.WriteStartArray();
         foreach (var (entity, quotas) in described)
@@ -107,7 +107,7 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         foreach (var part in entity)
         {
             json.WriteStartObject();
-            json.WriteString("entityType", QuotaWords.Word(part.Type));
+            json.WriteString("entityType", QuotaFormatter.Word(part.Type));
             json.WriteString("entityName", part.Name);
             json.WriteEndObject();
         }

@@ -12,7 +12,7 @@ public static class ConfigList
     /// <summary>
     /// Adds the settings in the order given. Returns false with an error message if the list is invalid.
     /// </summary>
-    public static bool TryParse(string text, List<ConfigChange> changes, out string mistake)
+    public static bool TryParse(string text, List<AlterConfigOp> changes, out string mistake)
     {
         mistake = "";
         foreach (var part in Split(text))
@@ -25,7 +25,7 @@ public static class ConfigList
                     + "name=[a,b]";
                 return false;
             }
-            changes.Add(new ConfigChange(name, Unwrap(part[(equals + 1)..].Trim())));
+            changes.Add(new AlterConfigOp(name, Unwrap(part[(equals + 1)..].Trim())));
         }
         return true;
     }

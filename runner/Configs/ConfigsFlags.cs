@@ -66,14 +66,14 @@ internal sealed class ConfigsFlags
     public IReadOnlyList<QuotaPart> Quotas(ParseResult parsed) => _entity.ReadQuotas(parsed.CommandResult);
 
     /// <summary>Returns the changes of --delete-config, followed by those of --add-config.</summary>
-    public IReadOnlyList<ConfigChange> Changes(ParseResult parsed)
+    public IReadOnlyList<AlterConfigOp> Changes(ParseResult parsed)
     {
-        var changes = new List<ConfigChange>();
+        var changes = new List<AlterConfigOp>();
         foreach (var names in parsed.GetValue(_delete) ?? [])
         {
             foreach (var name in names.Split(','))
             {
-                changes.Add(new ConfigChange(name.Trim(), null));
+                changes.Add(new AlterConfigOp(name.Trim(), null));
             }
         }
         foreach (var list in parsed.GetValue(_add) ?? [])
@@ -113,7 +113,7 @@ internal sealed class ConfigsFlags
         }
         foreach (var list in result.GetValue(_add) ?? [])
         {
-            var changes = new List<ConfigChange>();
+            var changes = new List<AlterConfigOp>();
             if (!ConfigList.TryParse(list, changes, out var mistake))
             {
                 result.AddError($"--add-config: {mistake}.");

@@ -16,7 +16,7 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
     public bool HasLines(ConfigEntity entity, ConfigDescription described) => Shown(entity, described).Any();
 
     /// <summary>Prints a heading per entity and a line per setting, or a JSON array of entities.</summary>
-    public void Print(ConfigResource kind, IReadOnlyList<ConfigDescription> described)
+    public void Print(ConfigResourceKind kind, IReadOnlyList<ConfigDescription> described)
     {
         if (isJson)
         {
@@ -57,11 +57,11 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
         }
         output.WriteLine(entity == ConfigEntity.BrokerDefaults
             ? "Completed updating default config for brokers in the cluster."
-            : $"Completed updating config for {ConfigWords.Singular(entity.Kind)} {entity.Name}.");
+            : $"Completed updating config for {ConfigTypeNames.Singular(entity.Kind)} {entity.Name}.");
     }
 
     /// <summary>Returns the settings to print, sorted by name as in Kafka's tool.</summary>
-    private IEnumerable<ConfigEntry> Shown(ConfigEntity entity, ConfigDescription described) =>
+    private IEnumerable<DescribedConfig> Shown(ConfigEntity entity, ConfigDescription described) =>
         described.Entries
             .Where(entry => hasAll || entry.Source == entity.OwnSource)
             .OrderBy(entry => entry.Name, StringComparer.Ordinal);
@@ -69,13 +69,13 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
     private string Heading(ConfigEntity entity) =>
         entity == ConfigEntity.BrokerDefaults
             ? "Default configs for brokers in the cluster are:"
-            : $"{(hasAll ? "All" : "Dynamic")} configs for {ConfigWords.Singular(entity.Kind)} "
+            : $"{(hasAll ? "All" : "Dynamic")} configs for {ConfigTypeNames.Singular(entity.Kind)} "
                 + $"{entity.Name} are:";
 
-    private static string Line(ConfigEntry entry)
+    private static string Line(DescribedConfig entry)
     {
         var synonyms = entry.Synonyms.Select(synonym =>
-            $"{ConfigWords.Source(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}");
+            $"{ConfigTypeNames.Source(synonym.Source)}:{synonym.Name}={synonym.Value ?? "null"}");
         return $"  {entry.Name}={entry.Value ?? "null"} sensitive={(entry.IsSensitive ? "true" : "false")}"
             + $" synonyms={{{string.Join(", ", synonyms)}}}";
     }
@@ -89,7 +89,7 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
         {
             json.WriteStartObject(entry.Name);
             json.WriteString("value", entry.Value);
-            json.WriteString("source", ConfigWords.Source(entry.Source));
+            json.WriteString("source", ConfigTypeNames.Source(entry.Source));
             json.WriteBoolean("sensitive", entry.IsSensitive);
             json.WriteBoolean("readOnly", entry.IsReadOnly);
             WriteSynonyms(json, entry);
@@ -102,11 +102,11 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
     /// <summary>Writes the entity's type and name. The name is null for the broker defaults.</summary>
     private static void WriteEntity(Utf8JsonWriter json, ConfigEntity entity)
     {
-        json.WriteString("entityType", ConfigWords.Type(entity.Kind));
+        json.WriteString("entityType", ConfigTypeNames.Type(entity.Kind));
         json.WriteString("entityName", entity == ConfigEntity.BrokerDefaults ? null : entity.Name);
     }
 
-    private static void WriteSynonyms(Utf8JsonWriter json, ConfigEntry entry)
+    private static void WriteSynonyms(Utf8JsonWriter json, DescribedConfig entry)
     {
         json.WriteStartArray("synonyms");
         foreach (var synonym in entry.Synonyms)
@@ -114,7 +114,7 @@ internal sealed class ConfigsPrinter(Output output, bool isJson, bool hasAll)
             json.WriteStartObject();
             json.WriteString("name", synonym.Name);
             json.WriteString("value", synonym.Value);
-            json.WriteString("source", ConfigWords.Source(synonym.Source));
+            json.WriteString("source", ConfigTypeNames.Source(synonym.Source));
             json.WriteEndObject();
         }
         json.WriteEndArray();

@@ -59,21 +59,21 @@ internal sealed class EntityFlags
 
     /// <summary>Returns the selected config resource. <see cref="Validate"/> must have succeeded.</summary>
     public ConfigEntity Read(CommandResult result) =>
-        result.GetValue(_topic) is { } topic ? new(ConfigResource.Topic, topic)
-        : result.GetValue(_broker) is { } broker ? new(ConfigResource.Broker, broker)
-        : result.GetValue(_group) is { } group ? new(ConfigResource.Group, group)
-        : result.GetValue(_clientMetrics) is { } metrics ? new(ConfigResource.ClientMetrics, metrics)
+        result.GetValue(_topic) is { } topic ? new(ConfigResourceKind.Topic, topic)
+        : result.GetValue(_broker) is { } broker ? new(ConfigResourceKind.Broker, broker)
+        : result.GetValue(_group) is { } group ? new(ConfigResourceKind.Group, group)
+        : result.GetValue(_clientMetrics) is { } metrics ? new(ConfigResourceKind.ClientMetrics, metrics)
         : result.GetValue(_brokerDefaults) ? ConfigEntity.BrokerDefaults
         : result.GetValue(_default) ? ConfigEntity.BrokerDefaults
-        : new(ConfigWords.Kind(Types(result)[0]), Names(result).FirstOrDefault());
+        : new(ConfigTypeNames.Kind(Types(result)[0]), Names(result).FirstOrDefault());
 
     /// <summary>Returns the selected quota entity; empty if the flags select a config resource.</summary>
     public IReadOnlyList<QuotaPart> ReadQuotas(CommandResult result)
     {
         var (types, names) = (Types(result), Names(result));
-        return types.Any(static type => QuotaWords.TypeOf(type) is not null)
+        return types.Any(static type => QuotaFormatter.TypeOf(type) is not null)
             ? [.. types.Select((type, index) => new QuotaPart(
-                QuotaWords.TypeOf(type) ?? type, names.ElementAtOrDefault(index))
+                QuotaFormatter.TypeOf(type) ?? type, names.ElementAtOrDefault(index))
             {
                 IsAny = index >= names.Length && !result.GetValue(_default),
             })]

@@ -57,7 +57,8 @@ internal sealed class QuotaFlags
     /// <summary>
     /// Converts config changes to quota changes. Adds an error to the result for each non-numeric value.
     /// </summary>
-    public static List<QuotaChange> Changes(IReadOnlyList<ConfigChange> changes, CommandResult? result = null)
+    public static List<QuotaChange> Changes(
+        IReadOnlyList<AlterConfigOp> changes, CommandResult? result = null)
     {
         var quotas = new List<QuotaChange>();
         foreach (var (name, value) in changes)

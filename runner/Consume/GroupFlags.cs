@@ -21,7 +21,7 @@ internal sealed class GroupFlags
     private const string Strategy = "partition.assignment.strategy";
 
     private static readonly IAssignor[] Assignors =
-        [new RangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor()];
+        [new ClientRangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor()];
 
     private readonly PropertyFlag _properties = new(
         [

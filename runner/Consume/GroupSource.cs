@@ -12,7 +12,7 @@ namespace Testbed.Runner;
 /// revoked, and on exit. Offsets of unprinted records are not committed, so other members can read those
 /// records.
 /// </summary>
-internal sealed class GroupSource : IRecordSource
+internal sealed class GroupSource : IConsumeSource
 {
     private const int CommitPauseMs = 1_000;
     private const int EndMs = 5_000;    // longest wait for an unavailable coordinator
@@ -39,8 +39,8 @@ internal sealed class GroupSource : IRecordSource
         ClientSession session, GroupOptions group, ConsumerOptions options, string topic,
         CancellationToken cancel)
     {
-        var described = await session.Ask(
-            admin => admin.DescribeTopics([topic], ClientSession.PatienceMs), cancel);
+        var described = await session.Query(
+            admin => admin.DescribeTopics([topic], ClientSession.QueryTimeoutMs), cancel);
         if (described[0].Error != ErrorCode.None)
         {
             throw ClientErrors.OfTopic(topic, described[0].Error);

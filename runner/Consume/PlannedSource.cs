@@ -7,7 +7,7 @@ using Testbed.Foundation;
 namespace Testbed.Runner;
 
 /// <summary>Reads manually assigned partitions from given offsets, without a group or commits.</summary>
-internal sealed class PlannedSource(ClientSession session, PartitionConsumer consumer) : IRecordSource
+internal sealed class PlannedSource(ClientSession session, PartitionConsumer consumer) : IConsumeSource
 {
     public static Task<PlannedSource> Begin(
         ClientSession session, ConsumerOptions options, IReadOnlyList<ReadingPlan> plans,

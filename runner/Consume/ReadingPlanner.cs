@@ -19,7 +19,7 @@ internal sealed class ReadingPlanner(
     /// </summary>
     public async EngineTask<List<ReadingPlan>> Plan(int? onlyPartition, long begin, bool endsNow)
     {
-        var described = await new Admin(cluster).DescribeTopics([topic], ClientSession.PatienceMs);
+        var described = await new Admin(cluster).DescribeTopics([topic], ClientSession.QueryTimeoutMs);
         if (!described.IsOk)
         {
             throw ClientErrors.Of(described, bootstrap);
@@ -75,7 +75,7 @@ internal sealed class ReadingPlanner(
 
     private async EngineTask<Offset> Find(TopicPartition partition, long spec)
     {
-        var deadline = cluster.Shard.Now.PlusMs(ClientSession.PatienceMs);
+        var deadline = cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs);
         var answer = await _offsets.Find(partition, spec, isolation, deadline);
         return answer.Error == ErrorCode.None
             ? answer.Offset

@@ -87,7 +87,7 @@ internal sealed class GroupsFlags
 
     public Option<long?> TimeoutMs { get; } = new("--timeout-ms", "--timeout")
     {
-        Description = $"Timeout of each request, in milliseconds. Default: {ClientSession.PatienceMs}.",
+        Description = $"Timeout of each request, in milliseconds. Default: {ClientSession.QueryTimeoutMs}.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };

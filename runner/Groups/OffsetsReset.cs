@@ -16,7 +16,7 @@ namespace Testbed.Runner;
 /// <param name="file">The path given with --from-file, or null.</param>
 /// <param name="warnings">Receives a warning for each clamped offset.</param>
 internal sealed class OffsetsReset(
-    GroupQuestions queries, ResetTarget target, string? file, TextWriter warnings)
+    GroupAdminQueries queries, ResetTarget target, string? file, TextWriter warnings)
 {
     /// <param name="group">The group id. The group need not exist.</param>
     /// <param name="scopes">The partitions to reset; empty for all that have a committed offset.</param>

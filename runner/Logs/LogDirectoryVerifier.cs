@@ -23,9 +23,9 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
     public long BatchCount { get; private set; }
 
     /// <summary>Returns true for a log directory, which contains meta.properties or partitions.</summary>
-    public static bool IsOne(string path) => Directory.Exists(path)
+    public static bool IsLogDirectory(string path) => Directory.Exists(path)
         && (File.Exists(Path.Combine(path, "meta.properties"))
-            || Directory.EnumerateDirectories(path).Any(PartitionFolder.IsOne));
+            || Directory.EnumerateDirectories(path).Any(PartitionFolder.IsPartitionDirectory));
 
     /// <summary>Verifies the whole log directory.</summary>
     public void Run()
@@ -48,7 +48,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
     {
         try
         {
-            if (PartitionFolder.IsOne(path))
+            if (PartitionFolder.IsPartitionDirectory(path))
             {
                 Verify(path);
             }
@@ -57,7 +57,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
                 findings.Note(Path.GetFileName(path), "is not a partition directory");
             }
         }
-        catch (Exception refusal) when (PartitionFolder.IsRefusal(refusal))
+        catch (Exception refusal) when (PartitionFolder.IsAccessError(refusal))
         {
             findings.Problem(Path.GetFileName(path), $"cannot be read: {refusal.Message}");
         }
@@ -81,7 +81,7 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
     private void CheckOffsets(string path)
     {
         var name = Path.GetFileName(path);
-        var bytes = PieceReader.ReadWhole(path);
+        var bytes = ChunkedFileReader.ReadWhole(path);
         var text = bytes is null ? "" : Encoding.UTF8.GetString(bytes);
         if (text.Length == 0)
         {
@@ -98,11 +98,11 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
             var isKnown = _ends.TryGetValue(partition.ToString(), out var end);
             if (!isKnown && offset > Offset.Zero)
             {
-                findings.Tell(!isStopped, name, $"{partition} has offset {offset} and no directory");
+                findings.Report(!isStopped, name, $"{partition} has offset {offset} and no directory");
             }
             else if (isKnown && offset > end)
             {
-                findings.Tell(
+                findings.Report(
                     !isStopped, name, $"{partition} has offset {offset}, beyond the log's end {end}");
             }
         }

@@ -59,7 +59,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
                 DumpWhole(path);
             }
         }
-        catch (Exception failure) when (PartitionFolder.IsRefusal(failure))
+        catch (Exception failure) when (PartitionFolder.IsAccessError(failure))
         {
             _findings.Problem(Shown(path), $"cannot be read: {failure.Message}");
         }
@@ -67,7 +67,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
 
     private void DumpWhole(string path)
     {
-        var bytes = PieceReader.ReadWhole(path);
+        var bytes = ChunkedFileReader.ReadWhole(path);
         if (bytes is null)
         {
             _findings.Problem(Shown(path), "is too large to read");
@@ -83,7 +83,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
 
     private void DumpBatches(string path)
     {
-        using var reader = new PieceReader(path);
+        using var reader = new ChunkedFileReader(path);
         rows.Begin(Shown(path), reader.SizeBytes);
         var batches = new BatchPrinter(rows, withRecords, InternalRecords.Of(path));
         var walk = new BatchWalk(reader.SizeBytes, LogFileName.Settled(path).Offset);
@@ -117,7 +117,7 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
     {
         var isFolder = Directory.Exists(path);
         var folder = isFolder ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
-        if (!PartitionFolder.IsOne(folder))
+        if (!PartitionFolder.IsPartitionDirectory(folder))
         {
             return;
         }

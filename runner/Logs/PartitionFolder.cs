@@ -73,7 +73,7 @@ internal sealed class PartitionFolder : ISnapshotSource
     private Offset OffsetIn(string file)
     {
         var checkpoint = BesideIt(file);
-        var bytes = File.Exists(checkpoint) ? PieceReader.ReadWhole(checkpoint) : [];
+        var bytes = File.Exists(checkpoint) ? ChunkedFileReader.ReadWhole(checkpoint) : [];
         var offsets = bytes is null ? null : OffsetCheckpoint.TryParse(Encoding.UTF8.GetString(bytes));
         foreach (var (partition, offset) in offsets ?? [])
         {
@@ -92,13 +92,13 @@ internal sealed class PartitionFolder : ISnapshotSource
         File.Exists(Path.Combine(directory, CleanMarker));
 
     /// <summary>Returns true if the path is a partition directory, judging by its files.</summary>
-    public static bool IsOne(string path) => Directory.Exists(path)
+    public static bool IsPartitionDirectory(string path) => Directory.Exists(path)
         && Directory.EnumerateFiles(path).Select(LogFileName.Of).Any(static file =>
             file.Kind is LogFileKind.Segment or LogFileKind.LeaderEpochs
             || file.Name == "partition.metadata");
 
     /// <summary>Returns true for I/O and permission errors.</summary>
-    public static bool IsRefusal(Exception error) => error is IOException or UnauthorizedAccessException;
+    public static bool IsAccessError(Exception error) => error is IOException or UnauthorizedAccessException;
 
     public string PathOf(string file) => Path.Combine(Folder, file);
 
@@ -110,7 +110,7 @@ internal sealed class PartitionFolder : ISnapshotSource
     {
         try
         {
-            return PieceReader.ReadWhole(PathOf(file)) ?? throw new IOException(
+            return ChunkedFileReader.ReadWhole(PathOf(file)) ?? throw new IOException(
                 $"it exceeds the read limit of {BatchWalk.WindowMaxBytes} bytes");
         }
         catch (FileNotFoundException)

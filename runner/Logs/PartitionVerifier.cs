@@ -66,7 +66,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     {
         var offsets = folder.TryRead(segment.Stem + ".index");
         var times = folder.TryRead(segment.Stem + ".timeindex");
-        using var reader = new PieceReader(folder.PathOf(segment.Name));
+        using var reader = new ChunkedFileReader(folder.PathOf(segment.Name));
         if (reader.SizeBytes > int.MaxValue)
         {
             findings.Problem(
@@ -85,7 +85,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         switch (file.Kind)
         {
             case LogFileKind.MetadataSnapshot:
-                using (var reader = new PieceReader(folder.PathOf(file.Name)))
+                using (var reader = new ChunkedFileReader(folder.PathOf(file.Name)))
                 {
                     var check = new MetadataSnapshotCheck(
                         folder.Shown(file.Name), reader.SizeBytes, findings, _scratch);
@@ -98,7 +98,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                 break;
             case LogFileKind.OffsetIndex or LogFileKind.TimeIndex or LogFileKind.AbortedTransactions
                 when !File.Exists(folder.PathOf(file.Stem + ".log")):
-                findings.Tell(
+                findings.Report(
                     !IsBetweenSegments(file.Offset) || gapsEnd is null || file.Offset <= gapsEnd,
                     folder.Shown(file.Name),
                     "belongs to no segment");
@@ -116,7 +116,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         && offset > folder.Segments[0].Offset
         && offset < folder.Segments[^1].Offset;
 
-    private static void Walk(PieceReader reader, WindowStep next, Func<long> position)
+    private static void Walk(ChunkedFileReader reader, WindowStep next, Func<long> position)
     {
         var needed = 0;
         WalkStep step;

@@ -19,5 +19,5 @@ internal static class ProduceLimits
     public const int LastReadMs = 100;
 
     /// <summary>The number of failures that are printed. Further failures are only counted.</summary>
-    public const int FailuresTold = 10;
+    public const int PrintedFailuresMax = 10;
 }

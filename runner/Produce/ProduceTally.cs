@@ -26,7 +26,7 @@ internal sealed class ProduceTally : IProduceListener
             return;
         }
         FailedCount++;
-        if (_failures.Count < ProduceLimits.FailuresTold)
+        if (_failures.Count < ProduceLimits.PrintedFailuresMax)
         {
             _failures.Add($"line {token}: {Words(result)}{(result.MayBeStored ? " (may be stored)" : "")}");
         }

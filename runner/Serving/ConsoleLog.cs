@@ -23,7 +23,7 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
         "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit)";
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
-    private readonly ClusterNews _news = new();
+    private readonly ClusterChangeReporter _news = new();
 
     // The reason for the last log directory failure. The warning is not repeated for each partition.
     private string? _failure;

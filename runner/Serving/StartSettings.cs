@@ -62,7 +62,7 @@ public sealed class StartSettings(
         }
     }
 
-    public void TellNotice(Output output)
+    public void PrintNotice(Output output)
     {
         if (Notice is not null)
         {

@@ -15,7 +15,7 @@ namespace Testbed.Runner;
 internal sealed class ClientSession : IAsyncDisposable
 {
     /// <summary>The time after which a command stops trying to reach a cluster or to find a topic.</summary>
-    public const long PatienceMs = 10_000;
+    public const long QueryTimeoutMs = 10_000;
 
     private static readonly NodeId ClientNode = new(0);
     private readonly ShardHost _shard = new(new ShardOptions { Id = new ShardId(ClientNode, 0) });
@@ -28,7 +28,8 @@ internal sealed class ClientSession : IAsyncDisposable
         {
             Bootstrap = bootstrap,
             AllowAutoTopicCreation = allowTopicCreation,
-            Connections = new ConnectionOptions { ClientId = "testbed-cli", SetupTimeoutMs = PatienceMs / 2 },
+            Connections =
+                new ConnectionOptions { ClientId = "testbed-cli", SetupTimeoutMs = QueryTimeoutMs / 2 },
         };
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));
     }
@@ -50,7 +51,7 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>
-    public async Task<T> Ask<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
+    public async Task<T> Query<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
         where T : class
     {
         var result = await Run(cluster => query(new Admin(cluster)), cancel);
@@ -58,14 +59,14 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// Like <see cref="Ask"/>, for requests that change the cluster. Connects first, so that an unreachable
+    /// Like <see cref="Query"/>, for requests that change the cluster. Connects first, so that an unreachable
     /// cluster is reported quickly although the change has a long timeout.
     /// </summary>
     public async Task<T> Change<T>(Func<Admin, EngineTask<AdminResult<T>>> change, CancellationToken cancel)
         where T : class
     {
         await FindBrokers(cancel);
-        return await Ask(change, cancel);
+        return await Query(change, cancel);
     }
 
     /// <summary>Throws a <see cref="CommandException"/> if no broker responds.</summary>
@@ -86,7 +87,7 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     private async EngineTask<bool> FindBrokers(ClusterClient cluster) =>
-        await cluster.FindBrokers(cluster.Shard.Now.PlusMs(PatienceMs))
+        await cluster.FindBrokers(cluster.Shard.Now.PlusMs(QueryTimeoutMs))
             ? true
             : throw ClientErrors.Unreachable(_options.Bootstrap, ClientErrors.Words(cluster.LastFailure));
 

@@ -42,7 +42,7 @@ public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly,
     }
 
     private IReadOnlyList<PartitionDescription> Choose(
-        IReadOnlyList<PartitionDescription> partitions, IReadOnlyList<ConfigEntry> settings)
+        IReadOnlyList<PartitionDescription> partitions, IReadOnlyList<DescribedConfig> settings)
     {
         if (Troubles == PartitionTrouble.None)
         {
@@ -104,7 +104,7 @@ public enum TopicLines
 /// <param name="Partitions">The partitions that pass the filter, in order.</param>
 public sealed record ShownTopic(
     TopicDescription Topic,
-    IReadOnlyList<ConfigEntry> Overrides,
+    IReadOnlyList<DescribedConfig> Overrides,
     IReadOnlyList<PartitionDescription> Partitions)
 {
     /// <summary>The replication factor of the first partition; 0 if there are no partitions.</summary>

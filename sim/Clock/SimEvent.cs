@@ -57,7 +57,7 @@ internal static class SimEventNames
 /// <summary>
 /// Wraps a closure as a unit of work. For the few events that the code driving a simulation schedules.
 /// </summary>
-internal sealed class ActionWork(Action action) : IWork
+internal sealed class ClosureWork(Action action) : IWork
 {
     public void Run(long token) => action();
 }

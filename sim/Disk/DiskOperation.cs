@@ -40,7 +40,7 @@ internal abstract class DiskOperation(SimShard shard, SimDisk disk, DiskRequest 
     public abstract void Complete(IoStatus status);
 
     /// <summary>Called instead of <see cref="Apply"/> when the device fails or is full.</summary>
-    public virtual void Spoil(Prng chance) => Invariant.Assert(Fault.Status != IoStatus.Ok);
+    public virtual void ApplyFailure(Prng chance) => Invariant.Assert(Fault.Status != IoStatus.Ok);
 
     /// <summary>Called when the node crashes while the operation is in progress.</summary>
     public virtual void Interrupt(Prng chance)

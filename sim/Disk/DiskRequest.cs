@@ -11,7 +11,7 @@ public readonly record struct DiskRequest(
     NodeId Node, string Disk, DiskRequestKind Kind, string Path, long Offset, int Count)
 {
     /// <summary>Whether the path ends with <paramref name="suffix"/>.</summary>
-    public bool Names(string suffix) => Path.EndsWith(suffix, StringComparison.Ordinal);
+    public bool HasSuffix(string suffix) => Path.EndsWith(suffix, StringComparison.Ordinal);
 }
 
 /// <summary>

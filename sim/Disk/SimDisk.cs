@@ -262,7 +262,7 @@ public sealed class SimDisk
         }
         else
         {
-            operation.Spoil(_chance.Now);
+            operation.ApplyFailure(_chance.Now);
         }
         _world.Trace.DiskDone(this, operation.Request, status, operation.Crc);
         _unfinished.Remove(operation);

@@ -33,7 +33,7 @@ internal sealed class SyncOperation : PlainOperation
         return IoStatus.Ok;
     }
 
-    public override void Spoil(Prng chance)
+    public override void ApplyFailure(Prng chance)
     {
         _file.IsSyncBroken = true;
         Disk.OnSyncFailed();

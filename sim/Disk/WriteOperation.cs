@@ -25,7 +25,7 @@ internal sealed class WriteOperation : PlainOperation
 
     public override IoStatus Apply() => WriteFirst(Request.Count);
 
-    public override void Spoil(Prng chance) => WriteFirst(chance.Below(Request.Count + 1));
+    public override void ApplyFailure(Prng chance) => WriteFirst(chance.Below(Request.Count + 1));
 
     public override void Interrupt(Prng chance) => WriteFirst(chance.Below(Request.Count + 1));
 

@@ -37,5 +37,5 @@ public abstract record Fault
     /// <summary>A second fault that this fault starts; null for most kinds.</summary>
     internal virtual Fault? Companion => null;
 
-    internal abstract void Begin(FaultScene scene);
+    internal abstract void Begin(FaultInjector scene);
 }

@@ -18,7 +18,7 @@ public static class FaultKinds
         new(ConnectionReset.Named, typeof(ConnectionReset), 4, ConnectionReset.Draw),
         new(HalfOpen.Named, typeof(HalfOpen), 2, HalfOpen.Draw),
         new(RefusedConnect.Named, typeof(RefusedConnect), 1, RefusedConnect.Draw),
-        new(Partition.Named, typeof(Partition), 4, Partition.Draw),
+        new(NetworkPartition.Named, typeof(NetworkPartition), 4, NetworkPartition.Draw),
         new(OneWayPartition.Named, typeof(OneWayPartition), 4, OneWayPartition.Draw),
         new(HeldMessage.Named, typeof(HeldMessage), 4, HeldMessage.Draw),
         new(LateRequest.Named, typeof(LateRequest), 4, LateRequest.Draw),

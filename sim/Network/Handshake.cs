@@ -62,7 +62,7 @@ internal sealed class Handshake : IWork
             return;
         }
         _deadline = World.Push(deadline, StepOf(HandshakeStep.Deadline));
-        Later(HandshakeStep.Knock, delayTicks + _there.SampleTicks(_chance.Now));
+        Later(HandshakeStep.Syn, delayTicks + _there.SampleTicks(_chance.Now));
     }
 
     public void Run(long token)
@@ -79,10 +79,10 @@ internal sealed class Handshake : IWork
         }
         switch (token)
         {
-            case HandshakeStep.Knock:
+            case HandshakeStep.Syn:
                 OnSyn();
                 break;
-            case HandshakeStep.Answer when !TryAgain(_back):
+            case HandshakeStep.SynAck when !TryAgain(_back):
                 Conclude(null, 0);
                 break;
             case HandshakeStep.Refusal when !TryAgain(_back):
@@ -112,7 +112,7 @@ internal sealed class Handshake : IWork
         _server = _there.To.Shard?.Network as ShardNetwork;
         World.Touch((ulong)_there.To.Id.Value);
         var isListening = _server is not null && _server.IsListening(_to.Port);
-        Later(isListening ? HandshakeStep.Answer : HandshakeStep.Refusal, _back.SampleTicks(_chance.Now));
+        Later(isListening ? HandshakeStep.SynAck : HandshakeStep.Refusal, _back.SampleTicks(_chance.Now));
     }
 
     /// <summary>Returns true and schedules another SYN if the link cannot deliver a packet now.</summary>
@@ -124,10 +124,10 @@ internal sealed class Handshake : IWork
         }
         if (link.StalledUntil > World.Now)
         {
-            Later(HandshakeStep.Knock, link.StalledUntil.Ticks - World.Now.Ticks);
+            Later(HandshakeStep.Syn, link.StalledUntil.Ticks - World.Now.Ticks);
             return true;
         }
-        Later(HandshakeStep.Knock, FirstPauseTicks << Math.Min(_tries, DoublingsMax));
+        Later(HandshakeStep.Syn, FirstPauseTicks << Math.Min(_tries, DoublingsMax));
         _tries++;
         return true;
     }
@@ -154,7 +154,7 @@ internal sealed class Handshake : IWork
         }
         World.Trace.Operation(node, new ConnectionOpened(_there.To.Id, _ordinal));
         var connection = Open();
-        connection.BecomeHeard(_host!.OnOpened(connection, _token));
+        connection.AttachSink(_host!.OnOpened(connection, _token));
     }
 
     private SimConnection Open()
@@ -198,10 +198,10 @@ internal sealed class Handshake : IWork
 internal static class HandshakeStep
 {
     /// <summary>The SYN arrives at the server.</summary>
-    public const long Knock = 0;
+    public const long Syn = 0;
 
     /// <summary>The SYN-ACK arrives at the client.</summary>
-    public const long Answer = 1;
+    public const long SynAck = 1;
 
     /// <summary>The RST arrives at the client.</summary>
     public const long Refusal = 2;

@@ -30,7 +30,7 @@ internal sealed class MessageStream
     private readonly MessageStream? _requests;    // null if this stream itself carries the requests
     private readonly byte[] _header;
     private readonly Queue<NetworkMessage> _unanswered = [];
-    private readonly Queue<MessageOnWay> _inFlight = [];
+    private readonly Queue<InFlightMessage> _inFlight = [];
     private NetworkMessage _leaving;    // the message being sent; valid while _leftBytes > 0
     private int _headerCount;                                // bytes of the next header collected so far
     private int _leftBytes;                                  // unsent bytes of _leaving
@@ -106,7 +106,7 @@ internal sealed class MessageStream
     {
         if (_leftBytes == 0)
         {
-            _inFlight.Enqueue(new MessageOnWay(_leaving, _sentBytes, _world.Now));
+            _inFlight.Enqueue(new InFlightMessage(_leaving, _sentBytes, _world.Now));
         }
     }
 
@@ -148,4 +148,4 @@ internal sealed class MessageStream
 /// A message in flight whose last byte was sent at <paramref name="LeftAt"/>. It counts as received when the
 /// receiver has read the first <paramref name="End"/> bytes of the stream.
 /// </summary>
-internal readonly record struct MessageOnWay(NetworkMessage Message, long End, Instant LeftAt);
+internal readonly record struct InFlightMessage(NetworkMessage Message, long End, Instant LeftAt);

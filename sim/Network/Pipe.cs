@@ -22,7 +22,7 @@ internal sealed class Pipe : IWork
     private readonly Link _backward;
     private readonly TimedStream _chance;
     private readonly ByteRing _bytes = new();       // arrived bytes, followed by bytes in flight
-    private readonly Queue<Segment> _segments = [];
+    private readonly Queue<TcpSegment> _segments = [];
     private readonly int _windowBytes;
     private readonly int _senderPowerCuts;          // the count when the connection was opened
     private int _unacknowledged;                    // bytes read whose ACK is blocked by a cut reverse link
@@ -69,7 +69,7 @@ internal sealed class Pipe : IWork
     /// <summary>Finds the Kafka messages in the sent bytes; null if there are no message watchers.</summary>
     public MessageStream? Messages { get; init; }
 
-    public SendQueue Unsent { get; } = new();
+    public SimSendQueue Unsent { get; } = new();
 
     /// <summary>The connection's id, which both directions share.</summary>
     public required ulong Connection { get; init; }
@@ -101,7 +101,7 @@ internal sealed class Pipe : IWork
     public void Touch() => _world.Touch(Connection);
 
     /// <summary>Sends the client's final ACK of the handshake.</summary>
-    public void SendOpen() => Enqueue(SegmentKind.Open, 0);
+    public void SendOpen() => Enqueue(TcpSegmentKind.Open, 0);
 
     /// <summary>Schedules a transmission after the send queue has changed.</summary>
     public void OnQueued() => ScheduleTransmit(_world.Now);
@@ -119,7 +119,7 @@ internal sealed class Pipe : IWork
         if (!_isResetting)
         {
             _isResetting = true;
-            Enqueue(SegmentKind.Reset, 0);
+            Enqueue(TcpSegmentKind.Reset, 0);
         }
     }
 
@@ -130,7 +130,7 @@ internal sealed class Pipe : IWork
     public void OnSenderPowerCut()
     {
         var onWire = _chance.Now.Below(_segments.Count + 1);
-        var kept = new List<Segment>();
+        var kept = new List<TcpSegment>();
         var keptBytes = ArrivedBytes;
         while (kept.Count < onWire)
         {
@@ -193,7 +193,7 @@ internal sealed class Pipe : IWork
                 return;
             }
             _bytes.Put(scratch);
-            Enqueue(SegmentKind.Data, room);
+            Enqueue(TcpSegmentKind.Data, room);
             _world.Network.OnSending(this, scratch);
             if (Unsent.Bytes == 0)
             {
@@ -203,7 +203,7 @@ internal sealed class Pipe : IWork
         if (Unsent.Bytes == 0 && _endsWhenEmpty)
         {
             _endsWhenEmpty = false;
-            Enqueue(SegmentKind.End, 0);
+            Enqueue(TcpSegmentKind.End, 0);
         }
         if (Unsent.Bytes > 0 && _unacknowledged > 0)
         {
@@ -211,11 +211,11 @@ internal sealed class Pipe : IWork
         }
     }
 
-    private void Enqueue(SegmentKind kind, int count)
+    private void Enqueue(TcpSegmentKind kind, int count)
     {
         var due = _world.After(_forward.SampleTicks(_chance.Now));
         _lastDue = new Instant(Math.Max(due.Ticks, _lastDue.Ticks) + count * _forward.TicksPerKiB / 1024);
-        _segments.Enqueue(new Segment(kind, count, _lastDue));
+        _segments.Enqueue(new TcpSegment(kind, count, _lastDue));
         ScheduleArrival(_segments.Peek().Due);
     }
 
@@ -236,7 +236,7 @@ internal sealed class Pipe : IWork
             SendAgainLater(first.Kind);
             return;
         }
-        if (first.Kind == SegmentKind.Data && Receiver is null)
+        if (first.Kind == TcpSegmentKind.Data && Receiver is null)
         {
             // The receiver no longer knows the connection and replies with a reset. The reset may be lost, so
             // the sender retransmits until one arrives.
@@ -246,7 +246,7 @@ internal sealed class Pipe : IWork
         }
         _segments.Dequeue();
         _retransmits = 0;
-        _isResetting = first.Kind != SegmentKind.Reset && _isResetting;
+        _isResetting = first.Kind != TcpSegmentKind.Reset && _isResetting;
         Deliver(first);
         if (_segments.TryPeek(out var next))
         {
@@ -254,27 +254,27 @@ internal sealed class Pipe : IWork
         }
     }
 
-    private void Deliver(in Segment segment)
+    private void Deliver(in TcpSegment segment)
     {
         switch (segment.Kind)
         {
-            case SegmentKind.Open:
+            case TcpSegmentKind.Open:
                 if (!Acceptance!.TryAccept(this))
                 {
                     Reverse.SendReset();
                 }
                 Acceptance = null;
                 break;
-            case SegmentKind.Data:
+            case TcpSegmentKind.Data:
                 ArrivedBytes += segment.Count;
                 _forward.ReachedAt = _world.Now;
                 Receiver!.OnReadable();
                 break;
-            case SegmentKind.End:
+            case TcpSegmentKind.End:
                 HasEnded = true;
                 Receiver?.OnReadable();
                 break;
-            case SegmentKind.Reset:
+            case TcpSegmentKind.Reset:
                 Reverse.Sender?.Break(CloseReason.Reset);
                 Reverse.DropUnarrived();
                 break;
@@ -283,10 +283,10 @@ internal sealed class Pipe : IWork
         }
     }
 
-    private void SendAgainLater(SegmentKind kind)
+    private void SendAgainLater(TcpSegmentKind kind)
     {
         var options = _world.Options.Network;
-        if (HasLostSender || kind == SegmentKind.Reset)
+        if (HasLostSender || kind == TcpSegmentKind.Reset)
         {
             DropUnarrived();
             return;
@@ -358,10 +358,10 @@ internal static class PipeStep
 /// <summary>
 /// A TCP segment in flight, with its arrival time. A data segment carries <paramref name="Count"/> bytes.
 /// </summary>
-internal readonly record struct Segment(SegmentKind Kind, int Count, Instant Due);
+internal readonly record struct TcpSegment(TcpSegmentKind Kind, int Count, Instant Due);
 
 /// <summary>The kind of a simulated TCP segment.</summary>
-internal enum SegmentKind
+internal enum TcpSegmentKind
 {
     /// <summary>The final ACK of the handshake, which establishes the connection on the server.</summary>
     Open,

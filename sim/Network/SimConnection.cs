@@ -139,7 +139,7 @@ internal sealed class SimConnection : IConnection, IWork
         switch (token)
         {
             case ConnectionStep.Accept:
-                BecomeHeard(_accepter!.OnOpened(this, 0));
+                AttachSink(_accepter!.OnOpened(this, 0));
                 break;
             case ConnectionStep.Deliver:
                 _isDelivering = false;
@@ -168,7 +168,7 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     /// <summary>Attaches the sink and starts delivering to it.</summary>
-    public void BecomeHeard(IConnectionSink sink)
+    public void AttachSink(IConnectionSink sink)
     {
         _sink = sink;
         _accepter = null;

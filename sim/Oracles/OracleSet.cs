@@ -16,7 +16,7 @@ public sealed class OracleSet
     private readonly AcknowledgedIsStored _acknowledged;
     private readonly ReadIsCommitted _committed;
     private readonly EndIsCommitted _end;
-    private readonly PartitionLooks _looks;
+    private readonly PartitionOffsetChecks _looks;
     private readonly LogOracle _logs;
     private readonly DeletedIsKept _deleted = new();
     private readonly LogInspection _inspection = new();
@@ -45,7 +45,7 @@ public sealed class OracleSet
         var replicas = new ReplicaLogs();
         _alike = new ReplicasAreAlike(replicas, () => _brokers.Newest);
         _groups = new GroupOracle(replicas, () => _brokers.Newest);
-        _looks = new PartitionLooks(_committed);
+        _looks = new PartitionOffsetChecks(_committed);
         var (failed, marker, sent) = (new FailedDirectory(), new CleanMarker(), new SentIsSound());
         var epochs = new EpochsBeforeRecovery();
         IReadOnlyList<IOracle> oracles =

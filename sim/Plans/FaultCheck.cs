@@ -91,7 +91,7 @@ internal static class FaultCheck
     {
         var side = fault switch
         {
-            Partition cut => cut.Side,
+            NetworkPartition cut => cut.Side,
             OneWayPartition cut => cut.Side,
             _ => [],
         };

@@ -5,7 +5,7 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Recording;
 
 /// <summary>Compares a node's replicas with their last recorded state and records the changes.</summary>
-internal sealed class ReplicaChanges(PartitionTable partitions)
+internal sealed class ReplicaChanges(RecordedPartitions partitions)
 {
     private readonly List<ReplicaChange> _all = [];
     private readonly SortedDictionary<int, SortedDictionary<int, PartitionView>> _shown = [];

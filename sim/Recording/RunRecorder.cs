@@ -13,7 +13,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
     private readonly World _world;
     private readonly TextPool _texts = new();
     private readonly ShapeTable _shapes = new();
-    private readonly PartitionTable _partitions = new();
+    private readonly RecordedPartitions _partitions = new();
     private readonly RecordedEvents _events = new();
     private readonly List<RecordedMessage> _messages = [];
     private readonly FaultSpans _faults = new();
@@ -51,7 +51,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         {
             _fields.Clear().Add("promise", violation.Promise.Id);
             _fields.Add("words", violation.Promise.Words);
-            Add(EventGroup.Violation, "violation", violation.Node, PartitionTable.None);
+            Add(EventGroup.Violation, "violation", violation.Node, RecordedPartitions.None);
         }
         var nodes = _world.Nodes.Select(node =>
             new RecordedNode(node.Id, node.Host, _roles.GetValueOrDefault(node.Id.Value, "")));
@@ -67,7 +67,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         if (FaultSpans.IsFault(name))
         {
             _faults.Add(name, _fields, time);
-            Add(EventGroup.Fault, name, node, PartitionTable.None);
+            Add(EventGroup.Fault, name, node, RecordedPartitions.None);
             return;
         }
         var isOfNode = happened is NodeStarted or NodeCrashed;
@@ -111,7 +111,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
         if (!name.StartsWith("fault.", StringComparison.Ordinal))    // faults have their own events
         {
             _fields.Clear();
-            Add(EventGroup.Mark, name, node, PartitionTable.None);
+            Add(EventGroup.Mark, name, node, RecordedPartitions.None);
         }
     }
 
@@ -127,7 +127,7 @@ public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepW
     private void AddMessageEvent(string name, NodeId node, int position)
     {
         _fields.Clear().Add("message", position);
-        Add(EventGroup.Message, name, node, PartitionTable.None);
+        Add(EventGroup.Message, name, node, RecordedPartitions.None);
     }
 
     private void Add(EventGroup group, string name, NodeId node, int partition)

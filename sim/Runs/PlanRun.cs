@@ -21,8 +21,8 @@ public sealed class PlanRun
     private readonly Plan _plan;
     private readonly OracleSet _oracles;
     private readonly Cluster _cluster;
-    private readonly FaultScene _faults;
-    private readonly Ghost _expected;
+    private readonly FaultInjector _faults;
+    private readonly ExpectedState _expected;
     private readonly ClientPrograms _programs;
     private readonly ExploringQueue? _queue;    // null unless the plan reorders events
     private Instant _until = Instant.Never;
@@ -48,9 +48,9 @@ public sealed class PlanRun
         });
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.Controllers, plan.UnsyncedLimit);
         _cluster = new Cluster(World, plan, _oracles);
-        _expected = new Ghost(World, plan, _oracles);
+        _expected = new ExpectedState(World, plan, _oracles);
         _programs = new ClientPrograms(_cluster, _expected);
-        _faults = new FaultScene(_cluster);
+        _faults = new FaultInjector(_cluster);
         _cluster.Damaged = OnDamaged;
     }
 
@@ -150,7 +150,7 @@ public sealed class PlanRun
     }
 
     private bool IsCaughtUp(int client) =>
-        _expected.Followers.TryGetValue(client, out var consumer) && consumer.HasCaughtUp;
+        _expected.Consumers.TryGetValue(client, out var consumer) && consumer.HasCaughtUp;
 
     /// <summary>
     /// Runs until all given clients meet the condition. Missing the deadline is a violation, unless the plan

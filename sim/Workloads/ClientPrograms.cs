@@ -8,7 +8,7 @@ using Testbed.Sim.Runs;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>Starts the workload that the plan specifies for each client machine.</summary>
-internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
+internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
 {
     public const long RequestTimeoutMs = 5_000;
 
@@ -20,7 +20,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
                 _ = new KeyedProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
                 break;
             case TopicLifePlan plan:
-                _ = new TopicLifeProgram(Context(shard), expected.Topic(plan.Topic).Plan, plan).Run();
+                _ = new TopicLifecycleProgram(Context(shard), expected.Topic(plan.Topic).Plan, plan).Run();
                 break;
             case ProducerPlan plan:
                 _ = new ProducerProgram(Context(shard), expected.Topic(plan.Topic), plan).Run();
@@ -49,7 +49,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
                     Context(shard), expected.Topic(plan.Topic), plan, cluster.ControllerAddresses).Run();
                 break;
             case StrangerPlan plan:
-                _ = new StrangerProgram(
+                _ = new ForeignVoterProgram(
                     Context(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
                 break;
             default:
@@ -77,7 +77,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
     /// Returns the expected state of an admin client's topic. __consumer_offsets gets a placeholder, because
     /// brokers create it themselves and no client reads it.
     /// </summary>
-    private TopicGhost Operated(OperatorPlan plan) => expected.Find(plan.Topic) ?? new TopicGhost(
+    private ExpectedTopic Operated(OperatorPlan plan) => expected.Find(plan.Topic) ?? new ExpectedTopic(
         new TopicPlan
         {
             Name = plan.Topic,
@@ -86,7 +86,7 @@ internal sealed class ClientPrograms(Cluster cluster, Ghost expected)
         },
         new ClientHistory());
 
-    private ClientSeat Context(IShard shard) => new(
+    private ClientContext Context(IShard shard) => new(
         shard,
         expected,
         new ClusterClient(shard, new ClusterOptions

@@ -12,20 +12,20 @@ namespace Testbed.Sim.Workloads;
 /// A workload that reads all partitions of a topic from the beginning, checks the records and adds them to
 /// the client history.
 /// </summary>
-internal sealed class ConsumerProgram : IFollower
+internal sealed class ConsumerProgram : IConsumingClient
 {
     private const long PollMs = 1_000;
     private const long BackoffMs = 500;
     private const int SeeksPerPartition = 12;
     private const int SearchedPartitionsMax = 10;    // partitions that get seeks and timestamp lookups
 
-    private readonly ClientSeat _client;
-    private readonly TopicGhost _topic;
+    private readonly ClientContext _client;
+    private readonly ExpectedTopic _topic;
     private readonly ConsumerPlan _plan;
     private readonly PartitionConsumer _consumer;
     private readonly List<long> _next = [];    // next expected offset, by partition
 
-    public ConsumerProgram(ClientSeat client, TopicGhost topic, ConsumerPlan plan)
+    public ConsumerProgram(ClientContext client, ExpectedTopic topic, ConsumerPlan plan)
     {
         _client = client;
         _topic = topic;
@@ -40,12 +40,12 @@ internal sealed class ConsumerProgram : IFollower
         });
     }
 
-    public bool HasCaughtUp => _client.Ghost.IsReadToEnd(_topic, partition => _next[partition]);
+    public bool HasCaughtUp => _client.Expected.IsReadToEnd(_topic, partition => _next[partition]);
 
     /// <summary>Keeps consuming until the run ends.</summary>
     public async EngineTask Follow()
     {
-        _client.Ghost.Followers[_client.Node.Value] = this;
+        _client.Expected.Consumers[_client.Node.Value] = this;
         AssignAll();
         var random = _client.Shard.Random("workload");
         while (true)
@@ -57,7 +57,7 @@ internal sealed class ConsumerProgram : IFollower
                 await _client.FindEnd(_topic.Partition(random.Below(_topic.Plan.Partitions)));
             }
             var goesBack = _plan.GoesBackOneIn > 0 && random.Chance(1, _plan.GoesBackOneIn);
-            if (goesBack && _client.Ghost.IsWorkTime && poll.Partition is { } partition)
+            if (goesBack && _client.Expected.IsWorkTime && poll.Partition is { } partition)
             {
                 GoBack(partition.Partition, _next[partition.Partition], random);
             }
@@ -67,9 +67,9 @@ internal sealed class ConsumerProgram : IFollower
     /// <summary>Performs the final read of the topic at the end of the run.</summary>
     public async EngineTask ReadBack()
     {
-        await _client.Topics.Make(_topic.Plan);
+        await _client.Topics.Create(_topic.Plan);
         await ReadAll();
-        _client.Ghost.Done.Add(_client.Node.Value);
+        _client.Expected.Done.Add(_client.Node.Value);
     }
 
     /// <summary>
@@ -92,7 +92,7 @@ internal sealed class ConsumerProgram : IFollower
         var step = (ends.Count + SearchedPartitionsMax - 1) / SearchedPartitionsMax;
         for (var i = 0; i < ends.Count; i++)
         {
-            _topic.Places[i].OnReadBack(_client.Life, ends[i].Value);
+            _topic.Histories[i].OnReadBack(_client.History, ends[i].Value);
             if (i % step == 0)
             {
                 await lookups.Check(i);
@@ -121,14 +121,14 @@ internal sealed class ConsumerProgram : IFollower
     /// <summary>Seeks to a random offset up to <paramref name="end"/>.</summary>
     private void GoBack(int partition, long end, Prng random)
     {
-        var start = _client.Ghost.StartOf(_topic, partition);
+        var start = _client.Expected.StartOf(_topic, partition);
         if (start >= end)
         {
             return;
         }
         _next[partition] = random.Between(start, end);
         _consumer.Seek(_topic.Partition(partition), new Offset(_next[partition]));
-        _client.Life.OnSought(_topic.Places[partition], _next[partition]);
+        _client.History.OnSought(_topic.Histories[partition], _next[partition]);
     }
 
     private void AssignAll()
@@ -137,7 +137,7 @@ internal sealed class ConsumerProgram : IFollower
         {
             _next.Add(0);
             _consumer.Assign(_topic.Partition(i), Offset.Zero);
-            _client.Life.OnSought(_topic.Places[i], 0);
+            _client.History.OnSought(_topic.Histories[i], 0);
         }
     }
 
@@ -164,16 +164,16 @@ internal sealed class ConsumerProgram : IFollower
             await OnFetchError(partition, poll);
             return;
         }
-        if (poll.Records.Count > 0 && !_client.Ghost.IsDamaged)    // the batch CRC does not cover offsets
+        if (poll.Records.Count > 0 && !_client.Expected.IsDamaged)    // the batch CRC does not cover offsets
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
-        var operation = _client.Life.Begin();
+        var operation = _client.History.Begin();
         foreach (var record in poll.Records)
         {
             Take(operation, partition.Partition, record);
         }
-        operation.OnEnded(Outcome.Ok, _client.Ghost.Now);
+        operation.OnEnded(Outcome.Ok, _client.Expected.Now);
     }
 
     /// <summary>
@@ -182,7 +182,7 @@ internal sealed class ConsumerProgram : IFollower
     /// </summary>
     private void CheckBound(TopicPartition partition, Offset last, Offset readableEnd)
     {
-        _client.Ghost.Oracles.OnRead(_client.LeaderOf(partition), partition, last);
+        _client.Expected.Oracles.OnRead(_client.LeaderOf(partition), partition, last);
         if (last >= readableEnd)
         {
             var words = $"{partition}: fetched offset {last} is not below the readable end {readableEnd}";
@@ -196,14 +196,15 @@ internal sealed class ConsumerProgram : IFollower
     /// </summary>
     private async EngineTask OnFetchError(TopicPartition partition, ConsumerPoll poll)
     {
-        var (index, history) = (partition.Partition, _topic.Places[partition.Partition]);
-        if (poll.Error == ErrorCode.OffsetOutOfRange && _next[index] < _client.Ghost.StartOf(_topic, index))
+        var (index, history) = (partition.Partition, _topic.Histories[partition.Partition]);
+        if (poll.Error == ErrorCode.OffsetOutOfRange
+            && _next[index] < _client.Expected.StartOf(_topic, index))
         {
             var start = await _client.Topics.FindStart(partition);
             _next[index] = start.Value;
-            _client.Life.OnSought(history, start.Value);
+            _client.History.OnSought(history, start.Value);
         }
-        else if (!_client.Ghost.IsDamaged)
+        else if (!_client.Expected.IsDamaged)
         {
             var words = $"{partition} could not be read from {poll.Next}: got {poll.Error}";
             _client.Check(new BrokenPromise("F6", words));
@@ -216,7 +217,9 @@ internal sealed class ConsumerProgram : IFollower
     {
         var expected = _next[partition];
         _next[partition] = record.Offset.Value + 1;
-        if (record.Offset.Value != expected && !_client.Ghost.IsDamaged)    // a damaged log may be truncated
+
+        // A damaged log may be truncated.
+        if (record.Offset.Value != expected && !_client.Expected.IsDamaged)
         {
             var words = $"offsets are not consecutive: read {record.Offset}, expected {expected}";
             _client.Check(new BrokenPromise("F3", words));
@@ -229,8 +232,8 @@ internal sealed class ConsumerProgram : IFollower
             return;
         }
         _topic.Times[partition].Add(record.Offset.Value, record.TimestampMs);
-        operation.OnPolled(_topic.Places[partition], record.Offset.Value, identity);
-        _client.Check(_client.Ghost.IsDamaged
+        operation.OnPolled(_topic.Histories[partition], record.Offset.Value, identity);
+        _client.Check(_client.Expected.IsDamaged
             ? _topic.CheckContent(partition, record.Offset.Value, identity)
             : _topic.Partitions[partition].OnRead(record.Offset.Value, identity));
     }

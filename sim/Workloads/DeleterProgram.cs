@@ -9,7 +9,7 @@ namespace Testbed.Sim.Workloads;
 /// A workload that sends DeleteRecords for random partitions and offsets. As soon as a request is sent, the
 /// checks allow the records below its offset to be missing.
 /// </summary>
-internal sealed class DeleterProgram(ClientSeat client, TopicGhost topic, DeleterPlan plan)
+internal sealed class DeleterProgram(ClientContext client, ExpectedTopic topic, DeleterPlan plan)
 {
     private const long TimeoutMs = 5_000;
 
@@ -18,7 +18,7 @@ internal sealed class DeleterProgram(ClientSeat client, TopicGhost topic, Delete
     public async EngineTask Run()
     {
         var random = client.Shard.Random("workload");
-        while (client.Ghost.IsWorkTime)
+        while (client.Expected.IsWorkTime)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             await Delete(random.Below(topic.Plan.Partitions), random);
@@ -34,9 +34,9 @@ internal sealed class DeleterProgram(ClientSeat client, TopicGhost topic, Delete
         {
             return;
         }
-        client.Ghost.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
+        client.Expected.Oracles.OnEndTold(client.LeaderOf(partition), partition, end.Offset);
         var before = random.Between(0, end.Offset.Value);
-        topic.Places[index].OnDeletedBelow(before);
+        topic.Histories[index].OnDeletedBelow(before);
         var deleted = await _admin.DeleteRecords(partition, before, TimeoutMs);
         if (deleted.Error != ErrorCode.None)
         {
@@ -48,6 +48,6 @@ internal sealed class DeleterProgram(ClientSeat client, TopicGhost topic, Delete
             client.Check(new("R2", words));
         }
         topic.OnDeleted(index, deleted.Begin);
-        client.Ghost.Oracles.OnDeleted(client.LeaderOf(partition), partition, deleted.Begin);
+        client.Expected.Oracles.OnDeleted(client.LeaderOf(partition), partition, deleted.Begin);
     }
 }

@@ -18,24 +18,24 @@ namespace Testbed.Sim.Workloads;
 /// their partitions stay unread. To end this, a member fenced after the plan's duration rejoins without an
 /// instance id.
 /// </remarks>
-internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, GroupMemberPlan plan)
-    : IFollower, IRebalanceListener
+internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic topic, GroupMemberPlan plan)
+    : IConsumingClient, IRebalanceListener
 {
     private const long PollMs = 500;
     private const int PollIntervalMaxMs = 4_000;
 
-    private readonly GroupHistory _group = client.Ghost.Group(plan.Group, topic.Name);
+    private readonly GroupHistory _group = client.Expected.Group(plan.Group, topic.Name);
     private readonly Prng _random = client.Shard.Random("workload");
     private readonly SortedSet<int> _begun = [];    // partitions read since their assignment
     private readonly SortedDictionary<int, (string Member, int Generation)> _since = [];    // by partition
     private GroupConsumer _consumer = null!;
     private string? _instance = plan.Instance;
 
-    public bool HasCaughtUp => client.Ghost.IsReadToEnd(topic, _group.ReadEnd);
+    public bool HasCaughtUp => client.Expected.IsReadToEnd(topic, _group.ReadEnd);
 
     public async EngineTask Run()
     {
-        client.Ghost.Followers[client.Node.Value] = this;
+        client.Expected.Consumers[client.Node.Value] = this;
         while (true)
         {
             _consumer = new GroupConsumer(client.Cluster, Membership(), new ConsumerOptions
@@ -58,7 +58,9 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
             _begun.Remove(partition.Partition);
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
-            client.Check(client.Ghost.IsDamaged ? null : broken);    // a lost group restarts its generations
+
+            // A lost group restarts its generations.
+            client.Check(client.Expected.IsDamaged ? null : broken);
             client.Shard.Trace.Mark("client.partition-assigned");
         }
     }
@@ -75,7 +77,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
     public async EngineTask OnLost(IReadOnlyList<TopicPartition> partitions)
     {
         client.Shard.Trace.Mark("client.partition-lost");
-        var keepsLimits = plan.SlowOneIn == 0 && client.Ghost.IsUndisturbed(plan.Group);
+        var keepsLimits = plan.SlowOneIn == 0 && client.Expected.IsUndisturbed(plan.Group);
         client.Check(keepsLimits
             ? new BrokenPromise("G11", $"a member of group {plan.Group} lost {partitions[0]} without a fault")
             : null);
@@ -89,7 +91,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
         SessionTimeoutMs = plan.SessionTimeoutMs,
         HeartbeatIntervalMs = plan.SessionTimeoutMs / 5,
         PollIntervalMaxMs = PollIntervalMaxMs,
-        Assignors = plan.IsCooperative ? [new CooperativeStickyAssignor()] : [new RangeAssignor()],
+        Assignors = plan.IsCooperative ? [new CooperativeStickyAssignor()] : [new ClientRangeAssignor()],
         OffsetReset = OffsetReset.Earliest,
         AutoCommit = false,
         CommitTimeoutMs = (int)ClientPrograms.RequestTimeoutMs,
@@ -97,12 +99,12 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
 
     private async EngineTask Read(Instant until)
     {
-        while (!client.Ghost.IsWorkTime || client.Shard.Now < until)
+        while (!client.Expected.IsWorkTime || client.Shard.Now < until)
         {
             var poll = await _consumer.Poll(PollMs);
             if (poll.Error == ErrorCode.FencedInstanceId)
             {
-                _instance = client.Ghost.IsWorkTime ? _instance : null;
+                _instance = client.Expected.IsWorkTime ? _instance : null;
                 return;
             }
             if (poll is { Records.Count: > 0, Partition: { } partition } && IsJudged(partition))
@@ -110,7 +112,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
                 Take(partition.Partition, poll.Records);
                 await Work();
             }
-            if (plan.SlowOneIn > 0 && client.Ghost.IsWorkTime && _random.Chance(1, plan.SlowOneIn))
+            if (plan.SlowOneIn > 0 && client.Expected.IsWorkTime && _random.Chance(1, plan.SlowOneIn))
             {
                 await client.Shard.Delay(_random.Between(PollIntervalMaxMs, 2 * PollIntervalMaxMs));
             }
@@ -124,7 +126,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
     /// <summary>Simulates processing time, short enough to stay within the poll interval.</summary>
     private async EngineTask Work()
     {
-        if (plan.BusyMsMax > 0 && client.Ghost.IsWorkTime && _random.Chance(1, 2))
+        if (plan.BusyMsMax > 0 && client.Expected.IsWorkTime && _random.Chance(1, 2))
         {
             client.Shard.Trace.Mark("client.member-busy");
             await client.Shard.Delay(_random.Between(1, plan.BusyMsMax));
@@ -133,14 +135,14 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
 
     private void Take(int partition, IReadOnlyList<ConsumedRecord> records)
     {
-        if (!client.Ghost.IsDamaged)
+        if (!client.Expected.IsDamaged)
         {
             client.Check(_group.OnRead(
                 partition,
                 records[0].Offset.Value,
                 records[^1].Offset.Value + 1,
                 isBeginning: _begun.Add(partition),
-                client.Ghost.StartOf(topic, partition)));
+                client.Expected.StartOf(topic, partition)));
         }
     }
 
@@ -181,7 +183,7 @@ internal sealed class GroupMemberProgram(ClientSeat client, TopicGhost topic, Gr
     }
 
     private bool HasNewerOwner(int partition) =>
-        !client.Ghost.IsDamaged
+        !client.Expected.IsDamaged
         && _since.TryGetValue(partition, out var since)
         && _group.HasNewerOwner(since.Member, since.Generation, partition);
 

@@ -15,29 +15,29 @@ internal sealed class KeyedProducerProgram : IProduceListener
     private const int KeysAtOnce = 8;
     private const long KeysPerStart = 1_000_000;
 
-    private readonly ClientSeat _client;
-    private readonly TopicGhost _topic;
+    private readonly ClientContext _client;
+    private readonly ExpectedTopic _topic;
     private readonly KeyedProducerPlan _plan;
     private readonly Prng _random;
     private readonly Producer _producer;
     private readonly List<(long Key, long Number)> _sent = [];    // by token
     private readonly long _firstKey;
 
-    public KeyedProducerProgram(ClientSeat client, TopicGhost topic, KeyedProducerPlan plan)
+    public KeyedProducerProgram(ClientContext client, ExpectedTopic topic, KeyedProducerPlan plan)
     {
         _client = client;
         _topic = topic;
         _plan = plan;
-        _firstKey = client.Ghost.ProducersStarted++ * KeysPerStart;
+        _firstKey = client.Expected.ProducersStarted++ * KeysPerStart;
         _random = client.Shard.Random("workload");
         _producer = new Producer(client.Cluster, plan.Options());
     }
 
     public async EngineTask Run()
     {
-        await _client.Topics.Make(_topic.Plan);
+        await _client.Topics.Create(_topic.Plan);
         await new ProducerLoop(_client, _producer, _plan, _random).Run(Send);
-        _client.Ghost.Done.Add(_client.Node.Value);
+        _client.Expected.Done.Add(_client.Node.Value);
     }
 
     public void OnProduced(long token, in ProduceResult result)
@@ -45,13 +45,14 @@ internal sealed class KeyedProducerProgram : IProduceListener
         if (result.IsStored)
         {
             var (key, number) = _sent[(int)token];
-            _client.Ghost.CountAcknowledged();
+            _client.Expected.CountAcknowledged();
             _topic.Latest.OnAcknowledged(key, number);
             if (result.Offset != Offset.None)
             {
                 _topic.Values.OnAcknowledged(key, number, result.Offset);
                 var partition = _topic.Partition(0);
-                _client.Ghost.Oracles.OnAcknowledged(_client.LeaderOf(partition), partition, result.Offset);
+                _client.Expected.Oracles.OnAcknowledged(
+                    _client.LeaderOf(partition), partition, result.Offset);
             }
         }
     }

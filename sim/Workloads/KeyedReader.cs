@@ -6,13 +6,13 @@ using Testbed.Wire;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>Reads a compacted topic of one partition from its beginning to its end, once.</summary>
-internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
+internal sealed class KeyedReader(ClientContext client, ExpectedTopic topic)
 {
     private const long PollMs = 1_000;
 
     public async EngineTask Run()
     {
-        await client.Topics.Make(topic.Plan);
+        await client.Topics.Create(topic.Plan);
         var partition = topic.Partition(0);
         var end = await client.FindEnd(partition);
         var consumer = new PartitionConsumer(client.Cluster, new ConsumerOptions
@@ -25,8 +25,8 @@ internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
         {
             Take(await consumer.Poll(PollMs));
         }
-        client.Check(client.Ghost.IsDamaged ? null : topic.Latest.OnComplete());
-        client.Ghost.Done.Add(client.Node.Value);
+        client.Check(client.Expected.IsDamaged ? null : topic.Latest.OnComplete());
+        client.Expected.Done.Add(client.Node.Value);
     }
 
     private void Take(ConsumerPoll poll)
@@ -35,7 +35,7 @@ internal sealed class KeyedReader(ClientSeat client, TopicGhost topic)
         {
             return;
         }
-        if (poll.Error != ErrorCode.None && !client.Ghost.IsDamaged)
+        if (poll.Error != ErrorCode.None && !client.Expected.IsDamaged)
         {
             var words = $"{poll.Partition} could not be read from {poll.Next}: got {poll.Error}";
             client.Check(new BrokenPromise("F6", words));

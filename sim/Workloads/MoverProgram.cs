@@ -12,7 +12,7 @@ namespace Testbed.Sim.Workloads;
 /// in use. The target may be the current directory, and an earlier move may still be in progress.
 /// </summary>
 internal sealed class MoverProgram(
-    ClientSeat client, TopicGhost topic, MoverPlan plan, IReadOnlyList<NodePlan> brokers)
+    ClientContext client, ExpectedTopic topic, MoverPlan plan, IReadOnlyList<NodePlan> brokers)
 {
     private const int TimeoutMs = 2_000;
     private const int RepeatsOneIn = 4;
@@ -20,11 +20,11 @@ internal sealed class MoverProgram(
     public async EngineTask Run()
     {
         var random = client.Shard.Random("workload");
-        while (client.Ghost.IsWorkTime)
+        while (client.Expected.IsWorkTime)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             var partition = random.Below(topic.Plan.Partitions);
-            var replicas = client.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions
+            var replicas = client.Expected.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions
                 .ElementAtOrDefault(partition)?.Replicas ?? [];
             if (replicas.Count > 0)
             {
@@ -51,6 +51,6 @@ internal sealed class MoverProgram(
         async EngineTask Send() => _ = await client.Cluster.Send<AlterReplicaLogDirsResponse>(
             new NodeId(broker.Id),
             new AlterReplicaLogDirsRequest { Dirs = [directory] },
-            new RequestTerms(TimeoutMs));
+            new RequestOptions(TimeoutMs));
     }
 }

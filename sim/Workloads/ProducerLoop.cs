@@ -9,7 +9,7 @@ namespace Testbed.Sim.Workloads;
 /// The send loop of all producer workloads. It sends at random intervals, with occasional bursts that put
 /// several batches in flight. Finally it waits for the result of every record.
 /// </summary>
-internal sealed class ProducerLoop(ClientSeat client, Producer producer, ProducerPlan plan, Prng random)
+internal sealed class ProducerLoop(ClientContext client, Producer producer, ProducerPlan plan, Prng random)
 {
     private const long FlushMs = 60_000;
     private const int BurstOneIn = 20;
@@ -20,7 +20,7 @@ internal sealed class ProducerLoop(ClientSeat client, Producer producer, Produce
     public async EngineTask Run(Action send, long countMax = long.MaxValue)
     {
         var inRow = 0;
-        for (var count = 0L; count < countMax && client.Ghost.IsWorkTime; count++)
+        for (var count = 0L; count < countMax && client.Expected.IsWorkTime; count++)
         {
             if (producer.HasRoom)
             {

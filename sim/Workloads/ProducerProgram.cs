@@ -16,8 +16,8 @@ internal sealed class ProducerProgram : IProduceListener
 {
     private const long AgreementMs = 20;
 
-    private readonly ClientSeat _client;
-    private readonly TopicGhost _topic;
+    private readonly ClientContext _client;
+    private readonly ExpectedTopic _topic;
     private readonly ProducerPlan _plan;
     private readonly Prng _random;
     private readonly Producer _producer;
@@ -25,22 +25,22 @@ internal sealed class ProducerProgram : IProduceListener
     private readonly long _number;
     private bool _hasGivenUp;    // a send failed, so later batches may be rejected for a sequence gap
 
-    public ProducerProgram(ClientSeat client, TopicGhost topic, ProducerPlan plan)
+    public ProducerProgram(ClientContext client, ExpectedTopic topic, ProducerPlan plan)
     {
         _client = client;
         _topic = topic;
         _plan = plan;
-        _number = client.Ghost.ProducersStarted++;
+        _number = client.Expected.ProducersStarted++;
         _random = client.Shard.Random("workload");
         _producer = new Producer(client.Cluster, plan.Options());
     }
 
     public async EngineTask Run()
     {
-        await _client.Topics.Make(_topic.Plan);
+        await _client.Topics.Create(_topic.Plan);
         await Send();
         await Probe();
-        _client.Ghost.Done.Add(_client.Node.Value);
+        _client.Expected.Done.Add(_client.Node.Value);
     }
 
     /// <summary>
@@ -63,7 +63,7 @@ internal sealed class ProducerProgram : IProduceListener
         var offset = result.Offset == Offset.None ? (long?)null : result.Offset.Value;
         if (result.IsStored)
         {
-            _client.Ghost.CountAcknowledged();
+            _client.Expected.CountAcknowledged();
             OnStored(sent, offset);
         }
         else if (result.MayBeStored)
@@ -82,17 +82,18 @@ internal sealed class ProducerProgram : IProduceListener
         if (offset is { } target)
         {
             var partition = _topic.Partition(sent.Partition);
-            _client.Ghost.Oracles.OnAcknowledged(_client.LeaderOf(partition), partition, new Offset(target));
+            _client.Expected.Oracles.OnAcknowledged(
+                _client.LeaderOf(partition), partition, new Offset(target));
             sent.Operation.OnStored(sent.Record, target);
             _topic.Times[sent.Partition].Add(target, sent.TimestampMs);
-            _client.Check(_client.Ghost.IsDamaged ? null : history.OnAcknowledged(target, sent.Record));
+            _client.Check(_client.Expected.IsDamaged ? null : history.OnAcknowledged(target, sent.Record));
         }
-        else if (!_client.Ghost.IsDamaged)
+        else if (!_client.Expected.IsDamaged)
         {
             var words = $"a retried batch must get its original offset: {sent.Record} got none";
             _client.Check(new BrokenPromise("T1", words));
         }
-        sent.Operation.OnEnded(Outcome.Ok, _client.Ghost.Now);
+        sent.Operation.OnEnded(Outcome.Ok, _client.Expected.Now);
     }
 
     /// <summary>
@@ -101,8 +102,8 @@ internal sealed class ProducerProgram : IProduceListener
     /// </summary>
     private void OnUnknown(SentRecord sent, in ProduceResult result)
     {
-        sent.Operation.OnEnded(Outcome.Unknown, _client.Ghost.Now);
-        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_client.Ghost.IsDamaged)
+        sent.Operation.OnEnded(Outcome.Unknown, _client.Expected.Now);
+        if (result.Error == ErrorCode.OutOfOrderSequenceNumber && !_hasGivenUp && !_client.Expected.IsDamaged)
         {
             var words = $"the broker did not recognize a retried batch: {sent.Record} is out of order";
             _client.Check(new BrokenPromise("T1", words));
@@ -114,7 +115,7 @@ internal sealed class ProducerProgram : IProduceListener
     private void OnFailed(SentRecord sent, in ProduceResult result)
     {
         _hasGivenUp = true;
-        sent.Operation.OnEnded(Outcome.Failed, _client.Ghost.Now);
+        sent.Operation.OnEnded(Outcome.Failed, _client.Expected.Now);
         _client.Check(_topic.Partitions[sent.Partition].OnFailed(sent.Record));
         if (result.Status == ProduceStatus.Refused && !IsExcused(result))
         {
@@ -129,13 +130,13 @@ internal sealed class ProducerProgram : IProduceListener
     /// </summary>
     private async EngineTask Probe()
     {
-        while (!_client.Ghost.IsAgreed && !_client.Ghost.IsDamaged)
+        while (!_client.Expected.IsAgreed && !_client.Expected.IsDamaged)
         {
             await _client.Shard.Delay(AgreementMs);
         }
         for (var i = 0; i < _topic.Plan.Partitions; i++)
         {
-            var sentAt = _client.Ghost.Now;
+            var sentAt = _client.Expected.Now;
             var patienceMs = PatienceMs();
             var result = await _producer.Send(Next(i));
             OnProduced(_sent.Count - 1, result);
@@ -144,8 +145,8 @@ internal sealed class ProducerProgram : IProduceListener
                 var got = $"{result.Status} {result.Error}";
                 FailToAnswer($"a record was not stored after all faults had ended: got {got}");
             }
-            var tookMs = _client.Ghost.Now.MsSince(sentAt);
-            if (tookMs >= patienceMs && !_client.Ghost.IsDamaged)
+            var tookMs = _client.Expected.Now.MsSince(sentAt);
+            if (tookMs >= patienceMs && !_client.Expected.IsDamaged)
             {
                 FailToAnswer("a record was not acknowledged in time after all faults had ended");
             }
@@ -161,7 +162,7 @@ internal sealed class ProducerProgram : IProduceListener
     /// have to wait until an unanswered request times out.
     /// </summary>
     private long PatienceMs() => ClientPrograms.RequestTimeoutMs
-        + (_client.Ghost.HasHalfOpen(_client.Node) ? _client.Cluster.Options.MetadataTimeoutMs : 0);
+        + (_client.Expected.HasHalfOpen(_client.Node) ? _client.Cluster.Options.MetadataTimeoutMs : 0);
 
     private async EngineTask ProbeWaiting(Offset end)
     {
@@ -173,8 +174,8 @@ internal sealed class ProducerProgram : IProduceListener
     }
 
     /// <summary>Whether the failure is legal: disks are damaged, or the timestamp is too far ahead.</summary>
-    private bool IsExcused(in ProduceResult result) => _client.Ghost.IsDamaged
-        || (result.Error == ErrorCode.InvalidTimestamp && _client.Ghost.IsAheadOfBrokers(_client.Node));
+    private bool IsExcused(in ProduceResult result) => _client.Expected.IsDamaged
+        || (result.Error == ErrorCode.InvalidTimestamp && _client.Expected.IsAheadOfBrokers(_client.Node));
 
     private void FailToAnswer(string promise) =>
         _client.Check(new BrokenPromise(RunPromises.Answers, promise));
@@ -185,8 +186,8 @@ internal sealed class ProducerProgram : IProduceListener
         var record = WorkloadRecord.Make(
             target, _number, _sent.Count, _plan.ValueBytesMax, _random, _client.Shard.WallMs);
         var identity = WorkloadRecord.IdentityOf(record);
-        var operation = _client.Life.Begin();
-        operation.OnSent(_topic.Places[partition], identity);
+        var operation = _client.History.Begin();
+        operation.OnSent(_topic.Histories[partition], identity);
         _client.Check(_topic.Partitions[partition].OnSent(identity));
         _sent.Add(new SentRecord(partition, identity, operation, record.TimestampMs!.Value));
         return record;

@@ -14,7 +14,7 @@ namespace Testbed.Sim.Workloads;
 /// after all faults end.
 /// </summary>
 internal sealed class ReassignerProgram(
-    ClientSeat client, TopicGhost topic, ReassignerPlan plan, IReadOnlyList<int> brokers)
+    ClientContext client, ExpectedTopic topic, ReassignerPlan plan, IReadOnlyList<int> brokers)
 {
     private const int TimeoutMs = 2_000;
     private const int CancelsOneIn = 3;
@@ -26,10 +26,10 @@ internal sealed class ReassignerProgram(
     public async EngineTask Run()
     {
         var random = client.Shard.Random("workload");
-        while (client.Ghost.IsWorkTime)
+        while (client.Expected.IsWorkTime)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
-            var partitions = client.Ghost.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions ?? [];
+            var partitions = client.Expected.Oracles.NewestMetadata.Topic(topic.Name)?.Partitions ?? [];
             if (partitions.ElementAtOrDefault(random.Below(topic.Plan.Partitions)) is { } partition)
             {
                 Look(partition);
@@ -85,7 +85,7 @@ internal sealed class ReassignerProgram(
             Topics = [new() { Name = topic.Name, Partitions = [reassignment] }],
         };
         _ = await client.Cluster.SendToController<AlterPartitionReassignmentsResponse>(
-            request, new RequestTerms(TimeoutMs));
+            request, new RequestOptions(TimeoutMs));
     }
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace Testbed.Sim.Workloads;
 /// Checks promise F4: a fetch is rejected if it has a wrong leader epoch, or the id of a deleted topic whose
 /// name was reused. This also holds in a fetch session that was valid when it was opened.
 /// </summary>
-internal sealed class StaleFetches(ClientSeat client, string topic)
+internal sealed class StaleFetches(ClientContext client, string topic)
 {
     private const int TimeoutMs = 5_000;
     private const short VersionMin = 13;    // the first with topic ids
@@ -18,8 +18,8 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
     private const int EpochsAhead = 1_000;
 
     private readonly TopicPartition _partition = new(topic, 0);
-    private readonly FetchSession _session = new();
-    private FetchWish? _fetch;
+    private readonly ClientFetchSession _session = new();
+    private PartitionFetchSpec? _fetch;
     private NodeId _broker;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
             return;
         }
         _broker = leader.Node;
-        var fetch = new FetchWish(
+        var fetch = new PartitionFetchSpec(
             _partition, id, Offset.Zero, leader.Epoch, LeaderEpoch.None, Offset.None, BytesMax);
         if (ErrorIn(await Fetch(fetch, _session)) != ErrorCode.None)
         {
@@ -44,7 +44,8 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
             if (epoch >= 0)
             {
                 var wrong = fetch with { LeaderEpoch = new LeaderEpoch(epoch) };
-                Judge(await Fetch(wrong, new FetchSession()), $"leader epoch {epoch}, not {leader.Epoch},");
+                Judge(await Fetch(
+                    wrong, new ClientFetchSession()), $"leader epoch {epoch}, not {leader.Epoch},");
             }
         }
     }
@@ -66,11 +67,11 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
     }
 
     /// <summary>Fetches the partition. Returns null if no response arrives.</summary>
-    private async EngineTask<FetchResponse?> Fetch(FetchWish fetch, FetchSession session)
+    private async EngineTask<FetchResponse?> Fetch(PartitionFetchSpec fetch, ClientFetchSession session)
     {
         var request = new FetchRequest { MaxBytes = BytesMax };
         session.Fill(request, [fetch]);
-        var terms = new RequestTerms(TimeoutMs, VersionMin);
+        var terms = new RequestOptions(TimeoutMs, VersionMin);
         var outcome = await client.Cluster.Send<FetchResponse>(_broker, request, terms);
         session.OnAnswered(outcome.Response);
         return outcome.Response;
@@ -84,7 +85,7 @@ internal sealed class StaleFetches(ClientSeat client, string topic)
 
     private void Judge(FetchResponse? response, string asked)
     {
-        if (client.Ghost.IsDamaged || response is null || response.ErrorCode != ErrorCode.None)
+        if (client.Expected.IsDamaged || response is null || response.ErrorCode != ErrorCode.None)
         {
             return;
         }

@@ -15,7 +15,8 @@ namespace Testbed.Sim.Workloads;
 /// reject.
 /// </summary>
 internal sealed class StaleLeaderProgram(
-    ClientSeat client, TopicGhost topic, StaleLeaderPlan plan, IReadOnlyList<NetworkAddress> controllers)
+    ClientContext client, ExpectedTopic topic, StaleLeaderPlan plan,
+    IReadOnlyList<NetworkAddress> controllers)
 {
     private const int TimeoutMs = 2_000;
     private const int FrameSizeBytes = 4;
@@ -29,7 +30,7 @@ internal sealed class StaleLeaderProgram(
     public async EngineTask Run()
     {
         var random = client.Shard.Random("workload");
-        while (client.Ghost.IsWorkTime)
+        while (client.Expected.IsWorkTime)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             if (StaleRequest(random.Below(topic.Plan.Partitions)) is { } change)
@@ -46,7 +47,7 @@ internal sealed class StaleLeaderProgram(
     /// </summary>
     private AlterPartitionRequest? StaleRequest(int index)
     {
-        var image = client.Ghost.Oracles.NewestMetadata;
+        var image = client.Expected.Oracles.NewestMetadata;
         if (image.Topic(topic.Name) is not { } known
             || known.Partitions.ElementAtOrDefault(index) is not { PartitionEpoch: > 0 } partition
             || image.Broker(partition.Leader) is not { } leader)
@@ -77,10 +78,10 @@ internal sealed class StaleLeaderProgram(
         RequestFrame.Write(writer, new RequestHeader(), change, version);
         var envelope = new EnvelopeRequest { RequestData = writer.Written[FrameSizeBytes..].ToArray() };
         writer.Release();
-        var outcome = await controller.Send<EnvelopeResponse>(envelope, new RequestTerms(TimeoutMs));
+        var outcome = await controller.Send<EnvelopeResponse>(envelope, new RequestOptions(TimeoutMs));
         if (outcome.TryResponse(out var response)
             && response.ErrorCode == ErrorCode.None
-            && !client.Ghost.IsDamaged)
+            && !client.Expected.IsDamaged)
         {
             var reader = new WireReader(response.ResponseData.GetValueOrDefault());
             ResponseFrame.ReadHeader(ref reader, ApiKey.AlterPartition, version);

@@ -11,7 +11,7 @@ namespace Testbed.Sim.Workloads;
 /// Checks promises F8 and L7: ListOffsets returns the first record with the requested or a later timestamp.
 /// The expected result comes from a full read of the partition.
 /// </summary>
-internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
+internal sealed class TimeLookups(ClientContext client, ExpectedTopic topic)
 {
     private const int LookupsPerPartition = 4;
     private const long TimeoutMs = 10_000;
@@ -24,7 +24,8 @@ internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
     /// </summary>
     public async EngineTask Check(int index)
     {
-        var records = topic.Times[index].Between(client.Ghost.StartOf(topic, index), long.MaxValue).ToList();
+        var records =
+            topic.Times[index].Between(client.Expected.StartOf(topic, index), long.MaxValue).ToList();
         if (records.Count == 0)
         {
             return;
@@ -37,7 +38,7 @@ internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
             if (await Ask(index, wantedMs) is { } told)
             {
                 // Records may have been deleted between the request and the response.
-                var start = client.Ghost.StartOf(topic, index);
+                var start = client.Expected.StartOf(topic, index);
                 JudgeFirst(index, wantedMs, told, First(records, start, wantedMs));
             }
         }
@@ -56,7 +57,7 @@ internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
         var deletedBelow = topic.DeletedBelow.GetValueOrDefault(index);
         var answer = await _admin.ListOffset(
             topic.Partition(index), timestampMs, IsolationLevel.ReadUncommitted, TimeoutMs);
-        if (answer.Error != ErrorCode.None || client.Ghost.IsDamaged)
+        if (answer.Error != ErrorCode.None || client.Expected.IsDamaged)
         {
             return null;
         }
@@ -87,7 +88,7 @@ internal sealed class TimeLookups(ClientSeat client, TopicGhost topic)
     /// </summary>
     private void JudgeLatest(int index, long told, List<StoredTime> records)
     {
-        var start = client.Ghost.StartOf(topic, index);
+        var start = client.Expected.StartOf(topic, index);
         var owedMs = records.Where(record => record.Offset >= start)
             .Select(static record => record.TimestampMs).DefaultIfEmpty(long.MinValue).Max();
         if ((topic.Times[index].Find(told) ?? long.MinValue) < owedMs)

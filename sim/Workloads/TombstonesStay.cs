@@ -14,7 +14,7 @@ namespace Testbed.Sim.Workloads;
 /// append and the end of the previous compaction on that node. The earliest bound of all replicas counts,
 /// because replicas copy the delete horizon with the batch.
 /// </remarks>
-internal sealed class TombstonesStay(Ghost expected) : IOracle
+internal sealed class TombstonesStay(ExpectedState expected) : IOracle
 {
     private const long DefaultRetentionMs = 86_400_000;
 
@@ -52,7 +52,7 @@ internal sealed class TombstonesStay(Ghost expected) : IOracle
         }
         var knownMs = world.Now.MsSince(passedAfter);
         var longestMs = knownMs + knownMs * NodeClock.DriftPpmMax / 1_000_000 + 1
-            + BrokerDates.SpreadMs(world);
+            + BrokerWallClocks.SpreadMs(world);
         if (longestMs < retentionMs)
         {
             var words = $"{tombstone.Partition}: a tombstone must stay {retentionMs} ms after compaction: "

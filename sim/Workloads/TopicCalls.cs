@@ -19,7 +19,7 @@ internal sealed class TopicCalls(IShard shard, ClusterClient cluster)
     /// Creates the topic unless it exists. Returns true if this call definitely created it. Returns false if
     /// it existed, possibly because of an earlier attempt of this call.
     /// </summary>
-    public async EngineTask<bool> Make(TopicPlan plan)
+    public async EngineTask<bool> Create(TopicPlan plan)
     {
         var topic = new NewTopic(plan.Name, plan.Partitions, (short)plan.Replicas)
         {

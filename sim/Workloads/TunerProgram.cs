@@ -14,7 +14,7 @@ namespace Testbed.Sim.Workloads;
 /// min.insync.replicas, forces batches to be recompressed or split, varies segment.ms, and turns compaction
 /// off for a while.
 /// </summary>
-internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPlan plan)
+internal sealed class TunerProgram(ClientContext client, ExpectedTopic topic, TunerPlan plan)
 {
     private const int TimeoutMs = 2_000;
     private const long RetryMs = 200;
@@ -40,7 +40,7 @@ internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPla
     public async EngineTask Run()
     {
         var random = client.Shard.Random("workload");
-        while (client.Ghost.IsWorkTime)
+        while (client.Expected.IsWorkTime)
         {
             await client.Shard.Delay(random.Between(1, plan.PauseMsMax));
             if (await Alter(Choose(random)))
@@ -52,27 +52,27 @@ internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPla
         {
             await client.Shard.Delay(RetryMs);
         }
-        client.Ghost.Done.Add(client.Node.Value);
+        client.Expected.Done.Add(client.Node.Value);
     }
 
     /// <summary>
     /// Picks random changes. A compacted topic always gets retention.ms=-1, so that the delete policy removes
     /// nothing.
     /// </summary>
-    private List<ConfigChange> Choose(Prng random)
+    private List<AlterConfigOp> Choose(Prng random)
     {
-        var changes = new List<ConfigChange>();
+        var changes = new List<AlterConfigOp>();
         foreach (var name in _names)
         {
             if (name == RetentionName)
             {
-                changes.Add(new ConfigChange(name, "-1"));
+                changes.Add(new AlterConfigOp(name, "-1"));
             }
             else if (random.Chance(1, 4))
             {
                 changes.Add(random.Chance(1, 3)
                     ? AsPlanned(name)
-                    : new ConfigChange(name, Value(name, random)));
+                    : new AlterConfigOp(name, Value(name, random)));
             }
         }
         return changes;
@@ -90,13 +90,13 @@ internal sealed class TunerProgram(ClientSeat client, TopicGhost topic, TunerPla
         _ => throw new InvariantException($"no values are defined for config {name}"),
     };
 
-    private ConfigChange AsPlanned(string name) =>
+    private AlterConfigOp AsPlanned(string name) =>
         new(name, topic.Plan.Configs.TryGetValue(name, out var planned) ? planned : null);
 
     /// <summary>Returns true if the changes were applied or the topic does not exist yet.</summary>
-    private async EngineTask<bool> Alter(List<ConfigChange> changes)
+    private async EngineTask<bool> Alter(List<AlterConfigOp> changes)
     {
-        var told = await _admin.AlterConfigs(ConfigResource.Topic, topic.Name, changes, TimeoutMs);
+        var told = await _admin.AlterConfigs(ConfigResourceKind.Topic, topic.Name, changes, TimeoutMs);
         return told is { IsOk: true, Value.Error: ErrorCode.None or ErrorCode.UnknownTopicOrPartition };
     }
 

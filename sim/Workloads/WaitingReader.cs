@@ -14,7 +14,7 @@ internal sealed class WaitingReader
     private const long SettleMs = 300;     // time for the fetch to reach the broker
     private const long AnswerMsMax = 2_000;
 
-    private readonly ClientSeat _client;
+    private readonly ClientContext _client;
     private readonly TopicPartition _partition;
     private readonly PartitionConsumer _consumer;
     private Instant? _wokenAt;
@@ -22,7 +22,7 @@ internal sealed class WaitingReader
     /// <param name="client">The context of the client that runs the check.</param>
     /// <param name="partition">A readable partition.</param>
     /// <param name="end">The offset after the partition's newest record.</param>
-    public WaitingReader(ClientSeat client, TopicPartition partition, Offset end)
+    public WaitingReader(ClientContext client, TopicPartition partition, Offset end)
     {
         _client = client;
         _partition = partition;
@@ -46,13 +46,13 @@ internal sealed class WaitingReader
     /// </summary>
     public async EngineTask Check()
     {
-        var storedAt = _client.Ghost.Now;
-        while (_wokenAt is null && _client.Ghost.Now.MsSince(storedAt) < AnswerMsMax)
+        var storedAt = _client.Expected.Now;
+        while (_wokenAt is null && _client.Expected.Now.MsSince(storedAt) < AnswerMsMax)
         {
             await _client.Shard.Delay(1);
         }
         _consumer.Close();
-        if (_wokenAt is null && !_client.Ghost.IsDamaged)
+        if (_wokenAt is null && !_client.Expected.IsDamaged)
         {
             var words = $"{_partition}: a waiting fetch had not returned a new record "
                 + $"after {AnswerMsMax} ms";
@@ -65,7 +65,7 @@ internal sealed class WaitingReader
         // An error counts too, because retention may already have deleted the offset.
         if (await _consumer.Poll(WaitMs + ClientPrograms.RequestTimeoutMs) is { Partition: not null })
         {
-            _wokenAt = _client.Ghost.Now;
+            _wokenAt = _client.Expected.Now;
         }
     }
 }

@@ -44,7 +44,7 @@ public class LogBatchBenchmarks
         var position = 0;
         for (var i = 0; i < BatchesPerRound; i++)
         {
-            var stored = StoredBatch.Place(_batch, end, new LeaderEpoch(1));
+            var stored = StoredBatch.AssignOffset(_batch, end, new LeaderEpoch(1));
             indexes.OnBatch(stored.Span, position);
             producers.OnAppended(stored, _batch, new Instant(i));
             end = stored.EndOffset;

@@ -61,6 +61,6 @@ public sealed class NameSyncTests : IDisposable
             ["node.id"] = "1",
             ["log.dirs"] = logDirectory,
         };
-        return NodeFormatting.Run(NodeSettingsReader.Read(given, "host").Settings!, new FormatWishes());
+        return NodeFormatting.Run(NodeSettingsReader.Read(given, "host").Settings!, new NodeFormatOptions());
     }
 }

@@ -19,7 +19,7 @@ public sealed class ConfigListTests
     [InlineData("a=[s://[::1]:1,t://[::1]:2],b=s://[::1]:1", "a|s://[::1]:1,t://[::1]:2 b|s://[::1]:1")]
     public void Brackets_hold_values_with_commas(string text, string expected)
     {
-        var changes = new List<ConfigChange>();
+        var changes = new List<AlterConfigOp>();
         Assert.True(ConfigList.TryParse(text, changes, out var mistake));
         Assert.Equal("", mistake);
         Assert.Equal(expected, string.Join(' ', changes.Select(change => $"{change.Name}|{change.Value}")));

@@ -23,9 +23,10 @@ public sealed class TopicFilterTests
 
     private static readonly ConfigDescription[] Configs =
     [
-        MinIsr("lone", "1", ConfigSource.Default), MinIsr("moving", "1", ConfigSource.Default),
-        MinIsr("two", "2", ConfigSource.DynamicTopic),
-        MinIsr("whole", "1", ConfigSource.DynamicDefaultBroker),
+        MinIsr("lone", "1", DescribedConfigSource.Default),
+        MinIsr("moving", "1", DescribedConfigSource.Default),
+        MinIsr("two", "2", DescribedConfigSource.DynamicTopic),
+        MinIsr("whole", "1", DescribedConfigSource.DynamicDefaultBroker),
     ];
 
     [Theory]
@@ -89,7 +90,7 @@ public sealed class TopicFilterTests
             LastKnownEligibleLeaders = [],
         };
 
-    private static ConfigDescription MinIsr(string topic, string value, ConfigSource source) => new(
+    private static ConfigDescription MinIsr(string topic, string value, DescribedConfigSource source) => new(
         topic, ErrorCode.None, null,
-        [new ConfigEntry("min.insync.replicas", value, source, IsReadOnly: false, IsSensitive: false)]);
+        [new DescribedConfig("min.insync.replicas", value, source, IsReadOnly: false, IsSensitive: false)]);
 }

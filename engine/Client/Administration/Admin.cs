@@ -39,7 +39,7 @@ public sealed class Admin(ClusterClient cluster)
             },
             static response => response.Topics.ConvertAll(
                 static it => new TopicOutcome(it.Name, it.ErrorCode, it.ErrorMessage)),
-            new RequestTerms(timeoutMs, CreateVersionMin));
+            new RequestOptions(timeoutMs, CreateVersionMin));
 
     /// <summary>Deletes topics. Retries throttled deletions as <see cref="CreateTopics"/> does.</summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicOutcome>>> DeleteTopics(
@@ -50,7 +50,7 @@ public sealed class Admin(ClusterClient cluster)
                 new DeleteTopicsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), TopicNames = [.. names] },
             static response => response.Responses.ConvertAll(
                 static it => new TopicOutcome(it.Name!, it.ErrorCode, it.ErrorMessage)),
-            new RequestTerms(timeoutMs, VersionMax: DeleteVersionMax));
+            new RequestOptions(timeoutMs, VersionMax: DeleteVersionMax));
 
     /// <summary>
     /// Deletes a topic by id (KIP-516), so that a delayed request cannot delete a newer topic of the same
@@ -67,7 +67,7 @@ public sealed class Admin(ClusterClient cluster)
             },
             response => response.Responses.ConvertAll(
                 it => new TopicOutcome(it.Name ?? id.ToString(), it.ErrorCode, it.ErrorMessage)),
-            new RequestTerms(timeoutMs, VersionMin: DeleteVersionMax + 1));
+            new RequestOptions(timeoutMs, VersionMin: DeleteVersionMax + 1));
         return result.With(static outcomes => outcomes[0]);
     }
 
@@ -95,7 +95,7 @@ public sealed class Admin(ClusterClient cluster)
                 new CreatePartitionsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), Topics = [grown] },
             static response => response.Results.ConvertAll(
                 static it => new TopicOutcome(it.Name, it.ErrorCode, it.ErrorMessage)),
-            new RequestTerms(timeoutMs));
+            new RequestOptions(timeoutMs));
     }
 
     /// <summary>Lists all topics, sorted by name (ordinal).</summary>
@@ -111,20 +111,20 @@ public sealed class Admin(ClusterClient cluster)
     /// code. An unknown group or client metrics resource has the default settings.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> DescribeConfigs(
-        ConfigResource kind, IReadOnlyList<string> names, long timeoutMs) =>
+        ConfigResourceKind kind, IReadOnlyList<string> names, long timeoutMs) =>
         _configs.Describe(kind, names, timeoutMs);
 
     /// <summary>Changes settings of one resource atomically: all changes are applied, or none.</summary>
     public EngineTask<AdminResult<ConfigOutcome>> AlterConfigs(
-        ConfigResource kind, string name, IReadOnlyList<ConfigChange> changes, long timeoutMs) =>
+        ConfigResourceKind kind, string name, IReadOnlyList<AlterConfigOp> changes, long timeoutMs) =>
         _configs.Alter(kind, name, changes, timeoutMs);
 
     /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
     public EngineTask<AdminResult<IReadOnlyList<string>>> ListConfigResources(
-        ConfigResource kind, long timeoutMs) => _configs.ListResources(kind, timeoutMs);
+        ConfigResourceKind kind, long timeoutMs) => _configs.ListResources(kind, timeoutMs);
 
     /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
-    public EngineTask<AdminResult<IReadOnlyList<QuotaDescription>>> DescribeQuotas(
+    public EngineTask<AdminResult<IReadOnlyList<EntityQuotas>>> DescribeQuotas(
         IReadOnlyList<QuotaPart> entity, long timeoutMs) => _quotas.Describe(entity, timeoutMs);
 
     /// <summary>
@@ -208,7 +208,7 @@ public sealed class Admin(ClusterClient cluster)
         });
         var request = new DeleteRecordsRequest { TimeoutMs = BrokerTimeoutMs(leftMs), Topics = [topic] };
         var node = leader.Leader.Node;
-        var outcome = await cluster.Send<DeleteRecordsResponse>(node, request, new RequestTerms(leftMs));
+        var outcome = await cluster.Send<DeleteRecordsResponse>(node, request, new RequestOptions(leftMs));
         if (!outcome.TryResponse(out var response))
         {
             return new DeletedRecords(partition, outcome.Error, Offset.None);
@@ -221,7 +221,7 @@ public sealed class Admin(ClusterClient cluster)
     }
 
     /// <summary>Looks up an offset by timestamp; see <see cref="OffsetFinder.Find"/>.</summary>
-    public EngineTask<OffsetAnswer> ListOffset(
+    public EngineTask<OffsetLookupResult> ListOffset(
         TopicPartition partition, long timestampMs, IsolationLevel isolation, long timeoutMs) =>
         _offsets.Find(partition, timestampMs, isolation, cluster.Shard.Now.PlusMs(timeoutMs));
 

@@ -34,7 +34,7 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
     /// <summary>
     /// Builds the result of a request that got no response. A requested change may still have been applied.
     /// </summary>
-    internal static AdminResult<T> NoAnswer<TResponse>(in RequestOutcome<TResponse> outcome)
+    internal static AdminResult<T> NoResponse<TResponse>(in RequestOutcome<TResponse> outcome)
         where TResponse : class, IResponse<TResponse>
     {
         var message = outcome.Status switch

@@ -15,11 +15,11 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
     public async EngineTask<AdminResult<ClusterDescription>> Describe(long timeoutMs, bool withFenced)
     {
         var request = new DescribeClusterRequest { IncludeFencedBrokers = withFenced };
-        var terms = new RequestTerms(timeoutMs, withFenced ? FencedVersionMin : (short)0);
+        var terms = new RequestOptions(timeoutMs, withFenced ? FencedVersionMin : (short)0);
         var outcome = await cluster.SendToAny<DescribeClusterResponse>(request, terms, isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<ClusterDescription>.NoAnswer(outcome);
+            return AdminResult<ClusterDescription>.NoResponse(outcome);
         }
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -41,10 +41,10 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
         topic.Partitions.Add(new DescribeQuorumRequestPartitionData { PartitionIndex = 0 });
         var request = new DescribeQuorumRequest { Topics = [topic] };
         var outcome = await cluster.SendToAny<DescribeQuorumResponse>(
-            request, new RequestTerms(timeoutMs), isRepeatable: true);
+            request, new RequestOptions(timeoutMs), isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<QuorumDescription>.NoAnswer(outcome);
+            return AdminResult<QuorumDescription>.NoResponse(outcome);
         }
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -63,10 +63,10 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
         // a controller timeout before the client times out.
         var request = new ListPartitionReassignmentsRequest { TimeoutMs = (int)(timeoutMs / 2) };
         var outcome = await cluster.SendToAny<ListPartitionReassignmentsResponse>(
-            request, new RequestTerms(timeoutMs), isRepeatable: true);
+            request, new RequestOptions(timeoutMs), isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<IReadOnlyList<TopicDescription>>.NoAnswer(outcome);
+            return AdminResult<IReadOnlyList<TopicDescription>>.NoResponse(outcome);
         }
         if (response.ErrorCode != ErrorCode.None)
         {

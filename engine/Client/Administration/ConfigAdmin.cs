@@ -18,9 +18,9 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Describes the settings of the resources, in the order of the names.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> Describe(
-        ConfigResource kind, IReadOnlyList<string> names, long timeoutMs)
+        ConfigResourceKind kind, IReadOnlyList<string> names, long timeoutMs)
     {
-        if (kind != ConfigResource.Broker)
+        if (kind != ConfigResourceKind.Broker)
         {
             return await DescribeTogether(kind, names, timeoutMs);
         }
@@ -40,7 +40,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Applies all of the changes, or none (KIP-339).</summary>
     public async EngineTask<AdminResult<ConfigOutcome>> Alter(
-        ConfigResource kind, string name, IReadOnlyList<ConfigChange> changes, long timeoutMs)
+        ConfigResourceKind kind, string name, IReadOnlyList<AlterConfigOp> changes, long timeoutMs)
     {
         var resource = new IncrementalAlterConfigsRequestAlterConfigsResource
         {
@@ -58,7 +58,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         }
         var request = new IncrementalAlterConfigsRequest { Resources = [resource] };
         var outcome = await Send<IncrementalAlterConfigsResponse>(
-            BrokerOf(kind, name), request, new RequestTerms(timeoutMs), isRepeatable: false);
+            BrokerOf(kind, name), request, new RequestOptions(timeoutMs), isRepeatable: false);
         if (!outcome.TryResponse(out var response))
         {
             return NoAnswer<ConfigOutcome, IncrementalAlterConfigsResponse>(BrokerOf(kind, name), outcome);
@@ -69,18 +69,18 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
     public async EngineTask<AdminResult<IReadOnlyList<string>>> ListResources(
-        ConfigResource kind, long timeoutMs)
+        ConfigResourceKind kind, long timeoutMs)
     {
         // Version 0 has no ResourceTypes field and always lists client metrics (KIP-1142).
-        var hasKinds = kind != ConfigResource.ClientMetrics;
+        var hasKinds = kind != ConfigResourceKind.ClientMetrics;
         var request = new ListConfigResourcesRequest { ResourceTypes = hasKinds ? [(sbyte)kind] : [] };
-        var terms = new RequestTerms(
+        var terms = new RequestOptions(
             timeoutMs, VersionMin: (short)(hasKinds ? 1 : 0), VersionMax: (short)(hasKinds ? 1 : 0));
         var outcome =
             await cluster.SendToAny<ListConfigResourcesResponse>(request, terms, isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<IReadOnlyList<string>>.NoAnswer(outcome);
+            return AdminResult<IReadOnlyList<string>>.NoResponse(outcome);
         }
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -93,7 +93,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Describes all names in one request. For broker resources, pass only one name.</summary>
     private async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> DescribeTogether(
-        ConfigResource kind, IReadOnlyList<string> names, long timeoutMs)
+        ConfigResourceKind kind, IReadOnlyList<string> names, long timeoutMs)
     {
         var request = new DescribeConfigsRequest { IncludeSynonyms = true };
         foreach (var name in names)
@@ -106,7 +106,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
             });
         }
         var broker = names.Count == 1 ? BrokerOf(kind, names[0]) : null;
-        var terms = new RequestTerms(timeoutMs, VersionMin: 1);
+        var terms = new RequestOptions(timeoutMs, VersionMin: 1);
         var outcome = await Send<DescribeConfigsResponse>(broker, request, terms, isRepeatable: true);
         return outcome.TryResponse(out var response)
             ? AdminResult<IReadOnlyList<ConfigDescription>>.Ok(response.Results.ConvertAll(Read))
@@ -115,7 +115,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Sends to the given broker after finding its address, or to any broker if null.</summary>
     private async EngineTask<RequestOutcome<TResponse>> Send<TResponse>(
-        NodeId? broker, IRequest request, RequestTerms terms, bool isRepeatable)
+        NodeId? broker, IRequest request, RequestOptions terms, bool isRepeatable)
         where TResponse : class, IResponse<TResponse>
     {
         if (broker is not { } node)
@@ -141,15 +141,15 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
     {
         var isNamed = broker is not { } node || cluster.Metadata.TryAddress(node, out _);
         return isNamed || cluster.Metadata.UpdatedAt is null
-            ? AdminResult<T>.NoAnswer(outcome)
+            ? AdminResult<T>.NoResponse(outcome)
             : AdminResult<T>.Failed(ErrorCode.BrokerNotAvailable, $"the cluster has no broker {broker} now");
     }
 
     private long LeftMs(Instant deadline) => Math.Max(1, deadline.MsSince(cluster.Shard.Now));
 
     /// <summary>Returns the broker that must receive the request, or null if any broker can.</summary>
-    private static NodeId? BrokerOf(ConfigResource kind, string name) =>
-        kind == ConfigResource.Broker
+    private static NodeId? BrokerOf(ConfigResourceKind kind, string name) =>
+        kind == ConfigResourceKind.Broker
             && int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             ? new NodeId(id)
             : null;
@@ -158,16 +158,18 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         result.ResourceName,
         result.ErrorCode,
         result.ErrorMessage,
-        result.Configs.ConvertAll(entry => new ConfigEntry(
-            entry.Name, entry.Value, (ConfigSource)entry.ConfigSource, entry.ReadOnly, entry.IsSensitive)
+        result.Configs.ConvertAll(entry => new DescribedConfig(
+            entry.Name, entry.Value, (DescribedConfigSource)entry.ConfigSource, entry.ReadOnly,
+            entry.IsSensitive)
         {
             Synonyms = entry.Synonyms.ConvertAll(synonym =>
-                new ConfigSynonym(synonym.Name, synonym.Value, (ConfigSource)synonym.Source)),
+                new DescribedConfigSynonym(
+                    synonym.Name, synonym.Value, (DescribedConfigSource)synonym.Source)),
         }));
 }
 
 /// <summary>The types of resources that have settings. The numbers are Kafka's.</summary>
-public enum ConfigResource : sbyte
+public enum ConfigResourceKind : sbyte
 {
     Topic = 2,
 
@@ -181,7 +183,7 @@ public enum ConfigResource : sbyte
 }
 
 /// <summary>A change to one setting. A null value deletes the override.</summary>
-public readonly record struct ConfigChange(string Name, string? Value);
+public readonly record struct AlterConfigOp(string Name, string? Value);
 
 /// <summary>The result of changing the settings of one resource.</summary>
 public sealed record ConfigOutcome(string Name, ErrorCode Error, string? Message);

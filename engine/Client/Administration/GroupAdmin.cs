@@ -29,7 +29,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
             var outcome = await List(new NodeId(id), deadline);
             if (!outcome.TryResponse(out var response))
             {
-                return AdminResult<IReadOnlyList<GroupListing>>.NoAnswer(outcome);
+                return AdminResult<IReadOnlyList<GroupListing>>.NoResponse(outcome);
             }
             if (response.ErrorCode != ErrorCode.None)
             {
@@ -54,7 +54,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         {
             var request = new DeleteGroupsRequest { GroupsNames = [groupId] };
             var answer = await coordinator.Send<DeleteGroupsResponse>(
-                request, new RequestTerms(cluster.LeftMs(deadline)));
+                request, new RequestOptions(cluster.LeftMs(deadline)));
             var entry = answer.Response?.Results.Find(one => one.GroupId == groupId);
             var error = entry?.ErrorCode ?? answer.Error;
             coordinator.OnAnswered(error);
@@ -72,14 +72,14 @@ internal sealed class GroupAdmin(ClusterClient cluster)
     /// <summary>Returns the group's committed offsets for the given partitions, or for all if null.</summary>
     public EngineTask<CommittedOffsets> Offsets(
         string groupId, IReadOnlyList<TopicPartition>? partitions, long timeoutMs) =>
-        new GroupOffsets(cluster, new CoordinatorLink(cluster, groupId))
+        new GroupOffsetClient(cluster, new CoordinatorLink(cluster, groupId))
             .Fetch(partitions, cluster.Shard.Now.PlusMs(timeoutMs));
 
     /// <summary>Commits offsets as a non-member; see <see cref="Admin.AlterGroupOffsets"/>.</summary>
     public EngineTask<CommitResult> AlterOffsets(
         string groupId, SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, long timeoutMs) =>
-        new GroupOffsets(cluster, new CoordinatorLink(cluster, groupId))
-            .Commit(GroupMember.Nobody, offsets, cluster.Shard.Now.PlusMs(timeoutMs));
+        new GroupOffsetClient(cluster, new CoordinatorLink(cluster, groupId))
+            .Commit(GroupMember.NonMember, offsets, cluster.Shard.Now.PlusMs(timeoutMs));
 
     /// <summary>Deletes committed offsets, except for topics that a member subscribes to.</summary>
     public async EngineTask<CommitResult> DeleteOffsets(
@@ -101,7 +101,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         while (true)
         {
             var answer = await coordinator.Send<OffsetDeleteResponse>(
-                request, new RequestTerms(cluster.LeftMs(deadline)));
+                request, new RequestOptions(cluster.LeftMs(deadline)));
             var error = answer.Response?.ErrorCode ?? answer.Error;
             coordinator.OnAnswered(error);
             if (!await cluster.PauseToRetry(error, backoff, deadline))
@@ -120,7 +120,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         var backoff = cluster.NewBackoff("client.group-retry");
         while (true)
         {
-            var terms = new RequestTerms(cluster.LeftMs(deadline));
+            var terms = new RequestOptions(cluster.LeftMs(deadline));
             var outcome = await cluster.Send<ListGroupsResponse>(broker, new ListGroupsRequest(), terms);
             var error = outcome.Response?.ErrorCode ?? ErrorCode.None;
             if (!await cluster.PauseToRetry(error, backoff, deadline))

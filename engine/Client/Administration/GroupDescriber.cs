@@ -42,7 +42,7 @@ internal sealed class GroupDescriber(ClusterClient cluster)
     {
         var request = new ConsumerGroupDescribeRequest { GroupIds = [coordinator.GroupId] };
         var answer = await coordinator.Send<ConsumerGroupDescribeResponse>(
-            request, new RequestTerms(cluster.LeftMs(deadline)));
+            request, new RequestOptions(cluster.LeftMs(deadline)));
         if (!answer.TryResponse(out var response))
         {
             return AdminResult<GroupDescription>.Failed(answer.Error);
@@ -58,7 +58,7 @@ internal sealed class GroupDescriber(ClusterClient cluster)
     {
         var request = new DescribeGroupsRequest { Groups = [coordinator.GroupId] };
         var answer = await coordinator.Send<DescribeGroupsResponse>(
-            request, new RequestTerms(cluster.LeftMs(deadline)));
+            request, new RequestOptions(cluster.LeftMs(deadline)));
         if (!answer.TryResponse(out var response))
         {
             return AdminResult<GroupDescription>.Failed(answer.Error);

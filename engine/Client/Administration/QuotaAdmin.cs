@@ -15,7 +15,7 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
     private const sbyte Any = 2;
 
     /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
-    public async EngineTask<AdminResult<IReadOnlyList<QuotaDescription>>> Describe(
+    public async EngineTask<AdminResult<IReadOnlyList<EntityQuotas>>> Describe(
         IReadOnlyList<QuotaPart> entity, long timeoutMs)
     {
         var request = new DescribeClientQuotasRequest { Strict = true };
@@ -29,14 +29,14 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
             });
         }
         var outcome = await cluster.SendToAny<DescribeClientQuotasResponse>(
-            request, new RequestTerms(timeoutMs), isRepeatable: true);
+            request, new RequestOptions(timeoutMs), isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<IReadOnlyList<QuotaDescription>>.NoAnswer(outcome);
+            return AdminResult<IReadOnlyList<EntityQuotas>>.NoResponse(outcome);
         }
         return response.ErrorCode == ErrorCode.None
-            ? AdminResult<IReadOnlyList<QuotaDescription>>.Ok([.. (response.Entries ?? []).Select(Read)])
-            : AdminResult<IReadOnlyList<QuotaDescription>>.Refused(response.ErrorCode, response.ErrorMessage);
+            ? AdminResult<IReadOnlyList<EntityQuotas>>.Ok([.. (response.Entries ?? []).Select(Read)])
+            : AdminResult<IReadOnlyList<EntityQuotas>>.Refused(response.ErrorCode, response.ErrorMessage);
     }
 
     /// <summary>Applies all of the changes, or none. On success, the value is the given entity.</summary>
@@ -63,11 +63,11 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
         }
         var outcome = await cluster.SendToAny<AlterClientQuotasResponse>(
             new AlterClientQuotasRequest { Entries = [entry] },
-            new RequestTerms(timeoutMs),
+            new RequestOptions(timeoutMs),
             isRepeatable: false);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<IReadOnlyList<QuotaPart>>.NoAnswer(outcome);
+            return AdminResult<IReadOnlyList<QuotaPart>>.NoResponse(outcome);
         }
         var result = response.Entries[0];
         return result.ErrorCode == ErrorCode.None
@@ -75,7 +75,7 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
             : AdminResult<IReadOnlyList<QuotaPart>>.Refused(result.ErrorCode, result.ErrorMessage);
     }
 
-    private static QuotaDescription Read(DescribeClientQuotasResponseEntryData entry) => new(
+    private static EntityQuotas Read(DescribeClientQuotasResponseEntryData entry) => new(
         entry.Entity.ConvertAll(static part => new QuotaPart(part.EntityType, part.EntityName)),
         entry.Values.ConvertAll(static value => KeyValuePair.Create(value.Key, value.Value)));
 }
@@ -95,5 +95,5 @@ public readonly record struct QuotaPart(string Type, string? Name)
 public readonly record struct QuotaChange(string Name, double? Value);
 
 /// <summary>The quotas of a user, a client id, a pair of both, or an IP address, in response order.</summary>
-public sealed record QuotaDescription(
+public sealed record EntityQuotas(
     IReadOnlyList<QuotaPart> Entity, IReadOnlyList<KeyValuePair<string, double>> Quotas);

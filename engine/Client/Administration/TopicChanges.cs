@@ -20,7 +20,7 @@ internal sealed class TopicChanges(ClusterClient cluster)
         IReadOnlyList<string> names,
         Func<IReadOnlyList<string>, long, IRequest> request,
         Func<TResponse, List<TopicOutcome>> read,
-        RequestTerms terms)
+        RequestOptions terms)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = cluster.Shard.Now.PlusMs(terms.TimeoutMs);
@@ -33,7 +33,7 @@ internal sealed class TopicChanges(ClusterClient cluster)
                 request(names, leftMs), terms with { TimeoutMs = leftMs });
             if (!outcome.TryResponse(out var response))
             {
-                var failure = AdminResult<IReadOnlyList<TopicOutcome>>.NoAnswer(outcome);
+                var failure = AdminResult<IReadOnlyList<TopicOutcome>>.NoResponse(outcome);
                 return settled.Count == 0 ? failure : Ok(settled, FailAll(names, failure));
             }
             var outcomes = read(response);

@@ -34,7 +34,7 @@ internal sealed class TopicDescriber(ClusterClient cluster)
         var described = new List<TopicDescription>();
         while (true)
         {
-            var terms = new RequestTerms(Math.Max(1, deadline.MsSince(cluster.Shard.Now)));
+            var terms = new RequestOptions(Math.Max(1, deadline.MsSince(cluster.Shard.Now)));
             var outcome = await cluster.SendToAny<DescribeTopicPartitionsResponse>(
                 request, terms, isRepeatable: true);
             if (outcome.Status == RequestStatus.Unsupported)
@@ -43,7 +43,7 @@ internal sealed class TopicDescriber(ClusterClient cluster)
             }
             if (!outcome.TryResponse(out var page))
             {
-                return AdminResult<IReadOnlyList<TopicDescription>>.NoAnswer(outcome);
+                return AdminResult<IReadOnlyList<TopicDescription>>.NoResponse(outcome);
             }
             AddPage(page, described);
             if (page.NextCursor is not { } next)
@@ -61,11 +61,11 @@ internal sealed class TopicDescriber(ClusterClient cluster)
     private async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> ByMetadata(
         MetadataRequest request, long timeoutMs)
     {
-        var terms = new RequestTerms(timeoutMs, MetadataVersionMin);
+        var terms = new RequestOptions(timeoutMs, MetadataVersionMin);
         var outcome = await cluster.SendToAny<MetadataResponse>(request, terms, isRepeatable: true);
         if (!outcome.TryResponse(out var response))
         {
-            return AdminResult<IReadOnlyList<TopicDescription>>.NoAnswer(outcome);
+            return AdminResult<IReadOnlyList<TopicDescription>>.NoResponse(outcome);
         }
         if (response.ErrorCode != ErrorCode.None)
         {

@@ -42,13 +42,13 @@ internal sealed class BrokerChoice
     /// <summary>
     /// Called when the current broker returned newer metadata, or metadata without problems.
     /// </summary>
-    public void OnUseful() => _uselessSince = null;
+    public void OnFreshResponse() => _uselessSince = null;
 
     /// <summary>
     /// Called when the current broker returned stale information. Switches brokers if that goes on for too
     /// long.
     /// </summary>
-    public void OnUseless(Instant now)
+    public void OnStaleResponse(Instant now)
     {
         _uselessSince ??= now;
         if (now.MsSince(_uselessSince.Value) >= UselessMaxMs)

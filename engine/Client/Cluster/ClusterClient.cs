@@ -76,7 +76,7 @@ public sealed class ClusterClient
     {
         while (true)
         {
-            Metadata.Want(topic, Shard.Now);
+            Metadata.MarkUsed(topic, Shard.Now);
             var known = Metadata.TopicOf(topic);
             if (!await ShouldLookAgain(known.Error, deadline))
             {
@@ -92,7 +92,7 @@ public sealed class ClusterClient
 
     private LeaderLookup KnownLeader(TopicPartition partition, bool mayCreate)
     {
-        Metadata.Want(partition.Topic, Shard.Now, mayCreate);
+        Metadata.MarkUsed(partition.Topic, Shard.Now, mayCreate);
         if (Metadata.UpdatedAt is { } at && Shard.Now.MsSince(at) >= Options.MetadataMaxAgeMs)
         {
             _ = Refresh(Shard.Now);
@@ -110,7 +110,7 @@ public sealed class ClusterClient
     /// Called when a broker has pointed the client to the wrong node. If that keeps happening, the client
     /// queries another broker.
     /// </summary>
-    internal void OnMisled() => _brokers.OnUseless(Shard.Now);
+    internal void OnMisled() => _brokers.OnStaleResponse(Shard.Now);
 
     /// <summary>Invalidates the cached metadata of a topic after it has caused an error.</summary>
     public void MarkStale(string topic) => Metadata.MarkStale(topic);
@@ -159,7 +159,7 @@ public sealed class ClusterClient
     /// Sends a request to one broker, without retries. An unknown broker counts as unreachable.
     /// </summary>
     public EngineOp<RequestOutcome<TResponse>> Send<TResponse>(
-        NodeId node, IRequest request, RequestTerms terms, ConnectionLane lane = ConnectionLane.Prompt)
+        NodeId node, IRequest request, RequestOptions terms, ConnectionLane lane = ConnectionLane.Prompt)
         where TResponse : class, IResponse<TResponse>
     {
         if (!IsClosed && Metadata.TryAddress(node, out var address))
@@ -184,7 +184,7 @@ public sealed class ClusterClient
     /// the next request goes to another broker.
     /// </param>
     public async EngineTask<RequestOutcome<TResponse>> SendToAny<TResponse>(
-        IRequest request, RequestTerms terms, bool isRepeatable, Func<TResponse, ErrorCode>? errorOf = null)
+        IRequest request, RequestOptions terms, bool isRepeatable, Func<TResponse, ErrorCode>? errorOf = null)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = Shard.Now.PlusMs(terms.TimeoutMs);
@@ -232,7 +232,7 @@ public sealed class ClusterClient
     /// unreachable. In a KRaft cluster every broker forwards such requests.
     /// </summary>
     public async EngineTask<RequestOutcome<TResponse>> SendToController<TResponse>(
-        IRequest request, RequestTerms terms)
+        IRequest request, RequestOptions terms)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = Shard.Now.PlusMs(terms.TimeoutMs);

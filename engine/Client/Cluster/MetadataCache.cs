@@ -82,7 +82,7 @@ public sealed class MetadataCache
     /// Records a use of the topic, so that Metadata requests include it until it becomes idle. A missing
     /// topic may be auto-created if <paramref name="mayCreate"/> is true.
     /// </summary>
-    internal void Want(string topic, Instant now, bool mayCreate = true) =>
+    internal void MarkUsed(string topic, Instant now, bool mayCreate = true) =>
         _uses.Add(topic, now, mayCreate && !TopicOf(topic).IsFound);
 
     /// <summary>Removes the topics last used before <paramref name="usedBefore"/>.</summary>
@@ -99,14 +99,14 @@ public sealed class MetadataCache
     /// <summary>
     /// Builds a request without auto-creation for the topics in use, other than <paramref name="except"/>.
     /// </summary>
-    internal MetadataRequest NewQuestion(List<string> except, out long number) =>
-        NewQuestion([.. _uses.Topics.Where(topic => !except.Contains(topic))], mayCreate: false, out number);
+    internal MetadataRequest NewRequest(List<string> except, out long number) =>
+        NewRequest([.. _uses.Topics.Where(topic => !except.Contains(topic))], mayCreate: false, out number);
 
     /// <summary>Builds a request that lets the broker auto-create these topics.</summary>
-    internal MetadataRequest NewCreation(List<string> missing, out long number)
+    internal MetadataRequest NewCreateRequest(List<string> missing, out long number)
     {
         missing.ForEach(_uses.OnFound);
-        return NewQuestion(missing, mayCreate: true, out number);
+        return NewRequest(missing, mayCreate: true, out number);
     }
 
     /// <summary>
@@ -145,7 +145,7 @@ public sealed class MetadataCache
     /// <summary>Drops the known brokers after REBOOTSTRAP_REQUIRED.</summary>
     internal void ForgetBrokers() => _brokers.Clear();
 
-    private MetadataRequest NewQuestion(List<string> topics, bool mayCreate, out long number)
+    private MetadataRequest NewRequest(List<string> topics, bool mayCreate, out long number)
     {
         number = ++_requestCount;
         var request = new MetadataRequest { Topics = [], AllowAutoTopicCreation = mayCreate };

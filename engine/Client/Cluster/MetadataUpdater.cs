@@ -83,9 +83,9 @@ internal sealed class MetadataUpdater
         while (!isDone)
         {
             var request = isCreation
-                ? _cache.NewCreation(missing, out var number)
-                : _cache.NewQuestion(except: missing, out number);
-            var terms = new RequestTerms(_options.MetadataTimeoutMs, VersionMin)
+                ? _cache.NewCreateRequest(missing, out var number)
+                : _cache.NewRequest(except: missing, out number);
+            var terms = new RequestOptions(_options.MetadataTimeoutMs, VersionMin)
             {
                 OutlastsThrottling = true,
             };
@@ -116,11 +116,11 @@ internal sealed class MetadataUpdater
             _brokers.OnAnswered();
             if (_cache.Apply(response, number, _shard.Now))
             {
-                _brokers.OnUseful();
+                _brokers.OnFreshResponse();
             }
             else
             {
-                _brokers.OnUseless(_shard.Now);
+                _brokers.OnStaleResponse(_shard.Now);
             }
             _backoff.Reset();
             _mayRefreshAt = _shard.Now.PlusMs(_options.RetryBackoffMs);

@@ -34,7 +34,7 @@ internal sealed class BrokerChannel : IConnectionSink
         _connection = connection;
         _owner = owner;
         _options = options;
-        _assembler = new FrameAssembler(shard.Buffers, options.AnswerBytesMax);
+        _assembler = new FrameAssembler(shard.Buffers, options.ResponseBytesMax);
         _writer = new WireWriter(shard.Buffers);
     }
 
@@ -52,7 +52,7 @@ internal sealed class BrokerChannel : IConnectionSink
         request.CorrelationId = _nextCorrelationId;
         _nextCorrelationId = (_nextCorrelationId + 1) & int.MaxValue;
         Write(request);
-        if (!request.Terms.HasNoAnswer)
+        if (!request.Terms.HasNoResponse)
         {
             _inFlight.Enqueue(request);
         }
@@ -71,7 +71,7 @@ internal sealed class BrokerChannel : IConnectionSink
         }
     }
 
-    public Memory<byte> ReceiveBuffer() => _assembler.Room();
+    public Memory<byte> ReceiveBuffer() => _assembler.FreeSpace();
 
     public void OnReceived(int count)
     {

@@ -77,7 +77,7 @@ public sealed class BrokerConnection :
     /// Sends a request in the highest version that both sides support. Completes with the response or a
     /// failure, at the latest when the timeout expires.
     /// </summary>
-    public EngineOp<RequestOutcome<TResponse>> Send<TResponse>(IRequest request, RequestTerms terms)
+    public EngineOp<RequestOutcome<TResponse>> Send<TResponse>(IRequest request, RequestOptions terms)
         where TResponse : class, IResponse<TResponse>
     {
         Invariant.Assert(request.ApiKey == TResponse.Api);
@@ -141,7 +141,7 @@ public sealed class BrokerConnection :
     {
         _deadlines.Remove(request.Deadline);
         _usedAt = _shard.Now;
-        if (_state == State.Ready && request is not VersionsQuestion)
+        if (_state == State.Ready && request is not PendingApiVersions)
         {
             _backoff.Reset();
             LastFailure = null;
@@ -246,7 +246,7 @@ public sealed class BrokerConnection :
         }
         _channel!.Send(request, version);
         _usedAt = _shard.Now;
-        if (request.Terms.HasNoAnswer)
+        if (request.Terms.HasNoResponse)
         {
             _deadlines.Remove(request.Deadline);
             request.Finish();
@@ -327,7 +327,7 @@ public sealed class BrokerConnection :
             ClientSoftwareName = _options.SoftwareName,
             ClientSoftwareVersion = _options.SoftwareVersion,
         };
-        var pending = new VersionsQuestion(request, new RequestTerms(_options.SetupTimeoutMs), this);
+        var pending = new PendingApiVersions(request, new RequestOptions(_options.SetupTimeoutMs), this);
         SetDeadline(pending, _shard.Now.PlusMs(_options.SetupTimeoutMs));
         _channel!.Send(pending, version);
     }

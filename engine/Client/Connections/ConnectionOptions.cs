@@ -46,5 +46,5 @@ public sealed record ConnectionOptions
     /// The maximum size of a response. It exceeds the request limit, because a Fetch response may contain a
     /// batch of that size plus other batches.
     /// </summary>
-    public int AnswerBytesMax { get; init; } = 2 * Limits.RequestMaxBytes;
+    public int ResponseBytesMax { get; init; } = 2 * Limits.RequestMaxBytes;
 }

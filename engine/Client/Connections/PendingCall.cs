@@ -4,7 +4,7 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>A pending request whose caller awaits the typed response.</summary>
-internal sealed class PendingCall<TResponse>(IShard shard, IRequest request, RequestTerms terms)
+internal sealed class PendingCall<TResponse>(IShard shard, IRequest request, RequestOptions terms)
     : PendingRequest(request, terms)
     where TResponse : class, IResponse<TResponse>
 {

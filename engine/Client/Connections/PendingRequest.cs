@@ -6,13 +6,13 @@ namespace Testbed.Client;
 /// <summary>
 /// A request that is queued or in flight. It completes exactly once, with a response or a failure.
 /// </summary>
-internal abstract class PendingRequest(IRequest request, RequestTerms terms)
+internal abstract class PendingRequest(IRequest request, RequestOptions terms)
 {
     public const short NotSent = -1;
 
     public IRequest Request => request;
 
-    public RequestTerms Terms => terms;
+    public RequestOptions Terms => terms;
 
     /// <summary>The request's entry in the connection's deadline queue.</summary>
     public HeapHandle Deadline { get; set; }

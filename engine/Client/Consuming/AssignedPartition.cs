@@ -42,7 +42,7 @@ internal sealed class AssignedPartition(
     public ErrorCode Error { get; private set; }
 
     /// <summary>True after a poll has returned an error. Fetching stops until the next seek.</summary>
-    public bool IsResting { get; private set; }
+    public bool NeedsSeek { get; private set; }
 
     /// <summary>Incremented by every seek, so that responses to earlier fetches are ignored.</summary>
     public int Version { get; private set; }
@@ -64,7 +64,7 @@ internal sealed class AssignedPartition(
         _replica.Epoch == leader.Epoch && now < _replica.Until ? _replica.Node : leader.Node;
 
     /// <summary>Records the preferred read replica that the leader has named (KIP-392).</summary>
-    public void OnSentTo(NodeId replica, PartitionLeader leader, Instant now) =>
+    public void OnPreferredReplica(NodeId replica, PartitionLeader leader, Instant now) =>
         _replica = (replica, leader.Epoch, now.PlusMs(ReplicaMaxMs));
 
     /// <summary>Clears the preferred read replica. Returns false if none was set.</summary>
@@ -76,13 +76,13 @@ internal sealed class AssignedPartition(
     }
 
     public bool WantsFetch(Instant now) =>
-        !HasSomething && !IsResting && !IsPaused && !IsInFlight && Position >= Offset.Zero && now >= RetryAt;
+        !HasSomething && !NeedsSeek && !IsPaused && !IsInFlight && Position >= Offset.Zero && now >= RetryAt;
 
     /// <summary>
     /// Adopts the topic id if none is known. Returns false if the position is invalid because the topic was
     /// recreated.
     /// </summary>
-    public bool IsOf(Uuid topicId)
+    public bool MatchesTopicId(Uuid topicId)
     {
         TopicId = TopicId.IsZero ? topicId : TopicId;
         return !isBoundToTopicId || topicId.IsZero || TopicId == topicId;
@@ -108,7 +108,7 @@ internal sealed class AssignedPartition(
         (Position, LastEpoch, TopicId) = (to, lastEpoch, topicId);
         Fetched = null;
         Error = ErrorCode.None;
-        IsResting = false;
+        NeedsSeek = false;
         Version++;
     }
 
@@ -145,7 +145,7 @@ internal sealed class AssignedPartition(
     {
         var error = Error;
         Error = ErrorCode.None;
-        IsResting = true;
+        NeedsSeek = true;
         return error;
     }
 }

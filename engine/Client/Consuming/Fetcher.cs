@@ -17,8 +17,10 @@ internal sealed class Fetcher : IWork
     private readonly BatchDecoder _decoder;
     private readonly WaitList _arrivals;
     private readonly HashSet<int> _busy = [];                          // nodes with a fetch in flight
-    private readonly SortedDictionary<int, FetchCall> _calls = [];     // requests being built, by node id
-    private readonly Dictionary<int, FetchSession> _sessions = [];     // by node id
+
+    // Requests being built, by node id.
+    private readonly SortedDictionary<int, ConsumerFetchCall> _calls = [];
+    private readonly Dictionary<int, ClientFetchSession> _sessions = [];     // by node id
     private int _first;                                                // rotating start index, for fairness
     private bool _isMetadataAsked;
 
@@ -64,7 +66,7 @@ internal sealed class Fetcher : IWork
 
     public void WakeAll() => _arrivals.WakeAll();
 
-    public void OnAnswered(FetchCall call)
+    public void OnAnswered(ConsumerFetchCall call)
     {
         _busy.Remove(call.Node.Value);
         foreach (var part in call.Parts)
@@ -92,7 +94,7 @@ internal sealed class Fetcher : IWork
             OnNoLeader(partition, leader.Error);
             return;
         }
-        if (!partition.IsOf(leader.Leader.TopicId))
+        if (!partition.MatchesTopicId(leader.Leader.TopicId))
         {
             partition.OnFailed(ErrorCode.OffsetOutOfRange);
             return;
@@ -110,17 +112,17 @@ internal sealed class Fetcher : IWork
         }
         if (!_calls.TryGetValue(node.Value, out var call))
         {
-            call = new FetchCall(this, node, SessionWith(node));
+            call = new ConsumerFetchCall(this, node, SessionWith(node));
             _calls.Add(node.Value, call);
         }
         call.Add(partition, leader.Leader);
     }
 
-    private FetchSession SessionWith(NodeId node)
+    private ClientFetchSession SessionWith(NodeId node)
     {
         if (!_sessions.TryGetValue(node.Value, out var session))
         {
-            session = new FetchSession();
+            session = new ClientFetchSession();
             _sessions.Add(node.Value, session);
         }
         return session;
@@ -140,25 +142,26 @@ internal sealed class Fetcher : IWork
         }
     }
 
-    private void HandleResponse(FetchCall call, FetchPart part)
+    private void HandleResponse(ConsumerFetchCall call, RequestedPartition part)
     {
         if (!call.Outcome.TryResponse(out var response))
         {
             Fail(part, call.Outcome.Error);
             return;
         }
-        if (FetchSession.IsAtFault(response.ErrorCode)
+        if (ClientFetchSession.IsSessionError(response.ErrorCode)
             || IsThrottled(response)
-            || call.IsWithoutNews(part, response))
+            || call.IsUnchanged(part, response))
         {
             part.Partition.OnNothing();
             return;
         }
-        var data = response.ErrorCode == ErrorCode.None ? call.AnswerTo(part, response) : null;
+        var data = response.ErrorCode == ErrorCode.None ? call.ResponseFor(part, response) : null;
         if (data is { ErrorCode: ErrorCode.None, PreferredReadReplica: >= 0 })
         {
             _cluster.Shard.Trace.Mark("client.reads-from-follower");
-            part.Partition.OnSentTo(new NodeId(data.PreferredReadReplica), part.Leader, _cluster.Shard.Now);
+            part.Partition.OnPreferredReplica(
+                new NodeId(data.PreferredReadReplica), part.Leader, _cluster.Shard.Now);
             return;
         }
         if (data is { ErrorCode: ErrorCode.None, DivergingEpoch: { EndOffset: >= 0 } divergence })
@@ -180,7 +183,7 @@ internal sealed class Fetcher : IWork
     private static bool IsThrottled(FetchResponse response) =>
         response is { ErrorCode: ErrorCode.None, ThrottleTimeMs: > 0, Responses.Count: 0 };
 
-    private void OnTruncated(FetchPart part, FetchResponseEpochEndOffset divergence)
+    private void OnTruncated(RequestedPartition part, FetchResponseEpochEndOffset divergence)
     {
         if (ReturnToLeader(part))
         {
@@ -201,7 +204,7 @@ internal sealed class Fetcher : IWork
     /// Switches back to the leader after a failed fetch from a follower, which may lag or have no known
     /// address. Returns false if the fetch already went to the leader.
     /// </summary>
-    private bool ReturnToLeader(FetchPart part)
+    private bool ReturnToLeader(RequestedPartition part)
     {
         if (!part.Partition.ReturnToLeader())
         {
@@ -212,7 +215,7 @@ internal sealed class Fetcher : IWork
         return true;
     }
 
-    private void Fail(FetchPart part, ErrorCode error)
+    private void Fail(RequestedPartition part, ErrorCode error)
     {
         if (ReturnToLeader(part))
         {
@@ -234,7 +237,8 @@ internal sealed class Fetcher : IWork
         }
     }
 
-    private void LearnLeader(FetchPart part, FetchResponsePartitionData? data, FetchResponse response)
+    private void LearnLeader(
+        RequestedPartition part, FetchResponsePartitionData? data, FetchResponse response)
     {
         if (data is null || !ProduceVerdicts.IsAboutMetadata(data.ErrorCode))
         {

@@ -29,7 +29,7 @@ public sealed class OffsetFinder(ClusterClient cluster)
     /// <see cref="Earliest"/> and <see cref="MaxTimestamp"/>. Retriable errors are retried until the
     /// deadline.
     /// </summary>
-    public async EngineTask<OffsetAnswer> Find(
+    public async EngineTask<OffsetLookupResult> Find(
         TopicPartition partition, long timestampMs, IsolationLevel isolation, Instant deadline)
     {
         var backoff = cluster.NewBackoff("client.offset-retry");
@@ -44,7 +44,7 @@ public sealed class OffsetFinder(ClusterClient cluster)
         }
     }
 
-    private async EngineTask<OffsetAnswer> FindOnce(
+    private async EngineTask<OffsetLookupResult> FindOnce(
         TopicPartition partition, long timestampMs, IsolationLevel isolation, Instant deadline)
     {
         var leader = await cluster.FindLeader(partition, deadline, mayCreate: false);
@@ -56,7 +56,7 @@ public sealed class OffsetFinder(ClusterClient cluster)
         var request = RequestFor(partition, leader.Leader, timestampMs, isolation);
         request.TimeoutMs = (int)long.Min(leftMs, cluster.Options.RequestTimeoutMs);
         var versionMin = timestampMs == MaxTimestamp ? MaxTimestampVersionMin : VersionMin;
-        var terms = new RequestTerms(request.TimeoutMs, versionMin);
+        var terms = new RequestOptions(request.TimeoutMs, versionMin);
         var outcome = await cluster.Send<ListOffsetsResponse>(leader.Leader.Node, request, terms);
         return outcome.TryResponse(out var response) ? Read(response, partition) : Failed(outcome.Error);
     }
@@ -79,16 +79,16 @@ public sealed class OffsetFinder(ClusterClient cluster)
         };
     }
 
-    private static OffsetAnswer Read(ListOffsetsResponse response, TopicPartition partition)
+    private static OffsetLookupResult Read(ListOffsetsResponse response, TopicPartition partition)
     {
         var topic = response.Topics.Find(other => other.Name == partition.Topic);
         var answer = topic?.Partitions.Find(other => other.PartitionIndex == partition.Partition);
         return answer is null
             ? Failed(ErrorCode.UnknownServerError)
-            : new OffsetAnswer(answer.ErrorCode, new Offset(answer.Offset), answer.Timestamp);
+            : new OffsetLookupResult(answer.ErrorCode, new Offset(answer.Offset), answer.Timestamp);
     }
 
-    private static OffsetAnswer Failed(ErrorCode error) => new(error, Offset.None, OffsetFinder.Latest);
+    private static OffsetLookupResult Failed(ErrorCode error) => new(error, Offset.None, OffsetFinder.Latest);
 }
 
 /// <summary>
@@ -96,4 +96,4 @@ public sealed class OffsetFinder(ClusterClient cluster)
 /// timestamp or a later one. The timestamp is that of the record found, or -1 for the earliest and latest
 /// offsets.
 /// </summary>
-public readonly record struct OffsetAnswer(ErrorCode Error, Offset Offset, long TimestampMs);
+public readonly record struct OffsetLookupResult(ErrorCode Error, Offset Offset, long TimestampMs);

@@ -185,7 +185,7 @@ public sealed class PartitionConsumer
         var earliest = deadline;
         foreach (var partition in _partitions)
         {
-            var isPausing = !partition.HasSomething && !partition.IsResting && !partition.IsInFlight
+            var isPausing = !partition.HasSomething && !partition.NeedsSeek && !partition.IsInFlight
                 && partition.RetryAt > _shard.Now;
             earliest = isPausing && partition.RetryAt < earliest ? partition.RetryAt : earliest;
         }

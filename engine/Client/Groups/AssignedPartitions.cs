@@ -50,7 +50,7 @@ internal sealed class AssignedPartitions : IEquatable<AssignedPartitions>
         var names = new SortedDictionary<Uuid, string>();
         foreach (var name in topics)
         {
-            metadata.Want(name, now);
+            metadata.MarkUsed(name, now);
             if (metadata.TryTopic(name, out var topic))
             {
                 names[topic.Id] = name;

@@ -10,7 +10,7 @@ namespace Testbed.Client;
 /// else according to <see cref="OffsetReset"/>. A seek during the lookup overrides its result.
 /// </summary>
 internal sealed class ConsumedPartitions(
-    ClusterClient cluster, PartitionConsumer reader, GroupOffsets offsets, GroupOptions options,
+    ClusterClient cluster, PartitionConsumer reader, GroupOffsetClient offsets, GroupOptions options,
     IsolationLevel isolation)
 {
     // The number of each partition's latest lookup or seek. Results of earlier lookups are ignored.
@@ -91,7 +91,7 @@ internal sealed class ConsumedPartitions(
         {
             foreach (var partition in turns.Keys)
             {
-                cluster.Metadata.Want(partition.Topic, cluster.Shard.Now);
+                cluster.Metadata.MarkUsed(partition.Topic, cluster.Shard.Now);
             }
             if (!turns.Keys.All(IsTopicKnown))
             {
@@ -172,7 +172,7 @@ internal sealed class ConsumedPartitions(
         }
     }
 
-    private async EngineTask<OffsetAnswer> FindBeginning(TopicPartition partition, long turn)
+    private async EngineTask<OffsetLookupResult> FindBeginning(TopicPartition partition, long turn)
     {
         if (options.OffsetReset == OffsetReset.ByDuration)
         {
@@ -188,9 +188,9 @@ internal sealed class ConsumedPartitions(
     }
 
     /// <summary>Looks up an offset, and retries for as long as the result is still needed.</summary>
-    private async EngineTask<OffsetAnswer> Find(TopicPartition partition, long turn, long timestampMs)
+    private async EngineTask<OffsetLookupResult> Find(TopicPartition partition, long turn, long timestampMs)
     {
-        var found = new OffsetAnswer(ErrorCode.RequestTimedOut, Offset.None, timestampMs);
+        var found = new OffsetLookupResult(ErrorCode.RequestTimedOut, Offset.None, timestampMs);
         while (found.Error.IsRetriable() && IsCurrent(partition, turn))
         {
             var deadline = cluster.Shard.Now.PlusMs(cluster.Options.RequestTimeoutMs);

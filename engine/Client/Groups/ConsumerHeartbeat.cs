@@ -25,7 +25,7 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
     /// <param name="isWhole">
     /// True to send all fields and receive the full assignment; false if the member has no changes to report.
     /// </param>
-    public EngineTask<CoordinatorAnswer<ConsumerGroupHeartbeatResponse>> Send(
+    public EngineTask<CoordinatorOutcome<ConsumerGroupHeartbeatResponse>> Send(
         GroupMember member, bool isWhole)
     {
         var request = From(member, member.Generation);
@@ -38,12 +38,13 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
             request.TopicPartitions = Owned.Write();
         }
         return coordinator.Send<ConsumerGroupHeartbeatResponse>(
-            request, new RequestTerms(TimeoutMs, VersionMin));
+            request, new RequestOptions(TimeoutMs, VersionMin));
     }
 
-    public EngineTask SayGoodbye(GroupMember member) => coordinator.Tell<ConsumerGroupHeartbeatResponse>(
+    public EngineTask SendLeave(GroupMember member) =>
+        coordinator.SendWithRetries<ConsumerGroupHeartbeatResponse>(
         From(member, member.InstanceId is null ? LeaveEpoch : StaticLeaveEpoch),
-        new RequestTerms(GroupMembership.GoodbyeMs, VersionMin),
+        new RequestOptions(GroupMembership.LeaveTimeoutMs, VersionMin),
         static response => response.ErrorCode);
 
     private ConsumerGroupHeartbeatRequest From(GroupMember member, int epoch) => new()

@@ -23,19 +23,19 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
     public NodeId Node => _node;
 
     /// <summary>Sends a request once. The timeout includes the coordinator lookup.</summary>
-    public async EngineTask<CoordinatorAnswer<TResponse>> Send<TResponse>(
-        IRequest request, RequestTerms terms, ConnectionLane lane = ConnectionLane.Prompt)
+    public async EngineTask<CoordinatorOutcome<TResponse>> Send<TResponse>(
+        IRequest request, RequestOptions terms, ConnectionLane lane = ConnectionLane.Prompt)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = cluster.Shard.Now.PlusMs(terms.TimeoutMs);
         if (_node == NodeId.None && await Find(deadline) is var error && error != ErrorCode.None)
         {
-            return new CoordinatorAnswer<TResponse>(error, null, WasSent: false);
+            return new CoordinatorOutcome<TResponse>(error, null, WasSent: false);
         }
         var leftMs = deadline.MsSince(cluster.Shard.Now);
         if (leftMs <= 0)
         {
-            return new CoordinatorAnswer<TResponse>(ErrorCode.RequestTimedOut, null, WasSent: false);
+            return new CoordinatorOutcome<TResponse>(ErrorCode.RequestTimedOut, null, WasSent: false);
         }
         var node = _node;
         var outcome = await cluster.Send<TResponse>(node, request, terms with { TimeoutMs = leftMs }, lane);
@@ -43,14 +43,14 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         {
             Forget();
         }
-        return new CoordinatorAnswer<TResponse>(outcome.Error, outcome.Response, outcome.WasSent);
+        return new CoordinatorOutcome<TResponse>(outcome.Error, outcome.Response, outcome.WasSent);
     }
 
     /// <summary>
     /// Sends a request, retries retriable errors until the timeout, and discards the response.
     /// </summary>
-    public async EngineTask Tell<TResponse>(
-        IRequest request, RequestTerms terms, Func<TResponse, ErrorCode> errorOf)
+    public async EngineTask SendWithRetries<TResponse>(
+        IRequest request, RequestOptions terms, Func<TResponse, ErrorCode> errorOf)
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = cluster.Shard.Now.PlusMs(terms.TimeoutMs);
@@ -103,7 +103,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         var request = new FindCoordinatorRequest { KeyType = Group, CoordinatorKeys = [groupId] };
         var outcome = await cluster.SendToAny<FindCoordinatorResponse>(
             request,
-            new RequestTerms(cluster.LeftMs(deadline), VersionMin),
+            new RequestOptions(cluster.LeftMs(deadline), VersionMin),
             isRepeatable: true,
             static answer => answer.Coordinators is [var only] ? only.ErrorCode : ErrorCode.None);
         if (!outcome.TryResponse(out var response))
@@ -132,7 +132,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
 /// The result of a request to the group coordinator. The error says why there is no response. The caller must
 /// check the error codes inside a response.
 /// </summary>
-internal readonly record struct CoordinatorAnswer<TResponse>(
+internal readonly record struct CoordinatorOutcome<TResponse>(
     ErrorCode Error, TResponse? Response, bool WasSent)
     where TResponse : class, IResponse<TResponse>
 {

@@ -18,7 +18,7 @@ public sealed class GroupConsumer
     private readonly GroupOptions _options;
     private readonly ConsumerOptions _reading;
     private readonly PartitionConsumer _reader;
-    private readonly GroupOffsets _offsets;
+    private readonly GroupOffsetClient _offsets;
     private readonly GroupMembership _membership;
     private readonly MemberCommits _commits;
     private readonly ConsumedPartitions _partitions;
@@ -42,10 +42,10 @@ public sealed class GroupConsumer
         });
         _pollEnds = new WaitList(_shard);
         var coordinator = new CoordinatorLink(cluster, options.GroupId);
-        _offsets = new GroupOffsets(cluster, coordinator);
+        _offsets = new GroupOffsetClient(cluster, coordinator);
         _membership = options.Protocol == GroupProtocol.Consumer
-            ? new ConsumerMembership(cluster, coordinator, options, _reader.Interrupt)
-            : new ClassicMembership(cluster, coordinator, options, _reader.Interrupt);
+            ? new ConsumerProtocolMembership(cluster, coordinator, options, _reader.Interrupt)
+            : new ClassicProtocolMembership(cluster, coordinator, options, _reader.Interrupt);
         _commits = new MemberCommits(cluster, _offsets, _membership, options);
         _partitions = new ConsumedPartitions(cluster, _reader, _offsets, options, reading.Isolation);
         _commitAt = _shard.Now.PlusMs(options.AutoCommitIntervalMs);

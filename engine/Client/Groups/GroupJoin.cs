@@ -12,7 +12,7 @@ namespace Testbed.Client;
 /// runs the assignor between the two requests.
 /// </summary>
 internal sealed class GroupJoin(
-    ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, TopicSizes sizes)
+    ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, PartitionCountWatcher sizes)
 {
     private const short JoinVersionMin = 5;    // first with GroupInstanceId
     private const short SyncVersionMin = 3;
@@ -24,7 +24,7 @@ internal sealed class GroupJoin(
     {
         // The rebalance may outlast this timeout. The caller then retries, and the coordinator responds to
         // the newer request.
-        var terms = new RequestTerms(options.PatienceMs, JoinVersionMin);
+        var terms = new RequestOptions(options.RequestTimeoutMs, JoinVersionMin);
         var answer = await coordinator.Send<JoinGroupResponse>(
             Request(member, self, reason), terms, ConnectionLane.Membership);
         if (!answer.TryResponse(out var joined))
@@ -96,7 +96,7 @@ internal sealed class GroupJoin(
             Assignments = assignments,
         };
         var answer = await coordinator.Send<SyncGroupResponse>(
-            request, new RequestTerms(options.PatienceMs, SyncVersionMin), ConnectionLane.Membership);
+            request, new RequestOptions(options.RequestTimeoutMs, SyncVersionMin), ConnectionLane.Membership);
         if (!answer.TryResponse(out var synced))
         {
             return JoinOutcome.Failed(member, answer.Error);

@@ -9,7 +9,7 @@ internal readonly record struct GroupMember(string Id, int Generation, string? I
     private const int NoGeneration = -1;
 
     /// <summary>The identity of a non-member, used to commit offsets for an empty group.</summary>
-    public static GroupMember Nobody => new("", NoGeneration, null);
+    public static GroupMember NonMember => new("", NoGeneration, null);
 
     public bool IsInGeneration => Generation != NoGeneration;
 

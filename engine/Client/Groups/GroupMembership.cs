@@ -18,13 +18,13 @@ internal abstract class GroupMembership(
     ClusterClient cluster, CoordinatorLink coordinator, GroupOptions options, Action onNews)
 {
     /// <summary>The timeout for leaving the group. If leaving fails, the session expires instead.</summary>
-    public const int GoodbyeMs = 5_000;
+    public const int LeaveTimeoutMs = 5_000;
 
     private IReadOnlyList<TopicPartition>? _assignment;    // not yet taken by the consumer
     private ErrorCode _failure;                            // not yet returned by a poll
     private Instant _pollBy = Instant.Never;
 
-    public GroupMember Member { get; protected set; } = GroupMember.Nobody with
+    public GroupMember Member { get; protected set; } = GroupMember.NonMember with
     {
         InstanceId = options.InstanceId,
     };
@@ -144,13 +144,13 @@ internal abstract class GroupMembership(
         (NeedsJoin, IsJoining) = (false, false);
         if (member.Id.Length > 0)
         {
-            await SayGoodbye(member, reason);
+            await SendLeave(member, reason);
         }
     }
 
     protected abstract void Begin(MemberSubscription self);
 
-    protected abstract EngineTask SayGoodbye(GroupMember member, string reason);
+    protected abstract EngineTask SendLeave(GroupMember member, string reason);
 
     protected void Assign(IReadOnlyList<TopicPartition> assignment)
     {
@@ -189,7 +189,7 @@ internal abstract class GroupMembership(
     }
 
     /// <summary>Leaves the group because the consumer has exceeded max.poll.interval.ms.</summary>
-    protected void GiveUp()
+    protected void OnPollTimeout()
     {
         Shard.Trace.Mark("client.poll-too-late");
         _ = Leave("the consumer has not polled within max.poll.interval.ms");

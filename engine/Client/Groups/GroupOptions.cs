@@ -37,7 +37,7 @@ public sealed record GroupOptions
     /// The timeout of Heartbeat, JoinGroup and SyncGroup requests. It leaves time to recover from a moved
     /// coordinator or a dead connection before the session expires.
     /// </summary>
-    internal int PatienceMs => int.Max(HeartbeatIntervalMs, SessionTimeoutMs / 3);
+    internal int RequestTimeoutMs => int.Max(HeartbeatIntervalMs, SessionTimeoutMs / 3);
 
     /// <summary>
     /// max.poll.interval.ms: a member that does not poll for this long leaves the group. Also used as the
@@ -50,7 +50,7 @@ public sealed record GroupOptions
     /// keeps its partitions during a rebalance only if all of them are cooperative.
     /// </summary>
     public IReadOnlyList<IAssignor> Assignors { get; init; } =
-        [new RangeAssignor(), new CooperativeStickyAssignor()];
+        [new ClientRangeAssignor(), new CooperativeStickyAssignor()];
 
     /// <summary>
     /// auto.offset.reset: applies if no offset is committed or the position is out of range.

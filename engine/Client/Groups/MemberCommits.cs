@@ -10,7 +10,7 @@ namespace Testbed.Client;
 /// run one at a time and in order, because the last one to reach the coordinator wins.
 /// </summary>
 internal sealed class MemberCommits(
-    ClusterClient cluster, GroupOffsets offsets, GroupMembership membership, GroupOptions options)
+    ClusterClient cluster, GroupOffsetClient offsets, GroupMembership membership, GroupOptions options)
 {
     private readonly SortedSet<long> _turns = [];    // numbers of pending commits; the lowest is running
     private readonly WaitList _ended = new(cluster.Shard);

@@ -77,7 +77,7 @@ internal sealed class IdentitySource
             TransactionalId = null,
             TransactionTimeoutMs = int.MaxValue,
         };
-        var terms = new RequestTerms(_cluster.Options.RequestTimeoutMs);
+        var terms = new RequestOptions(_cluster.Options.RequestTimeoutMs);
         var outcome = await _cluster.SendToAny<InitProducerIdResponse>(
             request, terms, isRepeatable: true, static answer => answer.ErrorCode);
         if (!outcome.TryResponse(out var response))

@@ -51,7 +51,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
         }
         var versionMin = options.Codec == CompressionCodec.Zstd ? ZstdVersionMin : RecordsVersionMin;
         var hasNoAnswer = options.Acks == Acks.None;
-        var terms = new RequestTerms(options.RequestTimeoutMs, versionMin, versionMax, hasNoAnswer)
+        var terms = new RequestOptions(options.RequestTimeoutMs, versionMin, versionMax, hasNoAnswer)
         {
             OutlastsThrottling = true,
         };
@@ -64,7 +64,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
     /// <summary>
     /// Finds the partition response for the batch at <paramref name="index"/>; null if it is missing.
     /// </summary>
-    public ProduceResponsePartitionProduceResponse? AnswerTo(int index, ProduceResponse response)
+    public ProduceResponsePartitionProduceResponse? ResponseFor(int index, ProduceResponse response)
     {
         var (batch, topicId) = _parts[index];
         var isById = Outcome.Version > NamesVersionMax;

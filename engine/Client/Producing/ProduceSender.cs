@@ -64,7 +64,7 @@ internal sealed class ProduceSender : IWork
         _settler.IsClosed = true;
         foreach (var partition in _listed)
         {
-            _settler.RefuseAllAtHome(partition, ProduceStatus.Closed, ErrorCode.None);
+            _settler.FailAllWaiting(partition, ProduceStatus.Closed, ErrorCode.None);
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class ProduceSender : IWork
         }
         else if (_identities.Refusal != ErrorCode.None)
         {
-            _settler.RefuseAllAtHome(partition, ProduceStatus.Refused, _identities.Refusal);
+            _settler.FailAllWaiting(partition, ProduceStatus.Refused, _identities.Refusal);
         }
         else
         {
@@ -152,7 +152,7 @@ internal sealed class ProduceSender : IWork
         if (isElsewhere
             || IsThrottled(node)
             || _callsAt.GetValueOrDefault(node.Value) >= _options.InFlightMax
-            || !partition.TryTurnTo(leader.Leader.TopicId))
+            || !partition.TrySwitchTopicId(leader.Leader.TopicId))
         {
             return;
         }
@@ -193,7 +193,7 @@ internal sealed class ProduceSender : IWork
     {
         if (!error.IsRetriable())
         {
-            _settler.RefuseAllAtHome(partition, ProduceStatus.Refused, error);
+            _settler.FailAllWaiting(partition, ProduceStatus.Refused, error);
         }
         else if (!_isMetadataAsked)
         {

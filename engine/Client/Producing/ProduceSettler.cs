@@ -48,7 +48,7 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
             var batch = call.Parts[i].Batch;
             batch.MayBeStored |= outcome.WasSent && !outcome.IsAnswered;
             var answer = outcome.TryResponse(out var response)
-                ? call.AnswerTo(i, response) ?? NoAnswer(ErrorCode.UnknownServerError)
+                ? call.ResponseFor(i, response) ?? NoAnswer(ErrorCode.UnknownServerError)
                 : NoAnswer(outcome.Error);
             batch.MayBeStored |= response is not null && ProduceVerdicts.MayBeStored(answer.ErrorCode);
             LearnLeader(batch.Partition.Id, answer, response);
@@ -58,10 +58,10 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     }
 
     /// <summary>Fails all batches of the partition that are not in flight.</summary>
-    public void RefuseAllAtHome(ProducerPartition partition, ProduceStatus status, ErrorCode error)
+    public void FailAllWaiting(ProducerPartition partition, ProduceStatus status, ErrorCode error)
     {
         var batches = new List<ProducerBatch>();
-        partition.TakeAllAtHome(batches);
+        partition.TakeAllWaiting(batches);
         foreach (var batch in batches)
         {
             _owner.OnSettled(batch, Failure(batch, status, error));

@@ -131,7 +131,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         while (_unreported.TryDequeue(out var settled))
         {
             UnsettledCount -= settled.Batch.RecordCount;
-            settled.Batch.Tell(settled.First);
+            settled.Batch.Report(settled.First);
         }
         while (_rejected.TryDequeue(out var rejected))
         {
@@ -150,7 +150,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         _alarms.Remove(batch.LingerRow);
         _alarms.Remove(batch.DeliveryRow);
         _bufferedBytes -= batch.BufferedBytes;
-        if (!batch.IsTold)
+        if (!batch.IsReported)
         {
             ReportLater(batch, first);
         }
@@ -265,7 +265,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     {
         if (batch is not null)
         {
-            batch.IsRipe = true;
+            batch.IsReady = true;
         }
     }
 

@@ -35,12 +35,12 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     public Instant DeliverBy { get; set; }
 
     /// <summary>True if the batch may be sent before it is full, after linger.ms or a flush.</summary>
-    public bool IsRipe { get; set; }
+    public bool IsReady { get; set; }
 
     /// <summary>
     /// True if the batch expired in flight, so that its results have already been reported.
     /// </summary>
-    public bool IsTold { get; set; }
+    public bool IsReported { get; set; }
 
     /// <summary>True if an earlier attempt may have stored the batch.</summary>
     public bool MayBeStored { get; set; }
@@ -58,7 +58,7 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     public long Ordinal { get; private set; }
 
     /// <summary>False for a single record, and if the results have already been reported.</summary>
-    public bool CanSplit => RecordCount > 1 && !IsTold;
+    public bool CanSplit => RecordCount > 1 && !IsReported;
 
     public int SizeBytes => _bytes!.Value.SizeBytes;
 
@@ -140,7 +140,7 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     /// <summary>
     /// Reports each record's result, which is the first record's with the offset and sequence advanced.
     /// </summary>
-    public void Tell(ProduceResult first)
+    public void Report(ProduceResult first)
     {
         for (var i = 0; i < _waiting.Count; i++)
         {

@@ -59,11 +59,12 @@ internal sealed class ProducerPartition
     /// True if another batch may follow the oldest one in flight. A batch that expired in flight must get its
     /// response first, because it may leave a sequence gap.
     /// </summary>
-    private bool HasRoomAfter(ProducerBatch oldest) => !oldest.IsTold && _sequence.HasRoomBehind(oldest);
+    private bool HasRoomAfter(ProducerBatch oldest) => !oldest.IsReported && _sequence.HasRoomAfter(oldest);
 
     private bool HasSendable => _sent.IsRetrying || _fresh.Count > 0 || IsOpenReady;
 
-    private bool IsOpenReady => Open is { } open && (open.IsRipe || _options.LingerMs == 0 || _filler.IsFull);
+    private bool IsOpenReady =>
+        Open is { } open && (open.IsReady || _options.LingerMs == 0 || _filler.IsFull);
 
     /// <summary>Appends a record to the open batch. Starts a new batch if the record does not fit.</summary>
     public ProducerBatch Append(in ProducerRecord record, long timestampMs)
@@ -82,7 +83,7 @@ internal sealed class ProducerPartition
     /// Switches to the topic id from the current metadata. Returns false while batches for a previous topic
     /// id are in flight.
     /// </summary>
-    public bool TryTurnTo(Uuid topicId)
+    public bool TrySwitchTopicId(Uuid topicId)
     {
         if (topicId != _topicId)
         {
@@ -136,7 +137,7 @@ internal sealed class ProducerPartition
         {
             DequeueFresh(batch);
         }
-        _sent.Launch(batch);
+        _sent.MarkInFlight(batch);
         InFlightAt = node;
     }
 
@@ -159,7 +160,7 @@ internal sealed class ProducerPartition
     /// </summary>
     public ProducerBatch Split(ProducerBatch batch)
     {
-        _sent.Land(batch);
+        _sent.MarkWaiting(batch);
         var rest = _filler.Split(batch);
         _sent.OnSplit(batch, rest);
         return rest;
@@ -190,7 +191,7 @@ internal sealed class ProducerPartition
         switch (batch.State)
         {
             case BatchState.InFlight:
-                batch.IsTold = true;
+                batch.IsReported = true;
                 return false;
             case BatchState.Waiting:
                 _sent.OnExpired(batch);
@@ -207,7 +208,7 @@ internal sealed class ProducerPartition
     }
 
     /// <summary>Removes and completes all batches that are not in flight, oldest first.</summary>
-    public void TakeAllAtHome(List<ProducerBatch> into)
+    public void TakeAllWaiting(List<ProducerBatch> into)
     {
         _sent.TakeWaiting(into);
         var unsentFrom = into.Count;

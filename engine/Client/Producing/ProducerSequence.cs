@@ -34,7 +34,7 @@ internal sealed class ProducerSequence(bool isIdempotent)
     /// True if another batch would not evict the unacknowledged <paramref name="oldest"/> from the broker's
     /// last five batches. After that, the broker could not recognize its retry as a duplicate.
     /// </summary>
-    public bool HasRoomBehind(ProducerBatch oldest) =>
+    public bool HasRoomAfter(ProducerBatch oldest) =>
         !isIdempotent || _stampedCount - oldest.Ordinal < BatchesRemembered;
 
     public void OnStored(Instant now)

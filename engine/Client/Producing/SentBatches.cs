@@ -44,7 +44,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     /// </summary>
     public bool HasGap { get; private set; }
 
-    public void Launch(ProducerBatch batch)
+    public void MarkInFlight(ProducerBatch batch)
     {
         if (batch.State == BatchState.Fresh)
         {
@@ -64,7 +64,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     public void OnStored(ProducerBatch batch, Instant now)
     {
         sequence.OnStored(now);
-        Land(batch);
+        MarkWaiting(batch);
         Remove(batch);
         if (batch.Ordinal > _gapAt)
         {
@@ -76,8 +76,8 @@ internal sealed class SentBatches(ProducerSequence sequence)
     /// <summary>Queues the batch for a retry, or abandons it if it has expired.</summary>
     public void OnRetry(ProducerBatch batch)
     {
-        Land(batch);
-        if (batch.IsTold)
+        MarkWaiting(batch);
+        if (batch.IsReported)
         {
             Abandon(batch);
         }
@@ -108,7 +108,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     /// </param>
     public void OnRefused(ProducerBatch batch, bool isPermanent)
     {
-        Land(batch);
+        MarkWaiting(batch);
         RemoveFailed(batch, isPermanent);
         CloseGap();
     }
@@ -121,7 +121,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     {
         HasGap = true;
         _isFenced = true;
-        Land(batch);
+        MarkWaiting(batch);
         RemoveFailed(batch);
         CloseGap();
     }
@@ -159,7 +159,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
     }
 
     /// <summary>Marks a batch as no longer in flight, after a response or a failed request.</summary>
-    public void Land(ProducerBatch batch)
+    public void MarkWaiting(ProducerBatch batch)
     {
         Invariant.Assert(batch.State == BatchState.InFlight);
         Invariant.Assert(InFlightCount > 0);

@@ -66,13 +66,13 @@ internal static class BatchCheck
     /// Whether the bytes start with a complete batch that has a valid CRC and the expected base offset. Does
     /// not check the leader epoch.
     /// </summary>
-    public static bool IsSound(ReadOnlySpan<byte> bytes, Offset expected) =>
+    public static bool IsValid(ReadOnlySpan<byte> bytes, Offset expected) =>
         HasHeader(bytes, expected) && IsWhole(bytes);
 
     /// <summary>
-    /// Like <see cref="IsSound"/>, but accepts any base offset above <paramref name="above"/>.
+    /// Like <see cref="IsValid"/>, but accepts any base offset above <paramref name="above"/>.
     /// </summary>
-    public static bool IsSoundAbove(ReadOnlySpan<byte> bytes, Offset above) =>
+    public static bool IsValidAbove(ReadOnlySpan<byte> bytes, Offset above) =>
         HasHeaderAbove(bytes, above) && IsWhole(bytes);
 
     /// <summary>Whether the bytes are exactly one batch with a valid CRC.</summary>

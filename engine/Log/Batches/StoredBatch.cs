@@ -51,7 +51,7 @@ public readonly record struct StoredBatch(
     /// <summary>
     /// Writes the base offset and leader epoch into a batch. The CRC covers neither field (KIP-98).
     /// </summary>
-    public static StoredBatch Place(Span<byte> batch, Offset baseOffset, LeaderEpoch epoch)
+    public static StoredBatch AssignOffset(Span<byte> batch, Offset baseOffset, LeaderEpoch epoch)
     {
         BinaryPrimitives.WriteInt64BigEndian(batch, baseOffset.Value);
         BinaryPrimitives.WriteInt32BigEndian(batch[12..], epoch.Value);

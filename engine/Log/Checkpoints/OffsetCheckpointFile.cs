@@ -79,7 +79,7 @@ public sealed class OffsetCheckpointFile
     }
 
     /// <summary>Sets the offset and writes the file durably. Returns false if the write failed.</summary>
-    public EngineTask<bool> Keep(TopicPartition partition, Offset offset)
+    public EngineTask<bool> Save(TopicPartition partition, Offset offset)
     {
         _offsets[partition] = offset;
         return WriteNow();

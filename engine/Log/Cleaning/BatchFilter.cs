@@ -32,7 +32,7 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
     public int WorkBytes { get; private set; }
 
     /// <summary>Filters one batch. The caller must have verified its CRC.</summary>
-    public FilteredBatch Filter(RecordBatch batch, in BatchKeeping keeping)
+    public FilteredBatch Filter(RecordBatch batch, in BatchDecision keeping)
     {
         _removedTombstones.Clear();
         WorkBytes = batch.SizeInBytes;

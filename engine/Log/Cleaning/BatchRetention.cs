@@ -15,7 +15,7 @@ namespace Testbed.Log;
 /// </remarks>
 public static class BatchRetention
 {
-    public static BatchKeeping Of(in CleanedBatch batch, in RemovalRule rule) => new(
+    public static BatchDecision Of(in CleanedBatch batch, in RemovalRule rule) => new(
         KeepsRecords: !batch.IsSettled
             || (batch.IsControl && !rule.MayRemove(batch.Last, batch.DeleteHorizonMs)),
         KeepsHeader: batch.IsLastOfProducer || batch.IsLastOfGroup,
@@ -48,4 +48,4 @@ public readonly record struct CleanedBatch(
 /// <param name="StartsHorizon">
 /// Whether the batch is a transaction marker that gets its delete horizon now.
 /// </param>
-public readonly record struct BatchKeeping(bool KeepsRecords, bool KeepsHeader, bool StartsHorizon);
+public readonly record struct BatchDecision(bool KeepsRecords, bool KeepsHeader, bool StartsHorizon);

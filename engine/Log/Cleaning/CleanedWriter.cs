@@ -22,7 +22,7 @@ internal sealed class CleanedWriter(
     private long? _firstTimestampMs;
 
     /// <summary>The I/O throttle, or null for no limit.</summary>
-    public BytePace? Pace { get; init; }
+    public ByteRateLimiter? Pace { get; init; }
 
     public CleanedSegment Segment => new(
         segmentBase,

@@ -10,7 +10,7 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class GroupFilter(
     IShard shard, CleanTask task, OffsetMap map, CleanedTransactions transactions, CleanSettings settings)
-    : IBatchTaker
+    : IBatchVisitor
 {
     private readonly BatchFilter _filter = new(shard.Buffers, map, task.Removal, settings.DeleteRetentionMs);
     private readonly ByteBuffer _scratch = new(shard.Buffers);
@@ -107,7 +107,7 @@ internal sealed class GroupFilter(
         }
     }
 
-    private void Count(RecordBatch batch, in BatchKeeping keeping, in FilteredBatch filtered)
+    private void Count(RecordBatch batch, in BatchDecision keeping, in FilteredBatch filtered)
     {
         var isMarkerRemoved = batch.Attributes.IsControl && filtered.RemovedCount > 0;
         Totals.RecordsRemoved += filtered.RemovedCount;

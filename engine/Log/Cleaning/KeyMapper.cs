@@ -9,7 +9,7 @@ namespace Testbed.Log;
 /// never supersedes a committed one.
 /// </summary>
 internal sealed class KeyMapper(
-    IBuffers buffers, OffsetMap map, CleanedTransactions transactions, Offset firstDirty) : IBatchTaker
+    IBuffers buffers, OffsetMap map, CleanedTransactions transactions, Offset firstDirty) : IBatchVisitor
 {
     private readonly ByteBuffer _unpacked = new(buffers);
 

@@ -20,7 +20,7 @@ public sealed class LogCleaner
     private readonly TopicPartition _partition;
     private readonly CleanSettings _settings;
     private readonly ISegmentSwapper _swapper;
-    private readonly BytePace _pace;
+    private readonly ByteRateLimiter _pace;
     private readonly SegmentFeed _feed;
     private readonly CleanTotals _totals = new();
     private bool _isStopped;
@@ -45,7 +45,7 @@ public sealed class LogCleaner
         _partition = partition;
         _settings = settings;
         _swapper = swapper;
-        _pace = new BytePace(settings.IoBytesPerSecond, shard.Now);
+        _pace = new ByteRateLimiter(settings.IoBytesPerSecond, shard.Now);
         _feed = new SegmentFeed(shard, disk) { Pace = _pace };
     }
 

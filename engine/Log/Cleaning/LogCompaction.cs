@@ -29,7 +29,7 @@ public sealed class LogCompaction : ISegmentSwapper
     }
 
     /// <summary>Whether compaction is paused because the log's files are being copied.</summary>
-    public bool IsHeld { get; internal set; }
+    public bool IsPaused { get; internal set; }
 
     /// <summary>
     /// Returns the range that can be compacted now. Returns null if nothing can be compacted or an index is
@@ -37,14 +37,14 @@ public sealed class LogCompaction : ISegmentSwapper
     /// </summary>
     public async EngineTask<CleanableRange?> Assess(Offset highWatermark, Offset lastStable, long nowMs)
     {
-        if (!_log.IsUsable || IsHeld || _store.Segments.Count < 2)
+        if (!_log.IsUsable || IsPaused || _store.Segments.Count < 2)
         {
             return null;
         }
-        var checkpoint = _log.Place.CleanerPoints.Find(_log.Partition) ?? Offset.None;
+        var checkpoint = _log.LogDir.CleanerOffsets.Find(_log.Partition) ?? Offset.None;
         foreach (var segment in _store.Segments.Where(segment => segment.EndOffset > checkpoint).ToList())
         {
-            if (await _times.Learn(segment) != IoStatus.Ok)
+            if (await _times.Load(segment) != IoStatus.Ok)
             {
                 return null;
             }
@@ -72,13 +72,13 @@ public sealed class LogCompaction : ISegmentSwapper
     {
         Invariant.Assert(!_isRunning);
         _isRunning = true;
-        if (range.Bound > _log.Place.GapsEnd(_log.Partition))
+        if (range.Bound > _log.LogDir.GapsEnd(_log.Partition))
         {
             // Record the possible offset gaps first, because a crash may leave compacted segments without an
             // updated cleaner checkpoint.
-            await _log.Place.CopiedGaps.Keep(_log.Partition, range.Bound);
+            await _log.LogDir.CopiedGaps.Save(_log.Partition, range.Bound);
         }
-        var outcome = _log.IsUsable && !IsHeld
+        var outcome = _log.IsUsable && !IsPaused
             ? await RunPinned(range, settings, new RemovalRule(nowMs, removableBelow))
             : new CleanOutcome { Status = CleanStatus.Overtaken, Reason = "log closed or being copied" };
         (_isRunning, _isStopped) = (false, false);
@@ -113,13 +113,13 @@ public sealed class LogCompaction : ISegmentSwapper
     private async EngineTask<CleanOutcome> RunPinned(
         CleanableRange range, CleanSettings settings, RemovalRule removal)
     {
-        var holds = new List<SegmentHold>();
+        var holds = new List<SegmentPin>();
         var sources = new List<CleanSource>();
         var beyond = new List<AbortedTransaction>();
         var status = IoStatus.Ok;
         foreach (var segment in _store.Segments.ToList())
         {
-            holds.Add(new SegmentHold(_store.Cache, segment));
+            holds.Add(new SegmentPin(_store.Cache, segment));
             status = status == IoStatus.Ok ? await _log.Loader.LoadProven(segment) : status;
             if (status == IoStatus.Ok)
             {
@@ -143,7 +143,7 @@ public sealed class LogCompaction : ISegmentSwapper
 
     bool ISegmentSwapper.TryClaim(IReadOnlyList<Offset> oldBases)
     {
-        if (!_log.IsUsable || IndexOf(oldBases) < 0 || !_log.Turns.TryTake())
+        if (!_log.IsUsable || IndexOf(oldBases) < 0 || !_log.SegmentLock.TryTake())
         {
             return false;
         }
@@ -170,7 +170,7 @@ public sealed class LogCompaction : ISegmentSwapper
         });
         foreach (var old in oldBases)
         {
-            _log.Place.Deletions.Doom(_store.Directory, old, _log.Settings.FileDeleteDelayMs);
+            _log.LogDir.Deletions.Schedule(_store.Directory, old, _log.Settings.FileDeleteDelayMs);
         }
         status = await _store.DeleteStraySnapshots(oldBases[0], end);
         if (status == IoStatus.Ok)
@@ -222,7 +222,7 @@ public sealed class LogCompaction : ISegmentSwapper
         }
         if (outcome.Status == CleanStatus.Cleaned)
         {
-            await _log.Place.CleanerPoints.Keep(_log.Partition, outcome.CleanedEnd);
+            await _log.LogDir.CleanerOffsets.Save(_log.Partition, outcome.CleanedEnd);
         }
         return outcome;
     }
@@ -230,7 +230,7 @@ public sealed class LogCompaction : ISegmentSwapper
     private void EndClaim()
     {
         _isClaimed = false;
-        _log.Turns.End();
+        _log.SegmentLock.End();
     }
 
     /// <summary>

@@ -5,8 +5,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Reads segments in chunks and passes each batch to an <see cref="IBatchTaker"/> after checking its framing,
-/// CRC and offset order. Yields to other work on the shard after each chunk, and also after
+/// Reads segments in chunks and passes each batch to an <see cref="IBatchVisitor"/> after checking its
+/// framing, CRC and offset order. Yields to other work on the shard after each chunk, and also after
 /// <see cref="WorkBytesPerTurn"/> processed bytes, because a chunk may decompress to a much larger size.
 /// </summary>
 /// <remarks>
@@ -27,7 +27,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     private bool _isStopped;
 
     /// <summary>The I/O throttle, or null for no limit.</summary>
-    public BytePace? Pace { get; init; }
+    public ByteRateLimiter? Pace { get; init; }
 
     /// <summary>Makes a running <see cref="Walk"/> stop after its current step.</summary>
     public void Stop() => _isStopped = true;
@@ -37,7 +37,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     /// on success.
     /// </summary>
     public async EngineTask<CleanFailure?> Walk(
-        CleanSource source, IBatchTaker taker, CleanedWriter? output = null)
+        CleanSource source, IBatchVisitor taker, CleanedWriter? output = null)
     {
         Begin(source);
         while (_position < source.SizeBytes && !taker.IsDone)
@@ -53,7 +53,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
             }
             if (Pace is not null)
             {
-                await Pace.Rest(shard, () => _isStopped);
+                await Pace.Wait(shard, () => _isStopped);
             }
             if (_isStopped)
             {
@@ -112,7 +112,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
             : 0;
     }
 
-    private CleanFailure? HandOut(IBatchTaker taker)
+    private CleanFailure? HandOut(IBatchVisitor taker)
     {
         var work = 0;
         while (work < WorkBytesPerTurn && !taker.IsDone && _position < _source.SizeBytes)
@@ -180,7 +180,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
 }
 
 /// <summary>Receives the validated batches of a segment from <see cref="SegmentFeed"/>, in order.</summary>
-internal interface IBatchTaker
+internal interface IBatchVisitor
 {
     /// <summary>True when no more batches are needed.</summary>
     bool IsDone { get; }

@@ -4,7 +4,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>Copies byte ranges of files to another log directory, throttled, and syncs them.</summary>
-internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, BytePace pace)
+internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, ByteRateLimiter pace)
 {
     private const int PieceBytes = 1024 * 1024;
 
@@ -12,7 +12,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
     public bool IsStopped { get; set; }
 
     /// <summary>Set to ignore the throttle, because the partition is waiting for the copy.</summary>
-    public bool IsHurried { get; set; }
+    public bool IsUnthrottled { get; set; }
 
     /// <summary>
     /// Copies the bytes [<paramref name="start"/>, <paramref name="end"/>) to the same position in the target
@@ -57,7 +57,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
             outcome = new CopyOutcome(IoStatus.Ok, written);
             at += wanted.Length;
             pace.Spend(wanted.Length);
-            await pace.Rest(shard, () => IsStopped || IsHurried);
+            await pace.Wait(shard, () => IsStopped || IsUnthrottled);
         }
         piece.Release();
         return outcome.IsOk ? new CopyOutcome(IoStatus.Ok, (await target.Disk.Sync(output)).Status) : outcome;

@@ -31,10 +31,10 @@ public sealed class LogCopy
     {
         Invariant.Assert(log.Copy is null);
         (_log, _store, _target, _directory) = (log, log.Store, target, directory);
-        var pace = new BytePace(bytesPerSecond, shard.Now);
+        var pace = new ByteRateLimiter(bytesPerSecond, shard.Now);
         _copying = new FileCopy(shard, log.Disk, target, pace);
         log.Copy = this;
-        log.Compaction.IsHeld = true;
+        log.Compaction.IsPaused = true;
     }
 
     /// <summary>The error message if the copy has failed, otherwise null.</summary>
@@ -71,8 +71,8 @@ public sealed class LogCopy
             Problem ??= "the source log is offline or closed";
             return false;
         }
-        _hasLock = await _log.Turns.Take();
-        _copying.IsHurried = true;
+        _hasLock = await _log.SegmentLock.Take();
+        _copying.IsUnthrottled = true;
         return await CopySegments()
             && await CopyOthers(below: new Offset(long.MaxValue))
             && await DropOthers()
@@ -94,10 +94,10 @@ public sealed class LogCopy
             _ = _log.Retire();    // operations queued for the segment lock will find the log retired
         }
         _log.Copy = null;
-        _log.Compaction.IsHeld = false;
+        _log.Compaction.IsPaused = false;
         if (_hasLock)
         {
-            _log.Turns.End();
+            _log.SegmentLock.End();
         }
     }
 

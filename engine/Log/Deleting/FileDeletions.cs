@@ -33,7 +33,7 @@ internal sealed class FileDeletions : IDeadlineSink<string>
     }
 
     /// <summary>Schedules the deletion of a segment whose files already have the suffix `.deleted`.</summary>
-    public void Doom(string directory, Offset baseOffset, long delayMs)
+    public void Schedule(string directory, Offset baseOffset, long delayMs)
     {
         foreach (var kind in PartitionFile.SegmentKinds)
         {

@@ -15,9 +15,9 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
     /// <summary>Returns the number of deleted segments. A disk failure takes the log offline.</summary>
     public async EngineTask<int> Run(Offset highWatermark, long nowMs)
     {
-        await log.Turns.Take();
+        await log.SegmentLock.Take();
         var count = log.IsUsable && _store.HasActive ? await Delete(highWatermark, nowMs) : 0;
-        log.Turns.End();
+        log.SegmentLock.End();
         return count;
     }
 
@@ -88,7 +88,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
             var next = verdict.DeletableCount;
             if (next == _store.Segments.Count
                 || _store.Segments[next].MaxTimestampMs is not null
-                || await _times.Learn(_store.Segments[next]) != IoStatus.Ok)
+                || await _times.Load(_store.Segments[next]) != IoStatus.Ok)
             {
                 return verdict;
             }
@@ -100,7 +100,7 @@ internal sealed class LogRetention(IShard shard, PartitionLog log)
         var baseOffset = _store.Segments[0].BaseOffset;
         _store.RemoveRange(0, 1);
         var path = _store.PathOf(LogFileNames.Segment(baseOffset));
-        var status = await log.Place.Deletions.Delete(path, log.Settings.FileDeleteDelayMs);
+        var status = await log.LogDir.Deletions.Delete(path, log.Settings.FileDeleteDelayMs);
         return status == IoStatus.Ok ? await _files.Delete(baseOffset) : status;
     }
 }

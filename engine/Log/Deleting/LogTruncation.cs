@@ -16,7 +16,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     {
         Invariant.Assert(target >= Offset.Zero);
         await log.Compaction.End();
-        await log.Turns.Take();
+        await log.SegmentLock.Take();
         await log.Finish();
         TraceStart(target);
         var status = log.IsUsable ? await Truncate(target) : IoStatus.Failed;
@@ -26,7 +26,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     public async EngineTask<IoStatus> Fully(Offset start, ProducerStates producers)
     {
         await log.Compaction.End();
-        await log.Turns.Take();
+        await log.SegmentLock.Take();
         await log.Finish();
         TraceStart(Offset.Zero);    // all records are removed, whatever the new start offset is
         var status = log.IsUsable ? await Empty(start, producers) : IoStatus.Failed;
@@ -51,7 +51,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         {
             log.OnFailure(status);
         }
-        log.Turns.End();
+        log.SegmentLock.End();
         return status;
     }
 
@@ -62,8 +62,8 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     /// </summary>
     private async EngineTask<IoStatus> LowerSavedStart()
     {
-        var kept = log.Place.LogStarts;
-        return kept.Of(log.Partition) <= log.StartOffset || await kept.Keep(log.Partition, log.StartOffset)
+        var kept = log.LogDir.LogStarts;
+        return kept.Of(log.Partition) <= log.StartOffset || await kept.Save(log.Partition, log.StartOffset)
             ? IoStatus.Ok
             : IoStatus.Failed;
     }
@@ -86,7 +86,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         var segment = _store.Segments[index];
         // The segment's index files will be deleted, so recovery must scan it from its start.
         var status = await LowerRecoveryPoint(segment.BaseOffset);
-        var hold = new SegmentHold(_store.Cache, segment);
+        var hold = new SegmentPin(_store.Cache, segment);
         if (status == IoStatus.Ok)
         {
             status = await log.Loader.Load(segment);
@@ -122,17 +122,17 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     private async EngineTask<IoStatus> LowerRecoveryPoint(Offset target)
     {
         log.LowerRecoveryPoint(target);
-        var cleaned = log.Place.CleanerPoints;
-        if (cleaned.Of(log.Partition) > target && !await cleaned.Keep(log.Partition, target))
+        var cleaned = log.LogDir.CleanerOffsets;
+        if (cleaned.Of(log.Partition) > target && !await cleaned.Save(log.Partition, target))
         {
             return IoStatus.Failed;
         }
-        var points = log.Place.RecoveryPoints;
+        var points = log.LogDir.RecoveryPoints;
         if (points.Of(log.Partition) <= target)
         {
             return IoStatus.Ok;
         }
-        return await points.Keep(log.Partition, target) ? IoStatus.Ok : IoStatus.Failed;
+        return await points.Save(log.Partition, target) ? IoStatus.Ok : IoStatus.Failed;
     }
 
     /// <summary>Deletes the segments from <paramref name="index"/> on, newest first.</summary>
@@ -143,7 +143,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
             var baseOffset = _store.Active.BaseOffset;
             _store.RemoveRange(last, 1);
             var path = _store.PathOf(LogFileNames.Segment(baseOffset));
-            var status = await log.Place.Deletions.Delete(path, log.Settings.FileDeleteDelayMs);
+            var status = await log.LogDir.Deletions.Delete(path, log.Settings.FileDeleteDelayMs);
             if (status == IoStatus.Ok)
             {
                 status = await _files.Delete(baseOffset);
@@ -166,7 +166,7 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
         }
         var size = segment.SizeBytes;
         segment.Indexes!.TruncateTo(entry.Position == 0 ? segment.BaseOffset : entry.Offset + 1);
-        segment.Cut(segment.BaseOffset, entry.Position);
+        segment.Truncate(segment.BaseOffset, entry.Position);
         var walker = new BatchWalker(shard, _store.Disk, segment.File!, entry.Position);
         while (walker.Position < size
             && await walker.Peek(size) is { } batch

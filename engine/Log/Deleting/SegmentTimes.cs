@@ -19,7 +19,7 @@ internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader l
         var facts = new List<SegmentFacts>();
         foreach (var segment in store.Segments)
         {
-            segment.Date(shard.WallMs);
+            segment.UpdateModified(shard.WallMs);
             facts.Add(new SegmentFacts(
                 segment.BaseOffset,
                 segment.EndOffset,
@@ -31,13 +31,13 @@ internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader l
     }
 
     /// <summary>Loads the segment's timestamps unless they are already known.</summary>
-    public async EngineTask<IoStatus> Learn(Segment segment)
+    public async EngineTask<IoStatus> Load(Segment segment)
     {
         if (segment is { MaxTimestampMs: not null, FirstTimestampMs: not null })
         {
             return IoStatus.Ok;
         }
-        var hold = new SegmentHold(store.Cache, segment);
+        var hold = new SegmentPin(store.Cache, segment);
         var status = await loader.Load(segment);
         if (status == IoStatus.Ok && segment.FirstTimestampMs is null)
         {

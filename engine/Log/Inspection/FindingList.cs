@@ -24,7 +24,7 @@ public sealed class FindingList
     public void Problem(string file, string text) => Add(new Finding(FindingLevel.Problem, file, text));
 
     /// <summary>Adds a note if a crash can explain the finding, otherwise a problem.</summary>
-    public void Tell(bool isCrashLeft, string file, string text) =>
+    public void Report(bool isCrashLeft, string file, string text) =>
         Add(new Finding(isCrashLeft ? FindingLevel.Note : FindingLevel.Problem, file, text));
 
     private void Add(in Finding finding)

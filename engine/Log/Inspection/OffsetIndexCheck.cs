@@ -37,7 +37,7 @@ internal sealed class OffsetIndexCheck(OffsetIndex index, string file, FindingLi
         while (_next < index.Count && index.At(_next).Position < position)
         {
             var entry = index.At(_next);
-            findings.Tell(
+            findings.Report(
                 isCrashLeft,
                 file,
                 $"entry {_next} of offset {entry.Offset} has position {entry.Position}, "

@@ -118,13 +118,13 @@ public sealed class PartitionCheck
     public void Finish()
     {
         _snapshots.Compare(EndOffset, _producers, _isExact);
-        _snapshots.TellBeyond(EndOffset, IsClosedCleanly);
+        _snapshots.ReportBeyond(EndOffset, IsClosedCleanly);
         foreach (var (epoch, start) in _epochs?.Starts ?? [])
         {
             if (start > EndOffset)
             {
                 var text = $"epoch {epoch} begins at {start}, beyond the log's end {EndOffset}";
-                _findings.Tell(!IsClosedCleanly, _epochFile, text);
+                _findings.Report(!IsClosedCleanly, _epochFile, text);
             }
         }
     }

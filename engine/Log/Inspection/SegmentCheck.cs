@@ -96,7 +96,7 @@ public sealed class SegmentCheck
         _partition.OnDamage();
         var isTorn = isTail && IsWritten;
         var prefix = isTorn ? "torn tail (recovery truncates it) or a write in progress: " : "";
-        _findings.Tell(isTorn, _segment.LogFile, prefix + damage);
+        _findings.Report(isTorn, _segment.LogFile, prefix + damage);
     }
 
     private OffsetIndexCheck? ReadOffsets()

@@ -46,13 +46,13 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
     }
 
     /// <summary>Reports snapshots above the log end offset. Opening the log deletes them.</summary>
-    public void TellBeyond(Offset end, bool isClosedCleanly)
+    public void ReportBeyond(Offset end, bool isClosedCleanly)
     {
         for (; _next < source.Offsets.Count; _next++)
         {
             var name = source.NameOf(source.Offsets[_next]);
             var text = $"lies beyond the log's end, {end}";
-            findings.Tell(!isClosedCleanly, name, text);
+            findings.Report(!isClosedCleanly, name, text);
         }
     }
 

@@ -53,7 +53,7 @@ internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList f
         while (_next < index.Count && index.At(_next).Offset < offset)
         {
             var entry = index.At(_next);
-            findings.Tell(
+            findings.Report(
                 isCrashLeft,
                 file,
                 $"entry {_next} of timestamp {entry.MaxTimestampMs} has offset {entry.Offset}, "

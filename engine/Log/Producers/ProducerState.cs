@@ -19,7 +19,7 @@ public sealed class ProducerState
     public ProducerState(ProducerId id)
     {
         Id = id;
-        Place = new LinkedListNode<ProducerState>(this);
+        IdleNode = new LinkedListNode<ProducerState>(this);
     }
 
     public ProducerId Id { get; }
@@ -38,10 +38,10 @@ public sealed class ProducerState
     public int BatchCount => _count;
 
     /// <summary>The time of the last append, or the time the log was opened if that is later.</summary>
-    public Instant LastHeard { get; internal set; }
+    public Instant LastAppendAt { get; internal set; }
 
     /// <summary>The node in the partition's expiration list. Unlinked while a transaction is open.</summary>
-    internal LinkedListNode<ProducerState> Place { get; }
+    internal LinkedListNode<ProducerState> IdleNode { get; }
 
     /// <summary>The most recent batch. Requires at least one batch.</summary>
     public RecentBatch Last

@@ -58,7 +58,7 @@ public sealed class ProducerStates
     /// </summary>
     public void Expire(Instant now, long idleMs)
     {
-        while (_byIdleness.First is { } longest && longest.Value.LastHeard.PlusMs(idleMs) <= now)
+        while (_byIdleness.First is { } longest && longest.Value.LastAppendAt.PlusMs(idleMs) <= now)
         {
             Forget(longest.Value);
         }
@@ -294,7 +294,7 @@ public sealed class ProducerStates
     private ProducerState Touch(ProducerId id, Instant now)
     {
         Invariant.Assert(!id.IsNone);
-        Invariant.Assert(_byIdleness.Last is null || _byIdleness.Last.Value.LastHeard <= now);
+        Invariant.Assert(_byIdleness.Last is null || _byIdleness.Last.Value.LastAppendAt <= now);
         if (!_byId.TryGetValue(id.Value, out var state))
         {
             state = new ProducerState(id);
@@ -302,9 +302,9 @@ public sealed class ProducerStates
         }
         else if (state.CurrentTransactionStart is null)
         {
-            _byIdleness.Remove(state.Place);
+            _byIdleness.Remove(state.IdleNode);
         }
-        state.LastHeard = now;
+        state.LastAppendAt = now;
         return state;
     }
 
@@ -316,7 +316,7 @@ public sealed class ProducerStates
     {
         if (state.CurrentTransactionStart is null)
         {
-            _byIdleness.AddLast(state.Place);
+            _byIdleness.AddLast(state.IdleNode);
         }
         if (_byId.Count > Limits.ProducersPerPartition && _byIdleness.First is { } longest)
         {
@@ -327,7 +327,7 @@ public sealed class ProducerStates
 
     private void Forget(ProducerState state)
     {
-        _byIdleness.Remove(state.Place);
+        _byIdleness.Remove(state.IdleNode);
         _byId.Remove(state.Id.Value);
     }
 

@@ -18,7 +18,7 @@ internal sealed class AbortedSearch(LogStore store, SegmentLoader loader)
         var isComplete = false;
         while (segment is not null && !isComplete)
         {
-            var hold = new SegmentHold(store.Cache, segment);
+            var hold = new SegmentPin(store.Cache, segment);
             var status = await loader.LoadProven(segment);
             if (status == IoStatus.Ok)
             {

@@ -30,7 +30,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         var segment = from < bound ? store.SegmentOf(from) : null;
         while (segment is not null && segment.BaseOffset < bound)
         {
-            var hold = new SegmentHold(store.Cache, segment);
+            var hold = new SegmentPin(store.Cache, segment);
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
             var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
             if (found.Kind == FindingKind.Bytes)
@@ -43,7 +43,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                 await CacheReadEnd(segment, found.End);
                 return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), hold)
                 {
-                    IsCut = found.IsCut,
+                    IsLimited = found.IsLimited,
                     IsInOlderSegment = segment.EndOffset < bound,
                 };
             }
@@ -60,7 +60,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                     ? Damaged(segment, known)
                     : new LogSlice(found.Status, default, default, null)
                     {
-                        IsCut = found.IsCut,
+                        IsLimited = found.IsLimited,
                         IsInOlderSegment = segment.EndOffset < bound,
                     };
             }
@@ -74,11 +74,11 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     private LogSlice Damaged(Segment segment, string damage)
     {
         segment.Damage ??= damage;
-        if (!segment.IsDamageTold && shard.Trace.IsListening)
+        if (!segment.IsDamageReported && shard.Trace.IsListening)
         {
             shard.Trace.Emit(new LogDamageFound(log.Partition, segment.Damage));
         }
-        segment.IsDamageTold = true;
+        segment.IsDamageReported = true;
         return new LogSlice(IoStatus.Failed, default, default, null) { Damage = damage };
     }
 
@@ -109,7 +109,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     {
         var (status, isBatch) = await VerifyEntry(segment, end, written);
         return status != IoStatus.Ok ? Finding.Failed(status)
-            : isBatch ? Finding.Of(start, end) with { IsCut = end < written }
+            : isBatch ? Finding.Of(start, end) with { IsLimited = end < written }
             : Finding.IndexWrong;
     }
 
@@ -168,11 +168,11 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         walker.Release();
         if (found.Status != IoStatus.Ok || start < 0 || end <= start)
         {
-            return found with { IsCut = isCut };
+            return found with { IsLimited = isCut };
         }
         return isAtEntry
             ? await EndAtEntry(segment, start, end, written)
-            : Finding.Of(start, end) with { IsCut = isCut };
+            : Finding.Of(start, end) with { IsLimited = isCut };
     }
 
     /// <summary>
@@ -265,8 +265,8 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 
     private readonly record struct Finding(FindingKind Kind, IoStatus Status, int Start, int End)
     {
-        /// <summary>See <see cref="LogSlice.IsCut"/>.</summary>
-        public bool IsCut { get; init; }
+        /// <summary>See <see cref="LogSlice.IsLimited"/>.</summary>
+        public bool IsLimited { get; init; }
 
         public static Finding Nothing => new(FindingKind.Nothing, IoStatus.Ok, 0, 0);
 
@@ -292,14 +292,14 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
 /// <param name="UpperBound">
 /// An offset above all records in the slice, not necessarily their exact end.
 /// </param>
-/// <param name="Hold">Keeps the file open; null for an empty slice.</param>
-public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset UpperBound, SegmentHold? Hold)
+/// <param name="Pin">Keeps the file open; null for an empty slice.</param>
+public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset UpperBound, SegmentPin? Pin)
 {
     /// <summary>The error message if the requested batches are corrupt, otherwise null.</summary>
     public string? Damage { get; init; }
 
     /// <summary>Whether the byte limit excluded a readable batch of this segment.</summary>
-    public bool IsCut { get; init; }
+    public bool IsLimited { get; init; }
 
     /// <summary>
     /// Whether a later segment has readable records. A read never spans segments, so waiting would not make
@@ -314,5 +314,5 @@ public readonly record struct LogSlice(IoStatus Status, FileRange Range, Offset 
     /// <summary>
     /// Unpins the segment. Call once, after queuing the range for sending or discarding it.
     /// </summary>
-    public void Release() => Hold?.Release();
+    public void Release() => Pin?.Release();
 }

@@ -19,7 +19,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         var segment = store.SegmentOf(start);
         while (segment is not null && segment.BaseOffset < bound)
         {
-            var hold = new SegmentHold(store.Cache, segment);
+            var hold = new SegmentPin(store.Cache, segment);
             var found = await FirstIn(segment, new Wanted(timestampMs, start, bound));
             hold.Release();
             if (found != TimeSearchResult.Nothing)
@@ -52,7 +52,7 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         var segment = store.SegmentOf(start);
         while (segment is not null && segment.BaseOffset < bound)
         {
-            var hold = new SegmentHold(store.Cache, segment);
+            var hold = new SegmentPin(store.Cache, segment);
             var status = await loader.Load(segment);
             var foundMs = -1L;
             if (status == IoStatus.Ok)

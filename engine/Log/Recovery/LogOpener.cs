@@ -45,7 +45,7 @@ public static class LogOpener
             opening = opening with { IsClean = false, RecoveryPoint = Offset.Zero };
             recovery = New(isClean: false);
             recovery.State.LacksRecords = true;
-            problem = await logDir.RecoveryPoints.Keep(partition, Offset.Zero)
+            problem = await logDir.RecoveryPoints.Save(partition, Offset.Zero)
                 ? await recovery.Run(Offset.Zero)
                 : $"{logDir.Disk.Name} cannot be written";
         }

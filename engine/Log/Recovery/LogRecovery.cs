@@ -182,7 +182,7 @@ internal sealed class LogRecovery
         for (var i = first; i < Store.Segments.Count && problem is null; i++)
         {
             var segment = Store.Segments[i];
-            var hold = new SegmentHold(Store.Cache, segment);
+            var hold = new SegmentPin(Store.Cache, segment);
             problem = await ExamineOne(scan, segment, i == first ? from : segment.BaseOffset);
             if (problem is null)
             {
@@ -214,7 +214,7 @@ internal sealed class LogRecovery
         var status = await start.Find(file, from);
         segment.Load(file, start.Indexes, start.Aborted);
         segment.Saved = start.Saved;
-        segment.Cut(segment.BaseOffset, start.Position);
+        segment.Truncate(segment.BaseOffset, start.Position);
         State.FirstTimestampMs = start.FirstTimestampMs;
         return status == IoStatus.Ok ? await scan.Run(segment, start.Expected) : "cannot be read";
     }
@@ -252,6 +252,6 @@ internal sealed class LogRecovery
         }
         return _isTailWhole
             ? $"has damaged bytes at {segment.SizeBytes} although the node was stopped cleanly"
-            : await new LogTail(_shard, Store.Disk, _settings, State).Cut(segment, scan.Expected);
+            : await new LogTail(_shard, Store.Disk, _settings, State).Truncate(segment, scan.Expected);
     }
 }

@@ -10,7 +10,7 @@ namespace Testbed.Log;
 internal sealed class LogTail(IShard shard, IDisk disk, LogSettings settings, LogState state)
 {
     /// <summary>Truncates and syncs the segment. Returns an error message, or null.</summary>
-    public async EngineTask<string?> Cut(Segment segment, Offset expected)
+    public async EngineTask<string?> Truncate(Segment segment, Offset expected)
     {
         var file = segment.File!;
         if (settings.SyncBeforeAcknowledge)

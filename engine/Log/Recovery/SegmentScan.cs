@@ -38,7 +38,7 @@ internal sealed class SegmentScan(
                 return "cannot be read";
             }
             var taken = TakeBatches(segment, read.Count);
-            store.Place.ExaminedBytes += taken;
+            store.LogDir.ExaminedBytes += taken;
             if (_impossible is not null)
             {
                 return _impossible;
@@ -89,14 +89,14 @@ internal sealed class SegmentScan(
     /// offset, so a corrupt one shows only when a lower one follows. A torn write cannot cause this.
     /// </summary>
     private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
-        mayHaveGaps && BatchCheck.IsSoundAbove(bytes, segment.BaseOffset - 1)
+        mayHaveGaps && BatchCheck.IsValidAbove(bytes, segment.BaseOffset - 1)
             ? $"has a batch at {segment.SizeBytes} of offset {StoredBatch.Read(bytes).BaseOffset} "
                 + $"after a batch that ends at {Expected}"
             : null;
 
     private bool IsNext(ReadOnlySpan<byte> bytes) => mayHaveGaps
-        ? BatchCheck.IsSoundAbove(bytes, Expected - 1)
-        : BatchCheck.IsSound(bytes, Expected);
+        ? BatchCheck.IsValidAbove(bytes, Expected - 1)
+        : BatchCheck.IsValid(bytes, Expected);
 
     private void Take(Segment segment, in StoredBatch batch, ReadOnlySpan<byte> bytes)
     {

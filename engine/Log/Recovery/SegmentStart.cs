@@ -59,7 +59,7 @@ internal sealed class SegmentStart(
             return walker.Status is IoStatus.Ok or IoStatus.Failed ? IoStatus.Ok : walker.Status;
         }
         indexes.TruncateTo(entry.Offset + 1);
-        if (!await LatestCheck.IsRight(shard, disk, file, indexes, segment.SizeBytes))
+        if (!await MaxTimestampCheck.IsRight(shard, disk, file, indexes, segment.SizeBytes))
         {
             shard.Trace.Mark("index-rebuilt");
             return IoStatus.Ok;

@@ -114,7 +114,7 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
             return false;
         }
         var size = BatchCheck.SizeOf(_window.Span);
-        return await _window.Load(position, size) && BatchCheck.IsSoundAbove(_window.Span, expected);
+        return await _window.Load(position, size) && BatchCheck.IsValidAbove(_window.Span, expected);
     }
 
     private async EngineTask<bool> HasRightCrc(long size) =>

@@ -21,9 +21,9 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
     /// batches. The file has no checksum, and a lost file looks like a segment without aborted transactions.
     /// </summary>
     public EngineTask<IoStatus> Prove(Segment segment, bool isExact) =>
-        Make(segment, segment.File!, new AbortedProof(isExact));
+        Make(segment, segment.File!, new AbortedIndexVerifier(isExact));
 
-    private async EngineTask<IoStatus> Make(Segment segment, IFile file, AbortedProof? proof)
+    private async EngineTask<IoStatus> Make(Segment segment, IFile file, AbortedIndexVerifier? proof)
     {
         var checkedAtStart = segment.Checked;
         var indexes = new SegmentIndexes(segment.BaseOffset, indexIntervalBytes);

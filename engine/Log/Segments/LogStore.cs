@@ -11,11 +11,11 @@ internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string d
 {
     private readonly List<Segment> _segments = [];
 
-    public LogDirectory Place { get; } = logDirectory;
+    public LogDirectory LogDir { get; } = logDirectory;
 
-    public IDisk Disk => Place.Disk;
+    public IDisk Disk => LogDir.Disk;
 
-    public SegmentCache Cache => Place.Cache;
+    public SegmentCache Cache => LogDir.Cache;
 
     public SnapshotFiles Snapshots { get; } = new(shard, logDirectory.Disk, directory);
 
@@ -50,9 +50,9 @@ internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string d
         Invariant.Assert(_segments.Count == 0 || segment.BaseOffset >= Active.EndOffset);
         if (_segments.Count > 0)
         {
-            Cache.LetGo(Active);
+            Cache.Unpin(Active);
         }
-        Cache.Hold(segment);
+        Cache.Pin(segment);
         _segments.Add(segment);
     }
 
@@ -103,12 +103,12 @@ internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string d
         var isActiveGone = index + count == _segments.Count;
         if (isActiveGone)
         {
-            Cache.LetGo(Active);
+            Cache.Unpin(Active);
         }
         _segments.RemoveRange(index, count);
         if (isActiveGone && _segments.Count > 0)
         {
-            Cache.Hold(Active);
+            Cache.Pin(Active);
         }
     }
 

@@ -6,7 +6,7 @@ namespace Testbed.Log;
 /// <summary>
 /// A log segment: one file of consecutive batches, with its indexes and its caches of batch positions and
 /// validated ranges. The active segment is always open. Other segments are open while a
-/// <see cref="SegmentHold"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them.
+/// <see cref="SegmentPin"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them.
 /// </summary>
 internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeBytes)
 {
@@ -31,7 +31,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// <summary>The error message if corruption was found, otherwise null.</summary>
     public string? Damage { get; set; }
 
-    public bool IsDamageTold { get; set; }
+    public bool IsDamageReported { get; set; }
 
     /// <summary>The open file, or null while the segment is not loaded.</summary>
     public IFile? File { get; private set; }
@@ -52,7 +52,9 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// <summary>The max timestamp of the first batch; -1 if there is none, null if not loaded yet.</summary>
     public long? FirstTimestampMs { get; set; }
 
-    /// <summary>The file's modification time in Unix milliseconds. See <see cref="Date"/>.</summary>
+    /// <summary>
+    /// The file's modification time in Unix milliseconds. See <see cref="UpdateModified"/>.
+    /// </summary>
     public long ModifiedMs { get; set; }
 
     public bool IsLoaded => Indexes is not null;
@@ -65,13 +67,13 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public bool HasSpareSpace { get; set; }
 
     /// <summary>The pin count. The file stays open while it is positive.</summary>
-    public int Holders { get; set; }
+    public int PinCount { get; set; }
 
     /// <summary>Whether the segment was removed from its log. The last unpin closes the file.</summary>
     public bool IsRetired { get; set; }
 
     /// <summary>The node in the cache's LRU list while the segment is open but not pinned.</summary>
-    public LinkedListNode<Segment>? IdlePlace { get; set; }
+    public LinkedListNode<Segment>? IdleNode { get; set; }
 
     /// <summary>The callers waiting for the segment to load. The first of them does the loading.</summary>
     public List<EngineOp<IoStatus>> Loading { get; } = [];
@@ -88,14 +90,16 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         MaxTimestampMs = indexes.MaxTimestampMs;
     }
 
-    /// <summary>Records a write, so that the next <see cref="Date"/> call updates the time.</summary>
+    /// <summary>
+    /// Records a write, so that the next <see cref="UpdateModified"/> call updates the time.
+    /// </summary>
     public void MarkChanged() => _isUndated = true;
 
     /// <summary>
     /// Sets <see cref="ModifiedMs"/> to the current time if batches were written since the last call. This
     /// avoids reading the wall clock for every batch.
     /// </summary>
-    public void Date(long wallMs)
+    public void UpdateModified(long wallMs)
     {
         ModifiedMs = _isUndated ? wallMs : ModifiedMs;
         _isUndated = false;
@@ -157,7 +161,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public KnownBatches ReadEnds => _readEnds ??= new KnownBatches();
 
     /// <summary>Shrinks the in-memory state to this end offset and size. Does not change the file.</summary>
-    public void Cut(Offset endOffset, int sizeBytes)
+    public void Truncate(Offset endOffset, int sizeBytes)
     {
         EndOffset = endOffset;
         SizeBytes = sizeBytes;

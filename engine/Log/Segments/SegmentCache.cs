@@ -16,20 +16,20 @@ internal sealed class SegmentCache(IDisk disk) : IWork
     public int IdleCount => _idle.Count;
 
     /// <summary>Pins a segment, so that its file is not closed. Does not load the segment.</summary>
-    public void Hold(Segment segment)
+    public void Pin(Segment segment)
     {
-        segment.Holders++;
-        if (segment.IdlePlace is not null)
+        segment.PinCount++;
+        if (segment.IdleNode is not null)
         {
             TakeOut(segment);
         }
     }
 
-    public void LetGo(Segment segment)
+    public void Unpin(Segment segment)
     {
-        Invariant.Assert(segment.Holders > 0);
-        segment.Holders--;
-        if (segment.Holders > 0 || segment.File is null)
+        Invariant.Assert(segment.PinCount > 0);
+        segment.PinCount--;
+        if (segment.PinCount > 0 || segment.File is null)
         {
             return;
         }
@@ -38,7 +38,7 @@ internal sealed class SegmentCache(IDisk disk) : IWork
             Close(segment);
             return;
         }
-        segment.IdlePlace = _idle.AddLast(segment);
+        segment.IdleNode = _idle.AddLast(segment);
         _idleIndexBytes += segment.IndexBytes;
         while (_idle.Count > Limits.IdleSegments || _idleIndexBytes > Limits.IdleIndexMaxBytes)
         {
@@ -59,11 +59,11 @@ internal sealed class SegmentCache(IDisk disk) : IWork
     public void Retire(Segment segment)
     {
         segment.IsRetired = true;
-        if (segment.IdlePlace is not null)
+        if (segment.IdleNode is not null)
         {
             TakeOut(segment);
         }
-        if (segment.Holders == 0 && segment.File is not null)
+        if (segment.PinCount == 0 && segment.File is not null)
         {
             Close(segment);
         }
@@ -78,8 +78,8 @@ internal sealed class SegmentCache(IDisk disk) : IWork
 
     private void TakeOut(Segment segment)
     {
-        _idle.Remove(segment.IdlePlace!);
-        segment.IdlePlace = null;
+        _idle.Remove(segment.IdleNode!);
+        segment.IdleNode = null;
         _idleIndexBytes -= segment.IndexBytes;
     }
 
@@ -91,23 +91,23 @@ internal sealed class SegmentCache(IDisk disk) : IWork
 }
 
 /// <summary>Pins a segment for one reader. Its file stays open even if the log removes the segment.</summary>
-public sealed class SegmentHold
+public sealed class SegmentPin
 {
     private readonly SegmentCache _cache;
     private readonly Segment _segment;
     private bool _isReleased;
 
-    internal SegmentHold(SegmentCache cache, Segment segment)
+    internal SegmentPin(SegmentCache cache, Segment segment)
     {
         _cache = cache;
         _segment = segment;
-        cache.Hold(segment);
+        cache.Pin(segment);
     }
 
     public void Release()
     {
         Invariant.Assert(!_isReleased);
         _isReleased = true;
-        _cache.LetGo(_segment);
+        _cache.Unpin(_segment);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
     /// <summary>Loads a segment that the caller has pinned. Concurrent calls share one load.</summary>
     public async EngineTask<IoStatus> Load(Segment segment)
     {
-        Invariant.Assert(segment.Holders > 0);
+        Invariant.Assert(segment.PinCount > 0);
         return segment.IsLoaded ? IoStatus.Ok : await Once(segment, Open);
     }
 
@@ -116,7 +116,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
         var aborted = await _files.ReadAborted(segment);
         if (indexes is not null
             && aborted is not null
-            && await LatestCheck.IsRight(shard, store.Disk, file, indexes, segment.SizeBytes))
+            && await MaxTimestampCheck.IsRight(shard, store.Disk, file, indexes, segment.SizeBytes))
         {
             segment.Load(file, indexes, aborted);
             segment.Saved = SavedIndexes.Of(indexes, aborted);

@@ -65,7 +65,7 @@ public static class SwapCompletion
 }
 
 /// <summary>Finds the end offset of a segment by reading all its batches.</summary>
-internal sealed class EndFinder(Offset baseOffset) : IBatchTaker
+internal sealed class EndFinder(Offset baseOffset) : IBatchVisitor
 {
     /// <summary>The exclusive end offset, or the base offset if no batch was read.</summary>
     public Offset End { get; private set; } = baseOffset;

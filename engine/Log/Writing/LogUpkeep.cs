@@ -6,55 +6,55 @@ namespace Testbed.Log;
 /// <summary>Flushes and closes a log while holding its segment lock.</summary>
 internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer)
 {
-    private readonly LinkedListNode<PartitionLog> _directoryNode = log.Place.Add(log);
+    private readonly LinkedListNode<PartitionLog> _directoryNode = log.LogDir.Add(log);
 
-    public ExclusiveTurns Turns { get; } = new(shard);
+    public AsyncLock SegmentLock { get; } = new(shard);
 
     public bool IsRetired { get; private set; }
 
     public async EngineTask<bool> Flush()
     {
-        await Turns.Take();
+        await SegmentLock.Take();
         var end = log.EndOffset;
         var isSettled = end == Offset.Zero || (log.RecoveryPoint == end && log.Store.Snapshots.Has(end));
-        var isDone = log.IsUsable && (isSettled || await Reach(beginsSegment: false));
-        Turns.End();
+        var isDone = log.IsUsable && (isSettled || await QueueCheckpoint(beginsSegment: false));
+        SegmentLock.End();
         return isDone;
     }
 
     /// <summary>Syncs the log if any written record is unsynced.</summary>
     public async EngineTask SyncWritten()
     {
-        await Turns.Take();
+        await SegmentLock.Take();
         if (log.IsUsable && log.HasUnsynced)
         {
             await writer.Sync();
         }
-        Turns.End();
+        SegmentLock.End();
     }
 
     public async EngineTask Retire()
     {
         IsRetired = true;
         await log.Compaction.End();
-        await Turns.Take();
+        await SegmentLock.Take();
         await writer.WhenIdle();
         log.OnRetired();
-        Turns.End();
+        SegmentLock.End();
     }
 
     public async EngineTask Close()
     {
         await Retire();
         log.Store.CloseAll();
-        log.Place.Remove(_directoryNode);
+        log.LogDir.Remove(_directoryNode);
     }
 
     /// <summary>
     /// Queues a recovery checkpoint at the log end. Completes when all appended batches are durable, or with
     /// false if the disk failed.
     /// </summary>
-    public EngineOp<bool> Reach(bool beginsSegment)
+    public EngineOp<bool> QueueCheckpoint(bool beginsSegment)
     {
         var reached = new EngineOp<bool>(shard);
         var snapshot = ProducerSnapshot.Format(log.Producers);

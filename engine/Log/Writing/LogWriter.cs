@@ -65,7 +65,7 @@ internal sealed class LogWriter(
     }
 
     /// <summary>Drops the queued batches and stops writing. Called when the log directory fails.</summary>
-    public void GiveUp()
+    public void Abort()
     {
         if (!HasFailed)
         {
@@ -186,7 +186,7 @@ internal sealed class LogWriter(
     private async EngineTask<IoStatus> SyncActiveSegment(RecoveryCheckpoint checkpoint)
     {
         var active = store.Active;
-        active.Date(shard.WallMs);
+        active.UpdateModified(shard.WallMs);
         var done = new IoResult(IoStatus.Ok);
         if (checkpoint.EndsSegment && active.HasSpareSpace)
         {

@@ -62,7 +62,8 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             var isRecorded = usable.Exists(other => other.Names.Contains(record));
             if (isRecorded)
             {
-                await BrokerLife.Disown(one.Disk);    // this deletion may have failed along with the fsync
+                // This deletion may have failed along with the fsync.
+                await IncarnationFile.Delete(one.Disk);
             }
             if (isRecorded && !isAccepted)
             {
@@ -120,7 +121,7 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
     }
 
     /// <summary>
-    /// Creates the failure markers and deletes the <see cref="BrokerLife"/> file, with which the next
+    /// Creates the failure markers and deletes the <see cref="IncarnationFile"/> file, with which the next
     /// incarnation would claim to have lost no data. The page cache keeps both changes even if the disk
     /// rejects them.
     /// </summary>
@@ -136,9 +137,10 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             }
             else
             {
-                await disk.Rename(BrokerLife.FileName, record);    // a full disk may still allow a rename
+                // A full disk may still allow a rename.
+                await disk.Rename(IncarnationFile.FileName, record);
             }
         }
-        await BrokerLife.Disown(disk);
+        await IncarnationFile.Delete(disk);
     }
 }

@@ -13,10 +13,11 @@ namespace Testbed.Node.Boot;
 public static class NodeFormat
 {
     /// <returns>Null on success; otherwise an error message that names the fix.</returns>
-    public static async EngineTask<string?> Run(IShard shard, NodeSettings settings, FormatWishes options)
+    public static async EngineTask<string?> Run(
+        IShard shard, NodeSettings settings, NodeFormatOptions options)
     {
         var disks = shard.Disks.Select(static disk => new BootDisk(disk)).ToList();
-        var founder = options.Founders.FirstOrDefault(voter => voter.Key.Node == settings.NodeId);
+        var founder = options.InitialVoters.FirstOrDefault(voter => voter.Key.Node == settings.NodeId);
         var directories = new DirectoryBoot(shard, settings, disks)
         {
             IsFormatting = true,
@@ -35,24 +36,25 @@ public static class NodeFormat
         }
         var own = directories.Directories.First(one => ReferenceEquals(one.Disk, metadata.Disk)).Id;
         IReadOnlyList<Voter> voters =
-            options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.Founders;
+            options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.InitialVoters;
         var status = voters.Count == 0 || !isNew
             ? IoStatus.Ok
-            : await QuorumFounding.Write(shard, metadata.Disk, VoterSet.Of(voters));
+            : await BootstrapSnapshot.Write(shard, metadata.Disk, VoterSet.Of(voters));
         return status == IoStatus.Ok
             ? null
             : $"{metadata.Disk.Name} cannot be written ({status}); free space or check its permissions";
     }
 
-    private static string? Problem(NodeSettings settings, FormatWishes options, IReadOnlyList<BootDisk> disks)
+    private static string? Problem(
+        NodeSettings settings, NodeFormatOptions options, IReadOnlyList<BootDisk> disks)
     {
         var known = disks.FirstOrDefault(static disk => disk.Meta is not null);
-        if (known is not null && !options.SparesFormatted)
+        if (known is not null && !options.IgnoresFormatted)
         {
             return $"{known.Disk.Name} is formatted for cluster {known.Meta!.ClusterId}; "
                 + "to format the others only, add --ignore-formatted";
         }
-        var isFounding = options.IsStandalone || options.Founders.Count > 0;
+        var isFounding = options.IsStandalone || options.InitialVoters.Count > 0;
         if (isFounding && (settings.Voters.Count > 0 || settings.ControllerListeners.Count == 0))
         {
             return "a quorum that can change its voters needs controller.listener.names with its listener, "
@@ -63,16 +65,16 @@ public static class NodeFormat
 }
 
 /// <summary>The options of `testbed format` that are not node settings.</summary>
-public sealed record FormatWishes
+public sealed record NodeFormatOptions
 {
     /// <summary>Skips formatted directories instead of failing (--ignore-formatted).</summary>
-    public bool SparesFormatted { get; init; }
+    public bool IgnoresFormatted { get; init; }
 
     /// <summary>
     /// The initial voters of a dynamic quorum (KIP-853), with their metadata directory ids. Empty for a
     /// static quorum or a node that joins an existing quorum.
     /// </summary>
-    public IReadOnlyList<Voter> Founders { get; init; } = [];
+    public IReadOnlyList<Voter> InitialVoters { get; init; } = [];
 
     /// <summary>Makes this controller the only initial voter (--standalone).</summary>
     public bool IsStandalone { get; init; }

@@ -54,11 +54,11 @@ internal sealed class NodeStorage(NodeContext node)
         Metadata = Directories.First(directory => ReferenceEquals(directory.Disk, metadata.Disk));
         IsFormatted = disks.Exists(one => ReferenceEquals(one.Disk, metadata.Disk) && one.Meta!.IsFormatted);
         var start = new DirectoryStart(node.Shard, Directories);
-        problem = await quorum.Found(metadata.Disk, Metadata.Id) ?? await start.Run(Metadata);
+        problem = await quorum.Bootstrap(metadata.Disk, Metadata.Id) ?? await start.Run(Metadata);
         node.CleanDirectories = start.Clean;
         PreviousEpoch = start.BrokerEpoch >= 0
             ? start.BrokerEpoch
-            : await BrokerLife.Last(node.Shard, Directories);
+            : await IncarnationFile.Last(node.Shard, Directories);
         return problem;
     }
 

@@ -41,14 +41,14 @@ internal sealed class OwnQuorum(IShard shard, NodeSettings settings)
     /// </summary>
     /// <param name="metadata">The metadata log directory that was passed to <see cref="Check"/>.</param>
     /// <param name="directory">The id of that directory.</param>
-    public async EngineTask<string?> Found(IDisk metadata, Uuid directory)
+    public async EngineTask<string?> Bootstrap(IDisk metadata, Uuid directory)
     {
         if (!_isWithoutVoters)
         {
             return null;
         }
         var voters = VoterSet.Of([QuorumRoles.OwnVoter(settings, directory)]);
-        var status = await QuorumFounding.Write(shard, metadata, voters);
+        var status = await BootstrapSnapshot.Write(shard, metadata, voters);
         return status == IoStatus.Ok
             ? null
             : $"log.dirs: {metadata.Name} cannot be written ({status}); free space or check its permissions";

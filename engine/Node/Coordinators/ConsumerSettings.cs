@@ -33,11 +33,11 @@ internal static class ConsumerSettings
         return known.Count > 0 ? known : [Groups.Assignors.Default];
     }
 
-    public static ConsumerTerms Of(string groupId, NodeContext node)
+    public static ConsumerGroupConfig Of(string groupId, NodeContext node)
     {
         var own = node.Image.Configs(new ConfigResource(ConfigResourceType.Group, groupId));
         var broker = node.Values.InForce;
-        return new ConsumerTerms(
+        return new ConsumerGroupConfig(
             Bounded("session.timeout.ms"),
             Bounded("heartbeat.interval.ms"),
             Bounded("assignment.interval.ms"));

@@ -29,11 +29,11 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     {
         _node = node;
         _topics = new TopicSizes(new ClusterTopics(node));
-        Terms = TermsOf(node.Settings.Values);
+        Config = TermsOf(node.Settings.Values);
         _checkMs = node.Settings.Values.Duration("offsets.retention.check.interval.ms");
     }
 
-    public GroupTerms Terms { get; }
+    public GroupCoordinatorConfig Config { get; }
 
     /// <summary>Loads the partitions that this node already leads, and watches for leader changes.</summary>
     public void Start()
@@ -72,14 +72,14 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
             return;
         }
         var index = partition.Name.Partition;
-        var isLed = partition is { IsLeader: true, IsGone: false } && !partition.Log.IsOffline;
+        var isLed = partition is { IsLeader: true, IsRemoved: false } && !partition.Log.IsOffline;
         if (!isLed && _partitions.Remove(index, out var left))
         {
             left.Close();
         }
         else if (isLed && !_partitions.ContainsKey(index))
         {
-            var groups = new GroupPartition(_node, partition, Terms);
+            var groups = new GroupPartition(_node, partition, Config);
             _partitions.Add(index, groups);
             _ = groups.Load();
         }
@@ -190,10 +190,10 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
         return hash;
     }
 
-    private static GroupTerms TermsOf(SettingValues values)
+    private static GroupCoordinatorConfig TermsOf(SettingValues values)
     {
         var migration = values.Text("group.consumer.migration.policy")!.ToUpperInvariant();
-        return new GroupTerms
+        return new GroupCoordinatorConfig
         {
             SessionMinMs = values.Int("group.min.session.timeout.ms"),
             SessionMaxMs = values.Int("group.max.session.timeout.ms"),

@@ -21,7 +21,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     private readonly NodeContext _node;
     private readonly IShard _shard;
     private readonly Partition _partition;
-    private readonly GroupTerms _terms;
+    private readonly GroupCoordinatorConfig _terms;
     private readonly CoordinatorWriter _writer;
     private readonly DeadlineQueue<string> _due;
     private readonly WireWriter _scratch;
@@ -31,7 +31,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     // must then catch up before the next write.
     private bool _needsCatchUp = true;
 
-    public GroupPartition(NodeContext node, Partition partition, GroupTerms terms)
+    public GroupPartition(NodeContext node, Partition partition, GroupCoordinatorConfig terms)
     {
         var shard = node.Shard;
         (_node, _shard, _partition, _terms) = (node, shard, partition, terms);
@@ -131,7 +131,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
 
     public Uuid NewId() => _shard.Random("groups").NextUuid();
 
-    public ConsumerTerms TermsOf(string groupId) => ConsumerSettings.Of(groupId, _node);
+    public ConsumerGroupConfig ConfigOf(string groupId) => ConsumerSettings.Of(groupId, _node);
 
     public void WakeBy(string groupId, Instant at)
     {

@@ -32,7 +32,7 @@ internal sealed class FollowedPartition(
     /// True once this object has been part of a fetch request. Any earlier response for the partition belongs
     /// to a previous local replica or leader epoch.
     /// </summary>
-    public bool IsAskedFor { get; private set; }
+    public bool WasRequested { get; private set; }
 
     /// <summary>True when the log has no pending writes.</summary>
     public bool IsWritten => Log.WrittenEnd == Log.EndOffset;
@@ -40,14 +40,14 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// False once this node leads, the leader epoch has changed, or the replica is removed or offline.
     /// </summary>
-    public bool IsFollowed => partition is { IsLeader: false, IsGone: false }
+    public bool IsFollowed => partition is { IsLeader: false, IsRemoved: false }
         && partition.Epoch == epoch
         && !Log.IsOffline;
 
     /// <summary>
     /// True when <see cref="IsFollowed"/> is true and no truncation or move has locked the log.
     /// </summary>
-    public bool IsCurrent => IsFollowed && !partition.IsHeld;
+    public bool IsCurrent => IsFollowed && !partition.IsLocked;
 
     /// <summary>True when the replica is configured as throttled and is outside the ISR (KIP-73).</summary>
     public bool IsThrottled =>
@@ -58,7 +58,7 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// Called after each response. Success resets the backoff, and failure delays the next fetch.
     /// </summary>
-    public void OnTaken(bool isSuccess)
+    public void OnApplied(bool isSuccess)
     {
         if (isSuccess)
         {
@@ -74,16 +74,16 @@ internal sealed class FollowedPartition(
     /// Delays the next fetch. The fetcher uses this to poll a log that is being truncated or moved, because
     /// it is not notified when that work ends.
     /// </summary>
-    public void Rest(long ms) => RetryAt = node.Shard.Now.PlusMs(ms);
+    public void DelayFetch(long ms) => RetryAt = node.Shard.Now.PlusMs(ms);
 
     /// <summary>
     /// Builds this partition's entry of a fetch request. The entry tells the leader that all records below
     /// the fetch offset are written here, and names the epoch of the last one.
     /// </summary>
-    public FetchWish Wish(int bytesMax)
+    public PartitionFetchSpec ToFetchSpec(int bytesMax)
     {
-        IsAskedFor = true;
-        return new FetchWish(
+        WasRequested = true;
+        return new PartitionFetchSpec(
             partition.Name,
             partition.TopicId,
             Log.EndOffset,
@@ -97,7 +97,7 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>Applies the leader's response. Returns false when the fetcher should back off.</summary>
-    public async EngineTask<bool> Take(FetchResponsePartitionData answer)
+    public async EngineTask<bool> Apply(FetchResponsePartitionData answer)
     {
         if (answer.ErrorCode != ErrorCode.None)
         {
@@ -156,13 +156,13 @@ internal sealed class FollowedPartition(
     /// Saves the log start offset if it lies inside a segment. Returns false on a disk error.
     /// </summary>
     private async EngineTask<bool> SaveLogStart() => !Log.IsStartWithinSegment
-        || await Log.Place.LogStarts.Keep(partition.Name, Log.StartOffset);
+        || await Log.LogDir.LogStarts.Save(partition.Name, Log.StartOffset);
 
     /// <summary>
     /// Handles OFFSET_OUT_OF_RANGE. Resets the log if it ends below the leader's log start, and truncates it
     /// if it ends above the leader's log end. Returns false on a disk error.
     /// </summary>
-    public async EngineTask<bool> FitInto(LeaderRange leader)
+    public async EngineTask<bool> HandleOutOfRange(LeaderRange leader)
     {
         node.Shard.Trace.Mark("replica-out-of-range");
         if (Log.EndOffset < leader.Start)
@@ -179,7 +179,7 @@ internal sealed class FollowedPartition(
     {
         LockForTruncation(at);
         var status = await Log.TruncateTo(at);
-        partition.Release();
+        partition.Unlock();
         return status == IoStatus.Ok;
     }
 
@@ -190,15 +190,15 @@ internal sealed class FollowedPartition(
     {
         LockForTruncation(Offset.Zero);    // no existing record may be read any more
         var status = await Log.TruncateFully(start, producers);
-        partition.Release();
+        partition.Unlock();
         return status == IoStatus.Ok;
     }
 
     private void LockForTruncation(Offset readableEnd)
     {
-        var isFree = partition.TryHold();
+        var isFree = partition.TryLock();
         Invariant.Assert(isFree);
-        partition.OnCutting(readableEnd);
+        partition.OnTruncating(readableEnd);
     }
 
     /// <summary>
@@ -209,8 +209,8 @@ internal sealed class FollowedPartition(
     private async EngineTask<bool> ExpectGaps(ReadOnlyMemory<byte> records, Offset committed)
     {
         var end = LastGapEnd(records.Span);
-        return end <= Log.Place.GapsEnd(partition.Name)
-            || await Log.Place.CopiedGaps.Keep(partition.Name, Offset.Max(end, committed));
+        return end <= Log.LogDir.GapsEnd(partition.Name)
+            || await Log.LogDir.CopiedGaps.Save(partition.Name, Offset.Max(end, committed));
     }
 
     /// <summary>

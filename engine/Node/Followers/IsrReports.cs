@@ -32,7 +32,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         Arm();
     }
 
-    public void OnFetchedFromOutside(Partition partition)
+    public void OnOutOfSyncFetch(Partition partition)
     {
         _due.Add((partition.TopicId, partition.Name.Partition));
         Ask();
@@ -97,9 +97,9 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         _isAsking = false;
     }
 
-    private List<IsrWish> TakeProposals()
+    private List<IsrProposal> TakeProposals()
     {
-        var changes = new List<IsrWish>();
+        var changes = new List<IsrProposal>();
         foreach (var (topic, index) in _due)
         {
             if (node.Partitions.Find(topic, index) is { } partition && partition.ProposeIsr() is { } isr)
@@ -107,7 +107,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
                 var leading = partition.Leading!;
                 node.Shard.Trace.Emit(new IsrChangeRequested(
                     partition.Name, partition.Epoch, string.Join(",", isr)));
-                changes.Add(new IsrWish(
+                changes.Add(new IsrProposal(
                     partition,
                     leading,
                     leading.Assignment,
@@ -118,7 +118,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         return changes;
     }
 
-    private AlterPartitionRequest Write(List<IsrWish> changes)
+    private AlterPartitionRequest Write(List<IsrProposal> changes)
     {
         var self = node.Settings.NodeId;
         var request = new AlterPartitionRequest { BrokerId = self.Value, BrokerEpoch = EpochOf(self.Value) };
@@ -133,7 +133,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         return request;
     }
 
-    private AlterPartitionRequestPartitionData Write(IsrWish wish) => new()
+    private AlterPartitionRequestPartitionData Write(IsrProposal wish) => new()
     {
         PartitionIndex = wish.Partition.Name.Partition,
         LeaderEpoch = wish.From.LeaderEpoch.Value,
@@ -151,7 +151,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
     private long EpochOf(int broker) => node.Image.Broker(new NodeId(broker))?.Epoch ?? -1;
 
     private static AlterPartitionResponsePartitionData? ResultFor(
-        IsrWish change, AlterPartitionResponse? response) =>
+        IsrProposal change, AlterPartitionResponse? response) =>
         response?.Topics
             .Find(topic => topic.TopicId == change.Partition.TopicId)?.Partitions
             .Find(one => one.PartitionIndex == change.Partition.Name.Partition);
@@ -159,7 +159,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
     /// <summary>
     /// Applies the controller's response for one partition. Returns false if a retry is needed.
     /// </summary>
-    private bool IsSettled(IsrWish change, AlterPartitionResponsePartitionData? result)
+    private bool IsSettled(IsrProposal change, AlterPartitionResponsePartitionData? result)
     {
         if (result is { ErrorCode: not ErrorCode.None })
         {
@@ -200,7 +200,7 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
 /// The proposed members, each with the broker epoch in which it caught up. The controller needs the epoch
 /// because a broker may restart with fewer records before the request arrives (KIP-903).
 /// </param>
-internal sealed record IsrWish(
+internal sealed record IsrProposal(
     Partition Partition, LeaderCore Leading, Assignment From, IReadOnlyList<(int Broker, long Epoch)> Isr)
 {
     /// <summary>False once the proposal is decided or withdrawn, or the leadership has changed.</summary>

@@ -56,7 +56,7 @@ internal sealed record LeaderRange(Offset Start, Offset End, ProducerStates Prod
             ReplicaId = node.Settings.NodeId.Value,
             Topics = [new ListOffsetsRequestTopic { Name = topic, Partitions = [query] }],
         };
-        var terms = new RequestTerms(node.Settings.Values.Period("replica.socket.timeout.ms"));
+        var terms = new RequestOptions(node.Settings.Values.Period("replica.socket.timeout.ms"));
         var outcome = await leader.Send<ListOffsetsResponse>(request, terms);
         return outcome.TryResponse(out var response)
             && response.Topics is [{ Partitions: [{ ErrorCode: ErrorCode.None } found] }]

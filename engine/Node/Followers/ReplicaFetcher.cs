@@ -20,12 +20,12 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private const long SpecsMaxAgeMs = 5_000;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
-    private readonly FetchSession _session = new();
+    private readonly ClientFetchSession _session = new();
     private readonly DoublingPause _pause = NewPause(node);
     private readonly WaitList _wakeups = new(node.Shard);    // woken by a new partition or Close
     private readonly WaitList _ended = new(node.Shard);
     private BrokerConnection _connection = Connect(node, leader);
-    private List<FetchWish>? _specs;    // the partitions to fetch; null forces a rebuild
+    private List<PartitionFetchSpec>? _specs;    // the partitions to fetch; null forces a rebuild
     private Instant _specsBuiltAt;
     private bool _isPartial;    // the list omits partitions that must be fetched soon
     private bool _isWaiting;    // a fetch is in flight and may wait for replica.fetch.wait.max.ms
@@ -173,7 +173,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             MaxBytes = values.Int("replica.fetch.response.max.bytes"),
         };
         _session.Fill(request, specs);
-        var terms = new RequestTerms(
+        var terms = new RequestOptions(
             waitMs + values.Period("replica.socket.timeout.ms"), FirstVersionWithTopicIds);
         _isWaiting = true;
         var outcome = await _connection.Send<FetchResponse>(request, terms);
@@ -183,7 +183,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
             _specs = null;
-            return isInterrupted || (response is not null && FetchSession.IsAtFault(response.ErrorCode));
+            return isInterrupted
+                || (response is not null && ClientFetchSession.IsSessionError(response.ErrorCode));
         }
         await Take(response);
         return true;
@@ -201,9 +202,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         }
     }
 
-    private List<FetchWish> BuildSpecs(int bytesMax)
+    private List<PartitionFetchSpec> BuildSpecs(int bytesMax)
     {
-        var specs = new List<FetchWish>(_partitions.Count);
+        var specs = new List<PartitionFetchSpec>(_partitions.Count);
         _isPartial = false;
         foreach (var part in _partitions.Values)
         {
@@ -213,14 +214,14 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             }
             else if (part.IsCurrent && part.IsWritten && part.RetryAt <= node.Shard.Now)
             {
-                specs.Add(part.Wish(bytesMax));
+                specs.Add(part.ToFetchSpec(bytesMax));
             }
             else if (part.IsFollowed)
             {
                 _isPartial = true;
                 if (!part.IsCurrent)
                 {
-                    part.Rest(RetryMs);
+                    part.DelayFetch(RetryMs);
                 }
             }
         }
@@ -242,7 +243,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 {
                     continue;
                 }
-                if (part is not { IsAskedFor: true, IsCurrent: true })
+                if (part is not { WasRequested: true, IsCurrent: true })
                 {
                     isAllTaken = false;
                     continue;
@@ -254,9 +255,9 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 var isSuccess = result.ErrorCode == ErrorCode.OffsetOutOfRange
                     ? await LeaderRange.Of(part, node, _connection) is { } range
                         && part.IsCurrent
-                        && await part.FitInto(range)
-                    : await part.Take(result);
-                part.OnTaken(isSuccess);
+                        && await part.HandleOutOfRange(range)
+                    : await part.Apply(result);
+                part.OnApplied(isSuccess);
                 isAllTaken &= result.ErrorCode != ErrorCode.None || (isSuccess && part.IsCurrent);
             }
         }

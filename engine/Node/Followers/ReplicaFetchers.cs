@@ -16,7 +16,7 @@ public sealed class ReplicaFetchers(NodeContext node)
     /// <summary>Moves a partition to the fetcher for its leader in the given epoch.</summary>
     public void Follow(Partition partition, NodeId leader, LeaderEpoch epoch)
     {
-        LeaveAlone(partition, but: leader.Value);
+        StopFollowing(partition, but: leader.Value);
         if (_isStopped || AddressOf(leader) is not { } address)
         {
             return;    // a later metadata update supplies a missing address
@@ -37,7 +37,7 @@ public sealed class ReplicaFetchers(NodeContext node)
     /// <summary>
     /// Stops fetching a partition because this node leads it, it has no leader, or it was removed.
     /// </summary>
-    public void LeaveAlone(Partition partition) => LeaveAlone(partition, but: -1);
+    public void StopFollowing(Partition partition) => StopFollowing(partition, but: -1);
 
     /// <summary>Stops all fetchers. Completes when all received records are written.</summary>
     public async EngineTask Stop()
@@ -61,7 +61,7 @@ public sealed class ReplicaFetchers(NodeContext node)
         _closed.Add(fetcher);
     }
 
-    private void LeaveAlone(Partition partition, int but)
+    private void StopFollowing(Partition partition, int but)
     {
         foreach (var (leader, fetcher) in _byLeader.Where(one => one.Key != but).ToList())
         {

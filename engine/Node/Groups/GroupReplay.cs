@@ -8,7 +8,7 @@ namespace Testbed.Node.Groups;
 /// Rebuilds groups from the records of a __consumer_offsets partition. A classic rebalance in progress is not
 /// in the log, so the members of such a group must rejoin.
 /// </summary>
-public sealed class GroupReplay(GroupTable table, GroupTerms terms, IGroupHost host)
+public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, IGroupHost host)
 {
     /// <summary>Replays one record. A null value is a tombstone.</summary>
     public void Add(ICoordinatorKey key, ICoordinatorValue? value)

@@ -14,14 +14,14 @@ namespace Testbed.Node.Groups;
 public sealed class GroupTable
 {
     private readonly SortedDictionary<string, Group> _groups = new(StringComparer.Ordinal);
-    private readonly GroupTerms _terms;
+    private readonly GroupCoordinatorConfig _terms;
     private readonly IGroupHost _host;
-    private readonly ProtocolChange _protocols;
+    private readonly GroupMigration _protocols;
 
-    public GroupTable(GroupTerms terms, IGroupHost host)
+    public GroupTable(GroupCoordinatorConfig terms, IGroupHost host)
     {
         (_terms, _host) = (terms, host);
-        _protocols = new ProtocolChange(terms, host);
+        _protocols = new GroupMigration(terms, host);
         Replay = new GroupReplay(this, terms, host);
         Classic = new ClassicRequests(this, _protocols, terms);
         Offsets = new OffsetRequests(this, host);
@@ -39,12 +39,12 @@ public sealed class GroupTable
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
 
-    public void ConsumerHeartbeat(string groupId, ConsumerWish request, Action<ConsumerAnswer> reply)
+    public void ConsumerHeartbeat(string groupId, HeartbeatCommand request, Action<HeartbeatResult> reply)
     {
-        var isJoining = request.MemberEpoch == ConsumerWish.Joins;
+        var isJoining = request.MemberEpoch == HeartbeatCommand.Joins;
         var group = isJoining ? FindOrAdd(groupId) : Find(groupId);
         var refusal = group is null || (!isJoining && group.Members is not ConsumerMembers)
-            ? new ConsumerAnswer(ErrorCode.GroupIdNotFound, $"there is no consumer group '{groupId}'")
+            ? new HeartbeatResult(ErrorCode.GroupIdNotFound, $"there is no consumer group '{groupId}'")
             : _protocols.BeginConsumers(group, request);
         if (refusal is not null)
         {
@@ -95,7 +95,7 @@ public sealed class GroupTable
     {
         foreach (var group in _groups.Values)
         {
-            (group.Members as ClassicMembers)?.Dismiss(ErrorCode.NotCoordinator);
+            (group.Members as ClassicMembers)?.FailPendingRequests(ErrorCode.NotCoordinator);
         }
     }
 

@@ -17,7 +17,7 @@ public interface IGroupHost
     IGroupTopics Topics { get; }
 
     /// <summary>Returns the current settings of a consumer group, which can change at run time.</summary>
-    ConsumerTerms TermsOf(string groupId);
+    ConsumerGroupConfig ConfigOf(string groupId);
 
     /// <summary>Returns a new unique id.</summary>
     Uuid NewId();

@@ -73,8 +73,8 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
 
     /// <summary>
     /// Deletes the clean shutdown marker. If this returns an error message, no log in the directory may be
-    /// opened. The marker is ignored if a running broker's <see cref="BrokerLife"/> file also exists, because
-    /// old files must have been restored.
+    /// opened. The marker is ignored if a running broker's <see cref="IncarnationFile"/> file also exists,
+    /// because old files must have been restored.
     /// </summary>
     private async EngineTask<string?> TakeMarker(LogDirectory directory)
     {
@@ -83,7 +83,7 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
         {
             return $"{directory.Disk.Name} cannot be written; check the disk and its permissions";
         }
-        if (marker.BrokerEpoch is { } epoch && !await BrokerLife.IsNoted(directory.Disk))
+        if (marker.BrokerEpoch is { } epoch && !await IncarnationFile.IsNoted(directory.Disk))
         {
             Clean.Add(directory.Id);
             _epochs.Add(epoch);

@@ -54,7 +54,7 @@ internal sealed class LogCleaning(NodeContext node)
         foreach (var partition in new List<Partition>(node.Partitions.All))
         {
             if (!partition.Log.Settings.IsCompacted
-                || partition.IsGone
+                || partition.IsRemoved
                 || passedOver.Contains(partition.Name))
             {
                 continue;

@@ -20,7 +20,7 @@ public sealed class LogManager : IWork
 
     private readonly NodeContext _node;
     private readonly IReadOnlyList<LogDirectory> _directories;
-    private readonly SortedDictionary<long, LogChore> _chores = [];
+    private readonly SortedDictionary<long, PeriodicLogTask> _chores = [];
     private readonly LogCleaning _cleaning;
     private readonly SortedSet<Uuid> _unflushed = [];    // directories whose shutdown flush failed
     private readonly List<EngineOp<bool>> _waiting = [];     // further callers of Stop
@@ -38,7 +38,7 @@ public sealed class LogManager : IWork
         Add("log.retention.check.interval.ms", DeleteOldSegments);
         if (node.Settings.Values.Bool("log.cleaner.enable"))
         {
-            _chores.Add(_chores.Count, new LogChore("log.cleaner.backoff.ms", _cleaning.Run));
+            _chores.Add(_chores.Count, new PeriodicLogTask("log.cleaner.backoff.ms", _cleaning.Run));
         }
     }
 
@@ -106,7 +106,7 @@ public sealed class LogManager : IWork
         foreach (var directory in _directories.Where(
             directory => !directory.IsOffline && !_unflushed.Contains(directory.Id)))
         {
-            await BrokerLife.Disown(directory.Disk);
+            await IncarnationFile.Delete(directory.Disk);
             await CleanShutdown.Leave(directory.Disk, epoch);
         }
     }
@@ -115,16 +115,16 @@ public sealed class LogManager : IWork
     {
         if (IntervalMs(interval) > 0)
         {
-            _chores.Add(_chores.Count, new LogChore(interval, work));
+            _chores.Add(_chores.Count, new PeriodicLogTask(interval, work));
         }
     }
 
     private long IntervalMs(string setting) => _node.Values.InForce.Duration(setting);
 
-    private void Arm(long number, LogChore chore) => _node.Shard.SetTimer(
+    private void Arm(long number, PeriodicLogTask chore) => _node.Shard.SetTimer(
         _node.Shard.Now.PlusMs(long.Max(1, IntervalMs(chore.Interval))), this, number);
 
-    private async EngineTask Do(long number, LogChore chore)
+    private async EngineTask Do(long number, PeriodicLogTask chore)
     {
         await chore.Work();
         Arm(number, chore);
@@ -136,7 +136,7 @@ public sealed class LogManager : IWork
         {
             if (!await partition.Log.Flush())
             {
-                _unflushed.Add(partition.Log.Place.Id);
+                _unflushed.Add(partition.Log.LogDir.Id);
             }
         }
     }
@@ -145,7 +145,7 @@ public sealed class LogManager : IWork
     {
         foreach (var partition in Online().ToList())
         {
-            if (!_isStopping && !partition.IsGone && !partition.Log.IsOffline)
+            if (!_isStopping && !partition.IsRemoved && !partition.Log.IsOffline)
             {
                 await partition.Log.DeleteOldSegments(partition.HighWatermark, _node.Shard.WallMs);
             }
@@ -156,7 +156,7 @@ public sealed class LogManager : IWork
     {
         foreach (var partition in Online())
         {
-            partition.Log.Place.RecoveryPoints.Set(partition.Name, partition.Log.RecoveryPoint);
+            partition.Log.LogDir.RecoveryPoints.Set(partition.Name, partition.Log.RecoveryPoint);
         }
         return Write(static directory => directory.RecoveryPoints);
     }
@@ -165,7 +165,7 @@ public sealed class LogManager : IWork
     {
         foreach (var partition in Online().Where(static partition => partition.Log.IsStartWithinSegment))
         {
-            partition.Log.Place.LogStarts.Set(partition.Name, partition.Log.StartOffset);
+            partition.Log.LogDir.LogStarts.Set(partition.Name, partition.Log.StartOffset);
         }
         return Write(static directory => directory.LogStarts);
     }
@@ -174,7 +174,7 @@ public sealed class LogManager : IWork
     {
         foreach (var partition in Online())
         {
-            partition.Log.Place.HighWatermarks.Set(partition.Name, partition.HighWatermark);
+            partition.Log.LogDir.HighWatermarks.Set(partition.Name, partition.HighWatermark);
         }
         return Write(static directory => directory.HighWatermarks);
     }
@@ -194,4 +194,4 @@ public sealed class LogManager : IWork
 /// <summary>A periodic log maintenance task.</summary>
 /// <param name="Interval">The name of the setting that gives the pause between runs, in milliseconds.</param>
 /// <param name="Work">Runs the task once.</param>
-internal sealed record LogChore(string Interval, Func<EngineTask> Work);
+internal sealed record PeriodicLogTask(string Interval, Func<EngineTask> Work);

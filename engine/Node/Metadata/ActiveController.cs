@@ -27,7 +27,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     private readonly SortedDictionary<ApiKey, ControllerRule> _rules = [];
     private readonly SortedDictionary<ApiKey, Func<IRequest, EngineTask<IResponse>>> _ofQuorum = [];
     private readonly SortedDictionary<ApiKey, Func<IRequest, IResponse, EngineTask<IResponse?>>> _rest = [];
-    private readonly BrokerLifelines _lifelines;
+    private readonly BrokerMonitors _lifelines;
     private ControllerCore? _core;    // null unless this node leads
     private LeaderEpoch _epoch;       // the quorum epoch that this node leads
     private Instant _reportsDue;      // when the brokers' first heartbeats are due
@@ -46,7 +46,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         _metadata = metadata;
         _quorum = quorum;
         var listenerName = settings.File.Text("inter.broker.listener.name");
-        _lifelines = new BrokerLifelines(shard, listenerName, OnLost);
+        _lifelines = new BrokerMonitors(shard, listenerName, OnLost);
         metadata.Watch(this);
         OnChanged([]);
     }
@@ -193,7 +193,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         else
         {
-            core.Sessions.Doubt(broker, _shard.Now);
+            core.Sessions.Shorten(broker, _shard.Now);
         }
         FenceExpired(core);
     }
@@ -242,13 +242,13 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// </summary>
     private string Bootstrap(ControllerCore core, MetadataDraft draft)
     {
-        foreach (var record in _quorum.Founding)
+        foreach (var record in _quorum.BootstrapRecords)
         {
             draft.Add(record);
         }
         foreach (var (feature, level) in Features.OfNewCluster)
         {
-            if (!_quorum.Founding.OfType<FeatureLevelRecord>().Any())
+            if (!_quorum.BootstrapRecords.OfType<FeatureLevelRecord>().Any())
             {
                 FeatureUpdates.Apply(draft, feature, level);
             }

@@ -81,7 +81,7 @@ public sealed class BrokerMembership(
                 // The broker epoch is the offset of the registration record. Wait for that offset and not for
                 // the registration itself, because the next record may already remove it.
                 await metadata.Until(() => metadata.Image.AppliedEnd.Value > _epoch);
-                await BrokerLife.Begin(shard, directories, _epoch);
+                await IncarnationFile.Begin(shard, directories, _epoch);
                 break;
             }
             if (response is not null && Refusal(response.ErrorCode) is { } refusal)

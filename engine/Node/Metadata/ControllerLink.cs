@@ -102,7 +102,7 @@ public sealed class ControllerLink : IMetadataWatcher
         {
             return null;
         }
-        var terms = new RequestTerms(Math.Clamp(deadline.MsSince(_shard.Now), 1, AttemptMaxMs));
+        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, AttemptMaxMs));
         var outcome = await connection.Send<EnvelopeResponse>(
             Envelopes.Wrap(_shard.Buffers, request, version), terms);
         return outcome.TryResponse(out var envelope) && envelope.ErrorCode == ErrorCode.None

@@ -13,7 +13,7 @@ namespace Testbed.Node.Placement;
 internal sealed class DirectorySweep(
     NodeContext node, IReadOnlyList<LogDirectory> directories, ReplicaMoves moves)
 {
-    private readonly NameTwins _twins = new(node);
+    private readonly CaseCollisions _twins = new(node);
 
     /// <summary>
     /// Removes the checkpoint entries of unknown partitions, so that a later topic with the same name does
@@ -60,7 +60,7 @@ internal sealed class DirectorySweep(
             && await PartitionDirectory.IsOne(logDir.Disk, directory)
             && !(logDir.Disk.IgnoresCase && await _twins.IsUsed(logDir, directory)))
         {
-            await PartitionDirectory.SetAside(node.Shard, logDir.Disk, directory);
+            await PartitionDirectory.RenameToStray(node.Shard, logDir.Disk, directory);
         }
     }
 
@@ -83,5 +83,5 @@ internal sealed class DirectorySweep(
     /// </summary>
     private bool IsKnown(LogDirectory logDir, TopicPartition name) =>
         node.Partitions.Find(name.Topic, name.Partition) is { } known
-        && (known.Log.IsOffline || known.Log.Place == logDir || moves.Find(known)?.Target == logDir);
+        && (known.Log.IsOffline || known.Log.LogDir == logDir || moves.Find(known)?.Target == logDir);
 }

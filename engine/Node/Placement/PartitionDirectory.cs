@@ -39,7 +39,7 @@ internal static class PartitionDirectory
         }
         if (found is not null)
         {
-            isThere = await SetAside(shard, disk, directory) == IoStatus.Ok ? false : null;
+            isThere = await RenameToStray(shard, disk, directory) == IoStatus.Ok ? false : null;
         }
         // An existing directory without partition.metadata is adopted. It was left by a crash during its
         // creation or by an older release.
@@ -80,7 +80,7 @@ internal static class PartitionDirectory
     }
 
     /// <summary>Renames a directory that belongs to no known partition to "-stray".</summary>
-    public static async EngineTask<IoStatus> SetAside(IShard shard, IDisk disk, string directory)
+    public static async EngineTask<IoStatus> RenameToStray(IShard shard, IDisk disk, string directory)
     {
         shard.Trace.Mark("node.stray-partition-directory");
         var stray = DirectoryNames.OfStray(directory, shard.Random("ids").NextUuid());

@@ -71,7 +71,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     {
         foreach (var partition in _node.Partitions.All.Where(static partition => partition.LacksRecords))
         {
-            partition.OnLossTold();
+            partition.OnLossReported();
         }
         _isFollowing = true;
         OnChanged([.. _node.Image.Topics.Select(static topic => topic.Id), .. _node.Partitions.TopicIds]);
@@ -132,7 +132,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
 
     /// <summary>Checkpoints a partition's log start offset. Returns false on a disk error.</summary>
     public EngineTask<bool> KeepLogStart(Partition partition) =>
-        partition.Log.Place.LogStarts.Keep(partition.Name, partition.Log.StartOffset);
+        partition.Log.LogDir.LogStarts.Save(partition.Name, partition.Log.StartOffset);
 
     private async EngineTask ApplyChanges()
     {
@@ -261,7 +261,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
             }
             if (image.Leader == _node.Settings.NodeId)
             {
-                _fetchers.LeaveAlone(partition);
+                _fetchers.StopFollowing(partition);
                 partition.Lead(
                     new Assignment(image.LeaderEpoch, image.PartitionEpoch, image.Replicas, image.Isr));
                 continue;
@@ -272,7 +272,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
             var isOurs = image.Replicas.Contains(_node.Settings.NodeId.Value);
             if (image.Leader == NodeId.None || partition.Log.IsOffline || !isOurs)
             {
-                _fetchers.LeaveAlone(partition);
+                _fetchers.StopFollowing(partition);
             }
             else
             {
@@ -283,7 +283,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
 
     private async EngineTask RemoveReplica(Partition partition, ErrorCode reason)
     {
-        _fetchers.LeaveAlone(partition);
+        _fetchers.StopFollowing(partition);
         await Moves.End(partition);
         await _removal.Remove(partition, reason);
     }
@@ -291,8 +291,8 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     /// <summary>Restarts fetching after a replica has moved, so that records go to its new log.</summary>
     private void OnMoved(Partition partition)
     {
-        _fetchers.LeaveAlone(partition);
-        if (!partition.IsGone && _node.Image.Topic(partition.TopicId) is { } topic)
+        _fetchers.StopFollowing(partition);
+        if (!partition.IsRemoved && _node.Image.Topic(partition.TopicId) is { } topic)
         {
             Elect(topic);
         }

@@ -20,8 +20,8 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
     private const int OpenedAtOnce = 16;
     private const int ProgressMs = 1_000;
 
-    private readonly ReplicaPlaces _places = new(node, directories);
-    private readonly NameTwins _twins = new(node);
+    private readonly ReplicaLocator _places = new(node, directories);
+    private readonly CaseCollisions _twins = new(node);
     private readonly Queue<(TopicImage Topic, PartitionImage Partition)> _waiting = new();
     private int _added;      // partitions queued since startup
     private int _running;    // calls of Run that have not completed
@@ -47,7 +47,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
                 continue;
             }
             var log = node.Partitions.Find(topic.Id, partition.Index)?.Log;
-            if (log is null || (log.IsOffline && _places.MayBeginAnew(topic.Id, partition, log)))
+            if (log is null || (log.IsOffline && _places.MayBeRecreated(topic.Id, partition, log)))
             {
                 _waiting.Enqueue((topic, partition));
                 _added++;
@@ -115,7 +115,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         if (node.Partitions.Remove(topic.Id, image.Index) is { } lost)
         {
             node.Shard.Trace.Mark("node.lost-replica-anew");
-            lost.BecomeGone(ErrorCode.NotLeaderOrFollower);
+            lost.BecomeRemoved(ErrorCode.NotLeaderOrFollower);
             await lost.Log.Close();
             await _places.Clear(name, topic.Id);
         }
@@ -124,7 +124,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         var partition = new Partition(name, topic.Id, log, settings, node.Self);
         if (partition.LacksRecords)
         {
-            await log.Place.ForgetCompaction(name);
+            await log.LogDir.ForgetCompaction(name);
         }
         node.Partitions.Add(partition);
         Count++;
@@ -162,7 +162,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         // lower value; otherwise the next startup would treat these records as deleted.
         if (log.IsOffline
             || log.StartOffset >= opening.StartOffset
-            || await logDir.LogStarts.Keep(name, log.StartOffset))
+            || await logDir.LogStarts.Save(name, log.StartOffset))
         {
             return log;
         }

@@ -10,15 +10,15 @@ namespace Testbed.Node.Placement;
 /// Deletes replicas that this node no longer hosts. A directory is renamed at once, and its files are deleted
 /// after file.delete.delay.ms, when reads have finished.
 /// </summary>
-internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
+internal sealed class PartitionRemoval : IDeadlineSink<PendingPartitionDeletion>
 {
     private readonly NodeContext _node;
-    private readonly DeadlineQueue<DoomedPartition> _pending;
+    private readonly DeadlineQueue<PendingPartitionDeletion> _pending;
 
     public PartitionRemoval(NodeContext node)
     {
         _node = node;
-        _pending = new DeadlineQueue<DoomedPartition>(node.Shard, this);
+        _pending = new DeadlineQueue<PendingPartitionDeletion>(node.Shard, this);
     }
 
     /// <summary>
@@ -27,15 +27,15 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
     /// </summary>
     public async EngineTask Remove(Partition partition, ErrorCode reason)
     {
-        partition.BecomeGone(reason);
-        await PutAway(partition.Log);
+        partition.BecomeRemoved(reason);
+        await ScheduleDeletion(partition.Log);
     }
 
     /// <summary>
     /// Stops new reads, renames the directory and schedules its deletion. If the rename fails, takes the log
     /// directory offline and returns false.
     /// </summary>
-    public async EngineTask<bool> PutAway(PartitionLog log)
+    public async EngineTask<bool> ScheduleDeletion(PartitionLog log)
     {
         await log.Retire();
         var disk = log.Disk;
@@ -48,15 +48,15 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
         if (!isAway)
         {
             // The next startup recognizes the leftover by its topic id and renames it to "-stray".
-            log.Place.Fail($"{disk.Name}/{log.Directory} cannot be renamed");
+            log.LogDir.Fail($"{disk.Name}/{log.Directory} cannot be renamed");
         }
         _pending.Add(
             _node.Shard.Now.PlusMs(log.Settings.FileDeleteDelayMs),
-            new DoomedPartition(disk, renamed.IsOk ? away : null, log));
+            new PendingPartitionDeletion(disk, renamed.IsOk ? away : null, log));
         return isAway;
     }
 
-    public void OnDeadline(DoomedPartition row) => _ = CloseAndDelete(row);
+    public void OnDeadline(PendingPartitionDeletion row) => _ = CloseAndDelete(row);
 
     /// <summary>Deletes a directory's files and then the directory.</summary>
     public static async EngineTask Delete(IDisk disk, string directory)
@@ -69,7 +69,7 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
         await disk.Delete(directory);
     }
 
-    private static async EngineTask CloseAndDelete(DoomedPartition pending)
+    private static async EngineTask CloseAndDelete(PendingPartitionDeletion pending)
     {
         await pending.Log.Close();
         if (pending.Directory is { } directory)
@@ -83,4 +83,4 @@ internal sealed class PartitionRemoval : IDeadlineSink<DoomedPartition>
 /// A removed partition whose files are kept until running reads finish. <paramref name="Directory"/> is null
 /// if the rename failed; the files are then not deleted.
 /// </summary>
-public sealed record DoomedPartition(IDisk Disk, string? Directory, PartitionLog Log);
+public sealed record PendingPartitionDeletion(IDisk Disk, string? Directory, PartitionLog Log);

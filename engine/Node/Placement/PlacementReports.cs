@@ -48,11 +48,11 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
     }
 
     private bool IsMisplaced(Partition partition) =>
-        !partition.IsGone
+        !partition.IsRemoved
         && node.Image.Topic(partition.TopicId)?.Partitions[partition.Name.Partition] is { } image
         && image.Replicas.Contains(node.Settings.NodeId.Value)
         && image.DirectoryOf(node.Settings.NodeId.Value) is var known
-        && (partition.Log.IsOffline ? IsTrusted(partition.Log, known) : known != partition.Log.Place.Id);
+        && (partition.Log.IsOffline ? IsTrusted(partition.Log, known) : known != partition.Log.LogDir.Id);
 
     /// <summary>
     /// Whether the controller still considers this offline log online. The failure of a whole log directory
@@ -61,10 +61,10 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
     private bool IsTrusted(PartitionLog log, Uuid known) =>
         node.Image.Broker(node.Settings.NodeId) is { } self
         && self.HasOnline(known)
-        && !(log.Place.IsOffline && log.Place.Id == known);
+        && !(log.LogDir.IsOffline && log.LogDir.Id == known);
 
     private static Uuid DirectoryIdOf(Partition partition) =>
-        partition.Log.IsOffline ? DirectoryIds.Lost : partition.Log.Place.Id;
+        partition.Log.IsOffline ? DirectoryIds.Lost : partition.Log.LogDir.Id;
 
     private async EngineTask AskForAll()
     {

@@ -73,16 +73,16 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
 
     private async EngineTask<bool> Switch(LogCopy copy)
     {
-        while (!partition.TryHold())
+        while (!partition.TryLock())
         {
             await node.Shard.Delay(RetryMs);
         }
         if (await copy.Finish() && await Open() is { } moved)
         {
-            partition.GoOnIn(moved);
+            partition.SwitchToLog(moved);
             return true;
         }
-        partition.Release();
+        partition.Unlock();
         return false;
     }
 
@@ -97,7 +97,7 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
         {
             StartOffset = log.StartOffset,
             RecoveryPoint = log.RecoveryPoint,
-            GapsEnd = log.Place.GapsEnd(name),
+            GapsEnd = log.LogDir.GapsEnd(name),
             IsClean = true,
         };
         var opened = await LogOpener.Open(
@@ -120,18 +120,18 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
         var name = partition.Name;
         target.RecoveryPoints.Set(name, log.RecoveryPoint);
         target.HighWatermarks.Set(name, partition.HighWatermark);
-        if (log.Place.CleanerPoints.Find(name) is { } compacted)
+        if (log.LogDir.CleanerOffsets.Find(name) is { } compacted)
         {
-            target.CleanerPoints.Set(name, compacted);
+            target.CleanerOffsets.Set(name, compacted);
         }
-        if (log.Place.GapsEnd(name) is var gapsEnd && gapsEnd > Offset.Zero)
+        if (log.LogDir.GapsEnd(name) is var gapsEnd && gapsEnd > Offset.Zero)
         {
             target.CopiedGaps.Set(name, gapsEnd);
         }
         return await target.RecoveryPoints.Write()
             && await target.HighWatermarks.Write()
-            && await target.CleanerPoints.Write()
+            && await target.CleanerOffsets.Write()
             && await target.CopiedGaps.Write()
-            && (!log.IsStartWithinSegment || await target.LogStarts.Keep(name, log.StartOffset));
+            && (!log.IsStartWithinSegment || await target.LogStarts.Save(name, log.StartOffset));
     }
 }

@@ -21,7 +21,7 @@ public sealed class ReplicaMoves
     private readonly PlacementReports _reports;
     private readonly Action<Partition> _onMoved;
     private readonly List<ReplicaMove> _moves = [];    // the first is running; the others are queued
-    private readonly NameTwins _twins;
+    private readonly CaseCollisions _twins;
     private readonly WaitList _changed;
     private bool _isDeciding;    // a move request is being handled; other callers wait
     private bool _isStopped;
@@ -35,7 +35,7 @@ public sealed class ReplicaMoves
     {
         (_node, _removal, _reports, _onMoved) = (node, removal, reports, onMoved);
         _changed = new WaitList(node.Shard);
-        _twins = new NameTwins(node);
+        _twins = new CaseCollisions(node);
     }
 
     /// <summary>Returns the replica's running or queued move; null if there is none.</summary>
@@ -83,7 +83,7 @@ public sealed class ReplicaMoves
 
     private async EngineTask<ErrorCode> Decide(Partition partition, LogDirectory target)
     {
-        if (partition.IsGone)
+        if (partition.IsRemoved)
         {
             return ErrorCode.ReplicaNotAvailable;
         }
@@ -99,7 +99,7 @@ public sealed class ReplicaMoves
             }
             await Cancel(partition);
         }
-        return partition.Log.Place == target || await Begin(partition, target)
+        return partition.Log.LogDir == target || await Begin(partition, target)
             ? ErrorCode.None
             : ErrorCode.KafkaStorageError;
     }
@@ -134,7 +134,7 @@ public sealed class ReplicaMoves
         }
         if ((await disk.List(name)).Status != IoStatus.NotFound)
         {
-            await PartitionDirectory.SetAside(_node.Shard, disk, name);    // left by an older replica
+            await PartitionDirectory.RenameToStray(_node.Shard, disk, name);    // left by an older replica
         }
         await target.Forget(partition.Name);
         if (await PartitionDirectory.Make(disk, directory, partition.TopicId) != IoStatus.Ok)
@@ -199,17 +199,17 @@ public sealed class ReplicaMoves
     private async EngineTask Finish(ReplicaMove move, PartitionLog left)
     {
         var partition = move.Partition;
-        var isAway = await _removal.PutAway(left);
+        var isAway = await _removal.ScheduleDeletion(left);
         _reports.Tell(partition);
         if (!isAway)
         {
             await _reports.Settle(partition);
         }
-        partition.Release();
+        partition.Unlock();
         _node.Shard.Trace.Mark("node.replica-moved");
         if (isAway)
         {
-            await left.Place.Forget(partition.Name);
+            await left.LogDir.Forget(partition.Name);
         }
         _onMoved(partition);
     }

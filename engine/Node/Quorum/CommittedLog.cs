@@ -19,17 +19,17 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
     /// The end offset and epoch of the last batch or snapshot delivered to the listener. A snapshot taken now
     /// would have this id.
     /// </summary>
-    public SnapshotId Told { get; private set; }
+    public SnapshotId Delivered { get; private set; }
 
     /// <summary>The epoch in which this node leads, once reported to the listener; otherwise None.</summary>
     public LeaderEpoch LeadingEpoch { get; private set; } = LeaderEpoch.None;
 
     /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
-    public long ToldBytes { get; private set; }
+    public long DeliveredBytes { get; private set; }
 
     public void OnSnapshot(MetadataSnapshot snapshot)
     {
-        Told = snapshot.Id;
+        Delivered = snapshot.Id;
         listener.OnSnapshot(snapshot.Id.End, snapshot.Records);
     }
 
@@ -56,11 +56,11 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
 
     private async EngineTask TellCommitted()
     {
-        while (Told.End < _end)
+        while (Delivered.End < _end)
         {
-            var start = Told.End;
+            var start = Delivered.End;
             var batches = await log.Read(start, _end, ReadBytes);
-            if (start != Told.End)
+            if (start != Delivered.End)
             {
                 continue;    // a snapshot replaced the log during the read
             }
@@ -76,8 +76,8 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
                     listener.OnFailed($"the metadata log has a record at {batch.Start} that cannot be read");
                     return;
                 }
-                Told = new SnapshotId(batch.End, batch.Epoch);
-                ToldBytes += batch.Bytes.Length;
+                Delivered = new SnapshotId(batch.End, batch.Epoch);
+                DeliveredBytes += batch.Bytes.Length;
                 listener.OnCommitted(batch.Epoch, batch.End, records);
                 appends.OnCommitted(batch.End);
             }
@@ -88,7 +88,7 @@ internal sealed class CommittedLog(QuorumLog log, IMetadataListener listener, Pe
 
     private void TellOwnEpoch()
     {
-        if (_ownEpoch is { } won && Told.End > won.EpochStart)
+        if (_ownEpoch is { } won && Delivered.End > won.EpochStart)
         {
             _ownEpoch = null;
             LeadingEpoch = won.Epoch;

@@ -11,7 +11,7 @@ namespace Testbed.Node.Quorum;
 /// commits appended records, and all nodes receive them in the same order. <see cref="RaftCore"/> makes the
 /// decisions; this class connects it to the disk, the network and the clock.
 /// </summary>
-public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
+public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
 {
     /// <summary>Kafka's topic name for the metadata log.</summary>
     public const string Topic = QuorumLog.Topic;
@@ -98,12 +98,12 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     public Offset LogEnd => _core.Log.End;
 
     /// <summary>The total size of the batches delivered to the listener since this process started.</summary>
-    public long CommittedBytes => _committed.ToldBytes;
+    public long CommittedBytes => _committed.DeliveredBytes;
 
     /// <summary>
     /// The records of bootstrap.checkpoint, with which a new cluster starts; empty if none.
     /// </summary>
-    public IReadOnlyList<IMetadataRecord> Founding { get; internal init; } = [];
+    public IReadOnlyList<IMetadataRecord> BootstrapRecords { get; internal init; } = [];
 
     /// <summary>
     /// The replication progress of the other replicas; empty unless this node is the leader.
@@ -144,7 +144,7 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     /// </summary>
     public EngineOp<AppendOutcome> WaitForAppended()
     {
-        if (CanAppend && _committed.Told.End < LogEnd)
+        if (CanAppend && _committed.Delivered.End < LogEnd)
         {
             return _appends.Add(LogEnd);
         }
@@ -169,11 +169,11 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     /// Upgrades kraft.version from 0 to 1, which stores the voters in the log and lets them change. Returns
     /// None once that is committed, or RequestTimedOut if a voter has not fetched in this epoch.
     /// </summary>
-    public async EngineTask<ErrorCode> NameVoters()
+    public async EngineTask<ErrorCode> UpgradeToDynamic()
     {
         if (!Voters.IsDynamic)
         {
-            return await Change(core => core.NameVoters(_shard.Now));
+            return await Change(core => core.UpgradeToDynamic(_shard.Now));
         }
         return await WaitForAppended() == AppendOutcome.Committed
             ? ErrorCode.None
@@ -188,8 +188,8 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
     public async EngineTask<bool> TakeSnapshot(IReadOnlyList<IMetadataRecord> records)
     {
         var last = _core.Log.Snapshot;
-        var voters = _core.VotersAt(_committed.Told.End);
-        var snapshot = new MetadataSnapshot(_committed.Told, records, voters.IsDynamic ? voters : null);
+        var voters = _core.VotersAt(_committed.Delivered.End);
+        var snapshot = new MetadataSnapshot(_committed.Delivered, records, voters.IsDynamic ? voters : null);
         if (_isTakingSnapshot || snapshot.Id.End <= last.End)
         {
             return false;
@@ -245,7 +245,7 @@ public sealed class MetadataQuorum : IWork, IAnswerTaker, ILogListener
         Do(core => core.OnTime(_shard.Now));
     }
 
-    void IAnswerTaker.OnAnswer(QuorumCall call, QuorumAnswer? answer) =>
+    void IPeerResponseSink.OnAnswer(QuorumCall call, QuorumAnswer? answer) =>
         Do(core => core.OnAnswer(_shard.Now, call, answer));
 
     void ILogListener.OnWritten(PartitionLog log, long addedBytes) =>

@@ -3,7 +3,7 @@ using Testbed.Foundation;
 namespace Testbed.Node.Quorum;
 
 /// <summary>A replica loaded its epoch and vote from disk at startup.</summary>
-public readonly record struct QuorumStateRead(QuorumState State) : ITraceEvent
+public readonly record struct QuorumStateRead(ElectionState State) : ITraceEvent
 {
     public string Name => "quorum-state-read";
 
@@ -16,7 +16,7 @@ public readonly record struct QuorumStateRead(QuorumState State) : ITraceEvent
 }
 
 /// <summary>A replica made its epoch and vote durable, and may now send them to other replicas.</summary>
-public readonly record struct QuorumStateSaved(QuorumState State) : ITraceEvent
+public readonly record struct QuorumStateSaved(ElectionState State) : ITraceEvent
 {
     public string Name => "quorum-state-saved";
 

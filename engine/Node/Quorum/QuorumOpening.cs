@@ -84,16 +84,16 @@ public sealed class QuorumOpening
             _snapshots,
             NewCore(saved, new LogOutline(log.Epochs.Starts, oldest, log.End, newest), voters))
         {
-            Founding = founding,
+            BootstrapRecords = founding,
         };
         quorum.Start(newest == default ? null : snapshot);
         return (quorum, null);
     }
 
-    private RaftCore NewCore(QuorumState? saved, LogOutline log, VoterHistory voters)
+    private RaftCore NewCore(ElectionState? saved, LogOutline log, VoterHistory voters)
     {
         var self = new ReplicaKey(_settings.NodeId, _logDir.Id);
-        var first = QuorumState.Initial with
+        var first = ElectionState.Initial with
         {
             IsNewcomer = !_settings.IsFormatted && log.End == Offset.Zero,
         };
@@ -110,7 +110,8 @@ public sealed class QuorumOpening
     /// Reads bootstrap.checkpoint. Returns no records if it is missing, null if it is corrupt.
     /// </summary>
     private async EngineTask<IReadOnlyList<IMetadataRecord>?> ReadFounding() =>
-        await _snapshots.ReadFounding() is { } bytes ? MetadataSnapshot.TryRead(default, bytes)?.Records : [];
+        await _snapshots.ReadBootstrap() is { } bytes
+            ? MetadataSnapshot.TryRead(default, bytes)?.Records : [];
 
     private async EngineTask<MetadataSnapshot?> Read(SnapshotId id)
     {
@@ -123,7 +124,7 @@ public sealed class QuorumOpening
     /// missing or outdated, and the vote in that epoch is unknown. Recording a vote for itself keeps the
     /// replica from voting twice.
     /// </summary>
-    private static QuorumState InitialState(QuorumState saved, LeaderEpoch logEpoch, ReplicaKey self) =>
+    private static ElectionState InitialState(ElectionState saved, LeaderEpoch logEpoch, ReplicaKey self) =>
         logEpoch > saved.Epoch ? saved.InEpoch(logEpoch).VotingFor(self) : saved;
 
     /// <summary>

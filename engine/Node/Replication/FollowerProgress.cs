@@ -56,7 +56,7 @@ public sealed class FollowerProgress(int broker)
     /// Forgets when the follower was caught up, because it is outside the ISR or has restarted. Its earlier
     /// progress must not make the high watermark wait for it.
     /// </summary>
-    public void BeginAnew() => (CaughtUpAt, _leaderEnd) = (null, Offset.None);
+    public void ResetCaughtUp() => (CaughtUpAt, _leaderEnd) = (null, Offset.None);
 
     /// <summary>
     /// Whether the follower has had the leader's whole log within the last <paramref name="lagMaxMs"/>.

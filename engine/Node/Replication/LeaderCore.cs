@@ -62,7 +62,7 @@ public sealed class LeaderCore
     /// <summary>
     /// Whether the ISR is large enough to commit records. min.insync.replicas is capped at the replica count.
     /// </summary>
-    public bool HasEnoughInSync(in LeaderTerms terms) =>
+    public bool HasEnoughInSync(in LeaderSettings terms) =>
         Assignment.Isr.Count >= Math.Min(terms.MinInSync, Assignment.Replicas.Count);
 
     /// <summary>
@@ -92,7 +92,7 @@ public sealed class LeaderCore
         var before = follower?.End;
         if (brokerEpoch > follower?.BrokerEpoch && !IsMember(broker))
         {
-            follower.BeginAnew();
+            follower.ResetCaughtUp();
         }
         follower?.OnFetched(brokerEpoch, from, logStart, _end, now);
         return follower?.End != before;
@@ -138,7 +138,7 @@ public sealed class LeaderCore
     }
 
     /// <summary>Advances the high watermark as far as possible. Returns true if it moved.</summary>
-    public bool Commit(in LeaderTerms terms, Instant now)
+    public bool Commit(in LeaderSettings terms, Instant now)
     {
         if (!HasEnoughInSync(terms))
         {
@@ -167,7 +167,7 @@ public sealed class LeaderCore
     /// Proposes and returns a new ISR: the remaining members in their old order, then the new members.
     /// Returns null if no change is needed or another proposal is pending.
     /// </summary>
-    public IReadOnlyList<int>? Propose(in LeaderTerms terms, Instant now)
+    public IReadOnlyList<int>? Propose(in LeaderSettings terms, Instant now)
     {
         if (Proposed is not null)
         {
@@ -230,7 +230,7 @@ public sealed class LeaderCore
         {
             if (!Assignment.Isr.Contains(follower.Broker))
             {
-                follower.BeginAnew();
+                follower.ResetCaughtUp();
             }
             else
             {
@@ -253,4 +253,4 @@ public sealed record Assignment(
 /// <summary>The settings that control a leader's ISR and high watermark.</summary>
 /// <param name="LagMaxMs">replica.lag.time.max.ms: a follower that lags for longer leaves the ISR.</param>
 /// <param name="MinInSync">min.insync.replicas: no record is committed while the ISR is smaller.</param>
-public readonly record struct LeaderTerms(long LagMaxMs, int MinInSync);
+public readonly record struct LeaderSettings(long LagMaxMs, int MinInSync);

@@ -32,13 +32,13 @@ public sealed class Partition : ILogListener
         log.Listen(this);
         if (!log.IsOffline)
         {
-            Tell(new PartitionOpened(name, topicId, log.StartOffset, log.EndOffset));
+            Emit(new PartitionOpened(name, topicId, log.StartOffset, log.EndOffset));
             _end = log.Disk.Keep(KeptName);
             LacksRecords = log.LacksRecords || _end.Before > log.EndOffset.Value;
             KeepEnd();
             // Cap the saved high watermark at the log end. If a crash lost committed records, new records at
             // the same offsets are not committed yet.
-            MoveHighWatermark(Offset.Min(log.Place.HighWatermarks.Of(name), log.EndOffset));
+            MoveHighWatermark(Offset.Min(log.LogDir.HighWatermarks.Of(name), log.EndOffset));
         }
     }
 
@@ -64,7 +64,7 @@ public sealed class Partition : ILogListener
     /// True while the log is locked for a truncation or a move to another log directory. Nothing is appended
     /// during that time.
     /// </summary>
-    public bool IsHeld { get; private set; }
+    public bool IsLocked { get; private set; }
 
     public TopicSettings Settings { get; private set; }
 
@@ -78,12 +78,12 @@ public sealed class Partition : ILogListener
     public Offset LastStableOffset => Log.Producers.LastStableOffset(HighWatermark);
 
     /// <summary>The offset below which this replica has compacted its log.</summary>
-    public Offset CompactedEnd => Log.Place.CleanerPoints.Find(Name) ?? Offset.Zero;
+    public Offset CompactedEnd => Log.LogDir.CleanerOffsets.Find(Name) ?? Offset.Zero;
 
     /// <summary>
     /// True once the topic is deleted or the replica is reassigned away. The object must no longer be used.
     /// </summary>
-    public bool IsGone { get; private set; }
+    public bool IsRemoved { get; private set; }
 
     /// <summary>
     /// True if the log is shorter than before the restart, because files were deleted or replaced by older
@@ -96,14 +96,14 @@ public sealed class Partition : ILogListener
     /// <summary>True when this node leads and the ISR is large enough to commit records.</summary>
     public bool HasEnoughInSync => Leading?.HasEnoughInSync(Terms) ?? false;
 
-    private LeaderTerms Terms => new(_self.LagMaxMs, Settings.MinInSyncReplicas);
+    private LeaderSettings Terms => new(_self.LagMaxMs, Settings.MinInSyncReplicas);
 
     /// <summary>
     /// Makes this node the leader, or updates the replicas and the ISR if it already leads in this epoch.
     /// </summary>
     public void Lead(Assignment assignment)
     {
-        if (IsHeld && !IsLeader)
+        if (IsLocked && !IsLeader)
         {
             _next = assignment;
         }
@@ -130,7 +130,7 @@ public sealed class Partition : ILogListener
             return;
         }
         Epoch = epoch;
-        Tell(new FollowingBegan(Name, TopicId, Epoch));
+        Emit(new FollowingBegan(Name, TopicId, Epoch));
         if (Leading is { } leading)
         {
             (_highWatermark, Leading) = (leading.HighWatermark, null);
@@ -155,12 +155,12 @@ public sealed class Partition : ILogListener
         {
             if (leading.OnFetched(broker, brokerEpoch, from, logStart, _self.Now))
             {
-                Tell(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
+                Emit(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
             }
             OnReplicasChanged();
             if (!leading.Assignment.Isr.Contains(broker))
             {
-                _self.IsrKeeper?.OnFetchedFromOutside(this);
+                _self.IsrKeeper?.OnOutOfSyncFetch(this);
             }
         }
     }
@@ -210,12 +210,12 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>
-    /// Locks the log against appends until <see cref="Release"/>. Returns false if it is already locked.
+    /// Locks the log against appends until <see cref="Unlock"/>. Returns false if it is already locked.
     /// </summary>
-    public bool TryHold()
+    public bool TryLock()
     {
-        var isFree = !IsHeld;
-        IsHeld = true;
+        var isFree = !IsLocked;
+        IsLocked = true;
         return isFree;
     }
 
@@ -223,7 +223,7 @@ public sealed class Partition : ILogListener
     /// Called before the log is truncated. Lowers the high watermark, so that the removed records are no
     /// longer read. Also lowers the compacted offset, because their replacements are not compacted.
     /// </summary>
-    public void OnCutting(Offset to)
+    public void OnTruncating(Offset to)
     {
         _highWatermark = Offset.Min(_highWatermark, to);
         _compactedByAll = Offset.Min(_compactedByAll, to);
@@ -236,9 +236,9 @@ public sealed class Partition : ILogListener
     /// <summary>
     /// Unlocks the log, and begins a leadership that was deferred while the log was locked.
     /// </summary>
-    public void Release()
+    public void Unlock()
     {
-        IsHeld = false;
+        IsLocked = false;
         _highWatermark = HighWatermark;
         KeepEnd();
         if (_next is { } next)
@@ -249,9 +249,9 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>Switches to the copy of the log in another log directory. The log stays locked.</summary>
-    public void GoOnIn(PartitionLog log)
+    public void SwitchToLog(PartitionLog log)
     {
-        Invariant.Assert(IsHeld && log.EndOffset == Log.EndOffset);
+        Invariant.Assert(IsLocked && log.EndOffset == Log.EndOffset);
         log.AdvanceStart(Log.StartOffset);
         if (IsLeader)
         {
@@ -267,7 +267,7 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>Called once the controller knows that this replica may have lost records.</summary>
-    public void OnLossTold()
+    public void OnLossReported()
     {
         LacksRecords = false;
         KeepEnd();
@@ -293,9 +293,9 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>Marks the replica as removed and fails waiting requests with the given error.</summary>
-    public void BecomeGone(ErrorCode reason)
+    public void BecomeRemoved(ErrorCode reason)
     {
-        IsGone = true;
+        IsRemoved = true;
         _end?.Forget();
         _end = null;
         Waits.Fail(reason);
@@ -329,7 +329,7 @@ public sealed class Partition : ILogListener
             HighWatermark,
             _self.IsActive,
             _self.Now);
-        Tell(new LeadershipBegan(Name, TopicId, Epoch, Leading.EpochStart, HighWatermark));
+        Emit(new LeadershipBegan(Name, TopicId, Epoch, Leading.EpochStart, HighWatermark));
         Commit();
         _self.RoleWatcher?.OnRoleChanged(this);
     }
@@ -343,7 +343,7 @@ public sealed class Partition : ILogListener
             var acknowledged = Waits.OnCommitted(HighWatermark, isAll: HighWatermark == Log.WrittenEnd);
             if (acknowledged != Offset.None)
             {
-                Tell(new AppendAcknowledged(Name, Epoch, acknowledged));
+                Emit(new AppendAcknowledged(Name, Epoch, acknowledged));
             }
         }
     }
@@ -357,10 +357,10 @@ public sealed class Partition : ILogListener
     private void OnHighWatermark()
     {
         Log.Producers.OnHighWatermark(HighWatermark);
-        Tell(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
+        Emit(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
     }
 
-    internal void Tell<T>(in T happened)
+    internal void Emit<T>(in T happened)
         where T : struct, ITraceEvent
     {
         if (_self.Shard.Trace.IsListening)

@@ -107,13 +107,13 @@ public static class PartitionChecks
 
     /// <summary>Checks a Produce. While the log is being moved, the error makes the client retry.</summary>
     public static ErrorCode CheckAppend(this Partition partition) =>
-        partition.IsHeld ? ErrorCode.NotLeaderOrFollower : partition.CheckLeader();
+        partition.IsLocked ? ErrorCode.NotLeaderOrFollower : partition.CheckLeader();
 
     /// <summary>Checks a fetch from any replica (KIP-392). A follower refuses while it truncates.</summary>
     public static ErrorCode CheckReplica(this Partition partition, int clientEpoch) =>
         partition.IsLeader || partition.Log.IsOffline || partition.Epoch == LeaderEpoch.None
             ? partition.CheckLeader(clientEpoch)
-            : partition.IsHeld ? ErrorCode.ReplicaNotAvailable
+            : partition.IsLocked ? ErrorCode.ReplicaNotAvailable
             : CheckEpoch(partition, clientEpoch);
 
     private static ErrorCode CheckEpoch(Partition partition, int clientEpoch) =>

@@ -34,7 +34,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         waits.Complete(waiter, tag, ErrorCode.None);
         if (isCommitted)
         {
-            partition.Tell(new AppendAcknowledged(partition.Name, partition.Epoch, end));
+            partition.Emit(new AppendAcknowledged(partition.Name, partition.Epoch, end));
         }
     }
 

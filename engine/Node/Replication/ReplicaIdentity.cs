@@ -37,7 +37,7 @@ public interface IIsrKeeper
     /// <summary>
     /// Called by a partition when a replica outside the ISR fetches, to check whether the replica can join.
     /// </summary>
-    void OnFetchedFromOutside(Partition partition);
+    void OnOutOfSyncFetch(Partition partition);
 }
 
 /// <summary>Is notified when this node gains or loses the leadership of a partition.</summary>

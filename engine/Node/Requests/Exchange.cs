@@ -6,7 +6,7 @@ namespace Testbed.Node.Requests;
 /// <summary>
 /// One request and its pending response. The handler completes it exactly once, now or later: with a
 /// response, with no response (acks=0) or by closing the connection. Responses are sent in request order. The
-/// request's bytes stay valid until completion or <see cref="ForgetRequest"/>.
+/// request's bytes stay valid until completion or <see cref="ReleaseRequest"/>.
 /// </summary>
 public sealed class Exchange
 {
@@ -36,7 +36,7 @@ public sealed class Exchange
     public Lease RequestBuffer => _frame.Buffer;
 
     /// <summary>True once completed. The response may still wait for earlier responses.</summary>
-    internal bool IsAnswered { get; private set; }
+    internal bool IsCompleted { get; private set; }
 
     /// <summary>True once the connection is closed. The handler must still complete the exchange.</summary>
     public bool IsAbandoned { get; private set; }
@@ -55,10 +55,10 @@ public sealed class Exchange
     internal System.ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
 
     /// <summary>Sets the object to notify if the connection closes before the response.</summary>
-    public void WaitBy(IAbandonable waiter) => _waiter = waiter;
+    public void SetWaiter(IAbandonable waiter) => _waiter = waiter;
 
     /// <summary>Releases the request's buffer without waiting for the response.</summary>
-    public void ForgetRequest()
+    public void ReleaseRequest()
     {
         if (!_isForgotten)
         {
@@ -106,11 +106,11 @@ public sealed class Exchange
 
     private void Finish()
     {
-        Invariant.Assert(!IsAnswered);
-        IsAnswered = true;
+        Invariant.Assert(!IsCompleted);
+        IsCompleted = true;
         _waiter = null;
-        ForgetRequest();
-        _connection.OnAnswered();
+        ReleaseRequest();
+        _connection.OnCompleted();
     }
 }
 

@@ -16,7 +16,7 @@ public sealed class ReplicationThrottle(NodeContext node, string setting)
     private const long AheadMs = 500;
 
     private long _bytesPerSecond = long.MaxValue;
-    private BytePace? _pace;    // null when the rate is unlimited
+    private ByteRateLimiter? _pace;    // null when the rate is unlimited
 
     /// <summary>True while throttled replication must pause.</summary>
     public bool IsExceeded => Pace()?.PauseMs(node.Shard.Now) > AheadMs;
@@ -24,7 +24,7 @@ public sealed class ReplicationThrottle(NodeContext node, string setting)
     /// <summary>Counts replicated bytes against the rate.</summary>
     public void Spend(int bytes) => Pace()?.Spend(bytes);
 
-    private BytePace? Pace()
+    private ByteRateLimiter? Pace()
     {
         var bytesPerSecond = node.Values.InForce.Long(setting);
         if (bytesPerSecond != _bytesPerSecond)
@@ -33,7 +33,7 @@ public sealed class ReplicationThrottle(NodeContext node, string setting)
             // Kafka accepts a rate of 0 and then replicates nothing. Here 0 means one byte per second.
             _pace = bytesPerSecond == long.MaxValue
                 ? null
-                : new BytePace(long.Max(1, bytesPerSecond), node.Shard.Now);
+                : new ByteRateLimiter(long.Max(1, bytesPerSecond), node.Shard.Now);
         }
         return _pace;
     }

@@ -85,7 +85,7 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
         for (var count = _toStart.Count; count > 0; count--)
         {
             var connection = _toStart.Dequeue();
-            connection.IsStartNoted = false;
+            connection.IsStartScheduled = false;
             try
             {
                 connection.StartWaiting();
@@ -131,11 +131,11 @@ public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
     /// </summary>
     internal void StartLater(ServerConnection connection)
     {
-        if (connection.IsStartNoted)
+        if (connection.IsStartScheduled)
         {
             return;
         }
-        connection.IsStartNoted = true;
+        connection.IsStartScheduled = true;
         _toStart.Enqueue(connection);
         if (!_isPosted)
         {

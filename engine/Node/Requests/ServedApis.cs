@@ -114,11 +114,11 @@ public abstract class RequestHandler<TRequest> : IRequestHandler
 /// A handler that responds immediately with the result of a function of the request and, optionally, its
 /// version. It suits APIs that need only local state and nothing from the connection.
 /// </summary>
-public sealed class AnswerHandler<TRequest>(Func<TRequest, short, IResponse> answer)
+public sealed class ImmediateHandler<TRequest>(Func<TRequest, short, IResponse> answer)
     : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>
 {
-    public AnswerHandler(Func<TRequest, IResponse> answer)
+    public ImmediateHandler(Func<TRequest, IResponse> answer)
         : this((request, _) => answer(request))
     {
     }

@@ -56,7 +56,7 @@ public sealed class ServerConnection : IConnectionSink
     internal bool HasNothingToSend => IsIdle && _waiting.Count == 0 && _connection.UnsentBytes == 0;
 
     /// <summary>True while the server has scheduled a call of <see cref="StartWaiting"/>.</summary>
-    internal bool IsStartNoted { get; set; }
+    internal bool IsStartScheduled { get; set; }
 
     /// <summary>
     /// The position in the queue of connections that the server's full Produce backlog has blocked, or 0. The
@@ -66,7 +66,7 @@ public sealed class ServerConnection : IConnectionSink
 
     internal RequestServer Server => _server;
 
-    public Memory<byte> ReceiveBuffer() => _frames.Room();
+    public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
 
     public void OnReceived(int count)
     {
@@ -141,9 +141,9 @@ public sealed class ServerConnection : IConnectionSink
     /// <summary>
     /// Called when a request completes. Sends the responses up to the first incomplete request.
     /// </summary>
-    internal void OnAnswered()
+    internal void OnCompleted()
     {
-        while (_started.TryPeek(out var exchange) && exchange.IsAnswered)
+        while (_started.TryPeek(out var exchange) && exchange.IsCompleted)
         {
             _started.Dequeue();
             if (!_isClosed)
@@ -244,7 +244,7 @@ public sealed class ServerConnection : IConnectionSink
         }
         foreach (var exchange in _started.ToArray())
         {
-            if (!exchange.IsAnswered)
+            if (!exchange.IsCompleted)
             {
                 exchange.Abandon();
             }

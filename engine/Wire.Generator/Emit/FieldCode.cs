@@ -23,7 +23,7 @@ internal static class FieldCode
         field.Struct is not null && !field.IsArray && !field.IsNullable;
 
     /// <summary>The name of the backing field of a lazily allocated property.</summary>
-    public static string BehindOf(FieldSchema field) =>
+    public static string BackingFieldOf(FieldSchema field) =>
         "_" + char.ToLowerInvariant(field.Name[0]) + field.Name.Substring(1);
 
     /// <summary>The property's initializer, or null if the C# default is correct.</summary>
@@ -65,7 +65,8 @@ internal static class FieldCode
         }
         return field.Primitive switch
         {
-            null when IsLazy(field) => $"({BehindOf(field)} is null || {BehindOf(field)}.IsAtDefault())",
+            null when IsLazy(field) =>
+                $"({BackingFieldOf(field)} is null || {BackingFieldOf(field)}.IsAtDefault())",
             null => $"{name} is not null && {name}.IsAtDefault()",
             "string" or "bytes" => $"{name} is {{ Length: 0 }}",
             "bool" => field.Default == "true" ? name : "!" + name,

@@ -64,7 +64,7 @@ internal static class MessageCode
         var type = FieldCode.TypeOf(field);
         if (FieldCode.IsLazy(field))
         {
-            var backing = FieldCode.BehindOf(field);
+            var backing = FieldCode.BackingFieldOf(field);
             code.Line($"private {type}? {backing};");
             var body = $"{{ get => {backing} ??= new(); set => {backing} = value; }}";
             code.Line($"public {type} {field.Name} {body}");

@@ -34,7 +34,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     private int _usualBytes = BufferMinBytes;    // size of the next buffer; at most FreshMaxBytes
 
     /// <summary>The bytes received so far of the partial frame.</summary>
-    public int BegunBytes => _filled - _start;
+    public int PartialBytes => _filled - _start;
 
     private bool IsLarge => _buffer!.Capacity > FreshMaxBytes;
 
@@ -42,9 +42,9 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// Returns the non-empty space for the next receive. Call only after <see cref="TryTake"/> has returned
     /// all complete frames.
     /// </summary>
-    public Memory<byte> Room()
+    public Memory<byte> FreeSpace()
     {
-        if (_buffer is not null && BegunBytes == 0 && IsLarge)
+        if (_buffer is not null && PartialBytes == 0 && IsLarge)
         {
             Release();
         }
@@ -52,7 +52,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         {
             _buffer = buffers.Rent(_usualBytes);
         }
-        else if (BegunBytes == 0 && !_buffer.IsShared)
+        else if (PartialBytes == 0 && !_buffer.IsShared)
         {
             _start = 0;
             _filled = 0;
@@ -79,7 +79,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     public bool TryTake(out Frame frame)
     {
         frame = default;
-        if (!TryLength(out var size) || BegunBytes - LengthBytes < size)
+        if (!TryLength(out var size) || PartialBytes - LengthBytes < size)
         {
             return false;
         }
@@ -94,7 +94,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// </summary>
     public void ReleaseIfIdle()
     {
-        if (BegunBytes == 0)
+        if (PartialBytes == 0)
         {
             Release();
         }
@@ -116,7 +116,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     private bool TryLength(out int size)
     {
         size = 0;
-        if (_buffer is null || BegunBytes < LengthBytes)
+        if (_buffer is null || PartialBytes < LengthBytes)
         {
             return false;
         }
@@ -127,11 +127,11 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     }
 
     /// <summary>Returns the bytes missing from the partial frame, or a default if that is unknown.</summary>
-    private int MissingBytes() => TryLength(out var size) ? LengthBytes + size - BegunBytes : RoomMinBytes;
+    private int MissingBytes() => TryLength(out var size) ? LengthBytes + size - PartialBytes : RoomMinBytes;
 
     private void MoveOn()
     {
-        var begun = BegunBytes;
+        var begun = PartialBytes;
         LearnUsualBytes();
         var wanted = Math.Max(_usualBytes, GrowthFactor * (long)begun);
         if (TryLength(out var size))

@@ -130,7 +130,7 @@ public static class BatchValidator
 
     private static BatchRefusal? RefusalOfCodec(RecordBatch batch, short apiVersion) =>
         apiVersion < ZstdVersionMin && batch.Attributes.CodecId == (int)CompressionCodec.Zstd
-            ? BatchRefusal.OfOutline(
+            ? BatchRefusal.OfFraming(
                 ErrorCode.UnsupportedCompressionType,
                 $"Produce requests of version {apiVersion} may not use zstd")
             : null;
@@ -156,7 +156,7 @@ public static class BatchValidator
         }
         if (batch.SizeInBytes > rules.MaxMessageBytes)
         {
-            return BatchRefusal.OfOutline(
+            return BatchRefusal.OfFraming(
                 ErrorCode.MessageTooLarge,
                 $"The record batch has {batch.SizeInBytes} bytes, more than {rules.MaxMessageBytes}");
         }
@@ -164,10 +164,10 @@ public static class BatchValidator
     }
 
     private static BatchRefusal Invalid(string message) =>
-        BatchRefusal.OfOutline(ErrorCode.InvalidRecord, message);
+        BatchRefusal.OfFraming(ErrorCode.InvalidRecord, message);
 
     private static BatchRefusal Corrupt(string message) =>
-        BatchRefusal.OfOutline(ErrorCode.CorruptMessage, message);
+        BatchRefusal.OfFraming(ErrorCode.CorruptMessage, message);
 
     /// <summary>Checks the header fields that do not depend on the records.</summary>
     private static BatchRefusal? RefusalOfHeader(RecordBatch batch)

@@ -43,7 +43,7 @@ internal sealed record BatchRefusal(ErrorCode Error, string Message, bool IsOfCo
     /// <summary>The errors of individual records.</summary>
     public IReadOnlyList<RecordError> RecordErrors { get; init; } = Array.Empty<RecordError>();
 
-    public static BatchRefusal OfOutline(ErrorCode error, string message) => new(error, message, false);
+    public static BatchRefusal OfFraming(ErrorCode error, string message) => new(error, message, false);
 
     public static BatchRefusal OfContent(ErrorCode error, string message) => new(error, message, true);
 }

@@ -17,7 +17,7 @@ namespace Testbed.Wire.Records;
 public static class ZigZagVarint
 {
     /// <summary>Returned by Read if the input ends inside the number.</summary>
-    public const int Cut = 0;
+    public const int Incomplete = 0;
 
     /// <summary>Returned by Read if the number exceeds 32 or 64 bits.</summary>
     public const int TooWide = -1;
@@ -41,7 +41,7 @@ public static class ZigZagVarint
     public static int Write(Span<byte> bytes, long value) => Write(bytes, Zigzag(value));
 
     /// <summary>
-    /// Reads a 32-bit number; returns its size, <see cref="Cut"/> or <see cref="TooWide"/>.
+    /// Reads a 32-bit number; returns its size, <see cref="Incomplete"/> or <see cref="TooWide"/>.
     /// </summary>
     public static int Read(ReadOnlySpan<byte> bytes, out int value)
     {
@@ -51,7 +51,7 @@ public static class ZigZagVarint
     }
 
     /// <summary>
-    /// Reads a 64-bit number; returns its size, <see cref="Cut"/> or <see cref="TooWide"/>.
+    /// Reads a 64-bit number; returns its size, <see cref="Incomplete"/> or <see cref="TooWide"/>.
     /// </summary>
     public static int Read(ReadOnlySpan<byte> bytes, out long value)
     {
@@ -101,7 +101,7 @@ public static class ZigZagVarint
                 return i + 1;
             }
         }
-        return Cut;
+        return Incomplete;
     }
 
     private static int Write(Span<byte> bytes, ulong groups)

@@ -9,8 +9,8 @@ namespace Testbed.Runner.Sim.Replaying;
 /// not deterministic. Running the plan in two new processes distinguishes these cases.
 /// </summary>
 /// <param name="Lines">The explanation to print; empty if the replay matches.</param>
-/// <param name="IsSteady">False if two processes of this build also differ from each other.</param>
-internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsSteady)
+/// <param name="IsDeterministic">False if two processes of this build also differ from each other.</param>
+internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsDeterministic)
 {
     private static readonly SavedComparison Same = new([], true);
 
@@ -61,7 +61,7 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsStead
         IReadOnlyList<string> why = found is null
             ? [$"  two processes of this build agree, so {WhatChanged(saved, now)}"]
             : ["  two processes of this build differ too: the run is not deterministic",
-                .. DifferenceWords.Of(found)];
+                .. DifferenceFormatter.Of(found)];
         return new SavedComparison([start, .. why], found is null);
     }
 

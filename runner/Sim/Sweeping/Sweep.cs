@@ -10,7 +10,7 @@ namespace Testbed.Runner.Sim.Sweeping;
 
 /// <summary>
 /// Simulates many seeds in worker processes, reports each failure immediately, and prints a summary. One loop
-/// owns the totals and the output. The parallel jobs (<see cref="SweepLane"/>) only send it results.
+/// owns the totals and the output. The parallel jobs (<see cref="SweepJob"/>) only send it results.
 /// </summary>
 public sealed class Sweep
 {
@@ -71,7 +71,7 @@ public sealed class Sweep
     {
         var seeds = new SeedQueue(_settings.Seeds);
         var lanes = Enumerable.Range(0, _settings.Jobs)
-            .Select(_ => new SweepLane(_settings, seeds, _results.Writer).Run(stop)).ToList();
+            .Select(_ => new SweepJob(_settings, seeds, _results.Writer).Run(stop)).ToList();
         try
         {
             await Task.WhenAll(lanes);
@@ -93,7 +93,7 @@ public sealed class Sweep
     {
         if (result is not null)
         {
-            _tally.Add(result.Plan.Seed, result.Answer);
+            _tally.Add(result.Plan.Seed, result.Response);
             TakeFailure(result);
         }
         _printer.PrintProgress();
@@ -101,7 +101,7 @@ public sealed class Sweep
 
     private void TakeFailure(SeedResult result)
     {
-        var (plan, outcome) = (result.Plan, result.Answer.Outcome);
+        var (plan, outcome) = (result.Plan, result.Response.Outcome);
         if (result.Difference is { } range)
         {
             outcome = outcome with { Promise = ProcessPromises.Same, Words = Locate(result, range) };
@@ -116,7 +116,7 @@ public sealed class Sweep
     private string Locate(SeedResult result, EventRange range)
     {
         var found = new ProcessComparison(_settings.Programs).Find(result.Plan, range);
-        IReadOnlyList<string> lines = found is null ? [] : DifferenceWords.Of(found);
+        IReadOnlyList<string> lines = found is null ? [] : DifferenceFormatter.Of(found);
         return $"two processes ran the same plan and diverged within events {range}"
             + string.Concat(lines.Select(static line => $"; {line.Trim()}"));
     }

@@ -29,7 +29,7 @@ public sealed record SweepSettings
     /// <summary>
     /// A worker counts as hung if a run takes this much longer than its simulated duration.
     /// </summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
+    public TimeSpan HangTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The directory in which failing plans are saved.</summary>
     public required string FailuresFolder { get; init; }

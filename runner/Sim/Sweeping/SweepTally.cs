@@ -21,7 +21,7 @@ internal sealed class SweepTally(SweepSettings settings)
 
     public bool HasFailures => _failures.Count > 0;
 
-    public void Add(ulong seed, WorkerAnswer answer)
+    public void Add(ulong seed, WorkerResponse answer)
     {
         _seedCount++;
         _ahead.Add(seed);

@@ -33,7 +33,7 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
         return ExitCode.Ok;
     }
 
-    private WorkerAnswer Run(Plan plan, EventRange? shown)
+    private WorkerResponse Run(Plan plan, EventRange? shown)
     {
         var run = prepare(plan);
         var world = run.World;
@@ -42,7 +42,7 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
             world.Trace.ReadLines(line => Show(world, range, line), TraceDetail.Events);
         }
         _guard.Run(run.Run);
-        return new WorkerAnswer(
+        return new WorkerResponse(
             PlanOutcome.Of(world, ProgramVersion.Text), run.AcknowledgedCount, world.Trace.Marks);
     }
 
@@ -65,7 +65,7 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
 /// The number of records that were acknowledged and therefore checked.
 /// </param>
 /// <param name="Marks">How often each rare branch was reached.</param>
-public sealed record WorkerAnswer(
+public sealed record WorkerResponse(
     PlanOutcome Outcome, long AcknowledgedCount, IReadOnlyDictionary<string, long> Marks)
 {
     private static readonly JsonSerializerOptions Options = new()
@@ -73,7 +73,8 @@ public sealed record WorkerAnswer(
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     };
 
-    public static WorkerAnswer Read(string line) => JsonSerializer.Deserialize<WorkerAnswer>(line, Options)!;
+    public static WorkerResponse Read(string line) =>
+        JsonSerializer.Deserialize<WorkerResponse>(line, Options)!;
 
     public string Write() => JsonSerializer.Serialize(this, Options);
 }

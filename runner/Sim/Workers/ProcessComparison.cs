@@ -61,7 +61,7 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
     /// <summary>
     /// Sends the plan to both processes before reading any output, so that they run in parallel.
     /// </summary>
-    private List<(List<string> Lines, WorkerAnswer Answer)> RunAll(Plan plan, EventRange shown)
+    private List<(List<string> Lines, WorkerResponse Answer)> RunAll(Plan plan, EventRange shown)
     {
         var processes = programs.Select(program => program.Start("--events", shown.ToString())).ToList();
         try
@@ -83,14 +83,14 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
         }
     }
 
-    private static (List<string> Lines, WorkerAnswer Answer) Read(Process process)
+    private static (List<string> Lines, WorkerResponse Answer) Read(Process process)
     {
         var lines = new List<string>();
         while (process.StandardOutput.ReadLine() is { } line)
         {
             if (line.StartsWith('{'))
             {
-                return (lines, WorkerAnswer.Read(line));
+                return (lines, WorkerResponse.Read(line));
             }
             lines.Add(line);
         }

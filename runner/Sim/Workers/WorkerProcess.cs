@@ -38,7 +38,7 @@ internal sealed class WorkerProcess : IDisposable
     /// <param name="plan">The plan to run.</param>
     /// <param name="limit">The wall-clock time after which the process counts as hung.</param>
     /// <param name="stop">Cancels the wait for the result.</param>
-    public async Task<WorkerAnswer> Run(Plan plan, TimeSpan limit, CancellationToken stop)
+    public async Task<WorkerResponse> Run(Plan plan, TimeSpan limit, CancellationToken stop)
     {
         RunCount++;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -48,7 +48,7 @@ internal sealed class WorkerProcess : IDisposable
             await _process.StandardInput.WriteLineAsync(LineOf(plan).AsMemory(), timeout.Token);
             await _process.StandardInput.FlushAsync(timeout.Token);
             return await _process.StandardOutput.ReadLineAsync(timeout.Token) is { } line
-                ? WorkerAnswer.Read(line)
+                ? WorkerResponse.Read(line)
                 : Failed(ProcessPromises.Ends, await DescribeExit(timeout.Token));
         }
         catch (IOException)
@@ -76,11 +76,11 @@ internal sealed class WorkerProcess : IDisposable
         return $"the run did not finish: its process ended with exit code {_process.ExitCode}: {why}";
     }
 
-    private WorkerAnswer Failed(string promise, string words)
+    private WorkerResponse Failed(string promise, string words)
     {
         IsUsable = false;
         var outcome = new PlanOutcome { Promise = promise, Words = words, Program = ProgramVersion.Text };
-        return new WorkerAnswer(outcome, 0, new Dictionary<string, long>());
+        return new WorkerResponse(outcome, 0, new Dictionary<string, long>());
     }
 }
 

@@ -17,7 +17,7 @@ public sealed record ClockDrift(int Node, long MsPerSecond, long ForMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new ClockDrift(draw.AnyNode(), draw.Random.Between(-200, 200), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var drift = new Drift(scene.World, scene.Node(Node), MsPerSecond);
         drift.Begin();

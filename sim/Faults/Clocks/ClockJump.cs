@@ -22,6 +22,6 @@ public sealed record ClockJump(int Node, long ByMs) : Fault
         return new ClockJump(draw.AnyNode(), draw.Random.Between(-mostMs, mostMs));
     }
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.Node(Node).WallOffsetMs += ByMs;
 }

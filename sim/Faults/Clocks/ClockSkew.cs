@@ -17,7 +17,7 @@ public sealed record ClockSkew(int Node, long OffsetMs, long ForMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new ClockSkew(draw.AnyNode(), draw.Random.Between(-5_000, 5_000), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var node = scene.Node(Node);
         node.WallOffsetMs += OffsetMs;

@@ -21,7 +21,7 @@ public sealed record Suspension(IReadOnlyList<int> Brokers, long ForMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new Suspension(draw.Brokers, draw.Random.Between(RetentionMsMin, 60 * RetentionMsMin));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         foreach (var broker in Brokers)
         {

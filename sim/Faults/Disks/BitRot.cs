@@ -19,7 +19,7 @@ public sealed record BitRot(int Node, string Disk, string Suffix, int PlaceMilli
     internal static Fault Draw(FaultDraw draw) => new BitRot(
         draw.Broker(), draw.Disk(), draw.FileSuffix(), draw.Random.Below(1_000_000));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var disk = scene.DiskOf(Node, Disk);
         scene.Damage(disk, DamageKind.OneBit);

@@ -21,7 +21,7 @@ public sealed record DeadDisk(int Node, string Disk, long RepairMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new DeadDisk(draw.Broker(), draw.Disk(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.Trouble(this, Node, Disk, RepairMs, new DiskTrouble(
             static (in DiskRequest _) => new DiskFault(IoStatus.Failed)), needsRestart: true);
 }

@@ -21,7 +21,7 @@ public sealed record DetachedVolume(int Node, string Disk, long DownMs, bool IsS
     internal static Fault Draw(FaultDraw draw) =>
         new DetachedVolume(draw.Broker(), draw.Disk(), draw.LastingMs(), draw.Random.Chance(1, 2));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var machine = scene.Node(Node);
         if (machine.Shard is not null)

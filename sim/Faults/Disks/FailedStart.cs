@@ -42,7 +42,7 @@ public sealed record FailedStart(
         draw.Random.Below(draw.Random.Chance(1, 2) ? 2 : 12),
         draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var machine = scene.Cluster.Machine(Node);
         machine.BeginStop();

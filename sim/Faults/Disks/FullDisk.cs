@@ -21,7 +21,7 @@ public sealed record FullDisk(int Node, string Disk, long RepairMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new FullDisk(draw.Broker(), draw.Disk(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.Trouble(this, Node, Disk, RepairMs, new DiskTrouble(static (in DiskRequest request) =>
             request.Kind is DiskRequestKind.Write or DiskRequestKind.CreateDirectory
                 ? new DiskFault(IoStatus.NoSpace)

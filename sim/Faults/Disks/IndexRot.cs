@@ -19,6 +19,6 @@ public sealed record IndexRot(int Node, string Disk, int PlaceMillionth) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new IndexRot(draw.Broker(), draw.Disk(), draw.Random.Below(1_000_000));
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.DiskOf(Node, Disk).FlipBit(".index", PlaceMillionth);
 }

@@ -28,7 +28,7 @@ public sealed record IoErrorOnce(
     internal static Fault Draw(FaultDraw draw) => new IoErrorOnce(
         draw.Broker(), draw.Disk(), draw.Operation(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var hasFailed = false;
         scene.Trouble(this, Node, Disk, RepairMs, new DiskTrouble((in DiskRequest request) =>

@@ -22,7 +22,7 @@ public sealed record LostDirectoryEntry(int Node, long AfterUs, long DownMs) : F
     internal static Fault Draw(FaultDraw draw) =>
         new LostDirectoryEntry(draw.Broker(), draw.Random.Between(0, 3_000), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) => scene.AtNext(
+    internal override void Begin(FaultInjector scene) => scene.AtNext(
         this,
         Node,
         static request =>

@@ -18,7 +18,7 @@ public sealed record LyingSync(int Node, string Disk) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new LyingSync(draw.Broker(), draw.Disk());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var disk = scene.DiskOf(Node, Disk);
         scene.Damage(disk);

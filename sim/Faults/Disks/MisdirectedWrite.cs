@@ -19,7 +19,7 @@ public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth)
     internal static Fault Draw(FaultDraw draw) =>
         new MisdirectedWrite(draw.Broker(), draw.Disk(), draw.Random.Below(1_000_000));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var hasHappened = false;
         var disk = scene.DiskOf(Node, Disk);
@@ -27,7 +27,7 @@ public sealed record MisdirectedWrite(int Node, string Disk, int PlaceMillionth)
         scene.Trouble(this, Node, Disk, long.MaxValue, new DiskTrouble((in DiskRequest request) =>
         {
             var isIt = !hasHappened && request.Kind == DiskRequestKind.Write && request.Offset > 0
-                && request.Names(".log");
+                && request.HasSuffix(".log");
             if (isIt)
             {
                 hasHappened = true;

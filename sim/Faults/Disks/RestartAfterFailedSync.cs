@@ -31,12 +31,12 @@ public sealed record RestartAfterFailedSync(int Node, string Disk, long AfterMs,
             draw.Broker(), draw.Disk(), afterMs, downMs, afterMs + downMs + draw.LastingMs());
     }
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var hasFailed = false;
         scene.Trouble(this, Node, Disk, RepairMs, new DiskTrouble((in DiskRequest request) =>
         {
-            var fails = !hasFailed && request.Kind == DiskRequestKind.Sync && request.Names(".log");
+            var fails = !hasFailed && request.Kind == DiskRequestKind.Sync && request.HasSuffix(".log");
             if (fails)
             {
                 hasFailed = true;

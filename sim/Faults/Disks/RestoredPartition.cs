@@ -41,11 +41,11 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
         draw.Random.Chance(2, 3) ? draw.LastingMs() : 0,
         draw.Random.Chance(3, 4) ? draw.Random.Between(1, 300) : draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var disk = scene.DiskOf(Node, Disk);
         var partitions = disk.FilePaths()
-            .Select(static path => LogPlace.PartitionOf(DiskTree.ParentOf(path)))
+            .Select(static path => StoredLogLocation.PartitionOf(DiskTree.ParentOf(path)))
             .OfType<TopicPartition>()
             .Where(static one => one.Topic != TopicNames.Metadata)
             .Distinct()
@@ -68,7 +68,7 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
         .LastOrDefault();
 
     private void Replace(
-        FaultScene scene, SimDisk disk, TopicPartition partition, SortedDictionary<string, byte[]>? copy)
+        FaultInjector scene, SimDisk disk, TopicPartition partition, SortedDictionary<string, byte[]>? copy)
     {
         var machine = scene.Node(Node);
         var now = disk.CopyOf(partition.ToString());

@@ -22,7 +22,7 @@ public sealed record SlowDisk(int Node, string Disk, long ExtraMs, long ForMs) :
     internal static Fault Draw(FaultDraw draw) =>
         new SlowDisk(draw.Broker(), draw.Disk(), draw.Random.Between(1, 200), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var world = scene.World;
         var chance = world.TimedStream(Named, Id);

@@ -25,11 +25,11 @@ public sealed record TornSector(int Node, string Suffix, long AfterUs, long Down
     internal static Fault Draw(FaultDraw draw) => new TornSector(
         draw.Broker(), draw.FileSuffix(), draw.Random.Between(0, 12_000), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) => scene.AtNext(
+    internal override void Begin(FaultInjector scene) => scene.AtNext(
         this,
         Node,
         request => request.Kind == DiskRequestKind.Sync
-            && (request.Names(Suffix) || request.Names($"{Suffix}{DraftSuffix}")),
+            && (request.HasSuffix(Suffix) || request.HasSuffix($"{Suffix}{DraftSuffix}")),
         AfterUs,
         () => scene.Crash(this, Node, CrashKind.PowerCut, DownMs, CrashDamage.TornSectors));
 }

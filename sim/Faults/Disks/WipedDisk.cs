@@ -16,7 +16,7 @@ public sealed record WipedDisk(int Node, string Disk, long DownMs) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new WipedDisk(draw.Broker(), draw.Disk(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var disk = scene.DiskOf(Node, Disk);
         scene.Damage(disk);

@@ -50,14 +50,14 @@ public sealed record HeldMessage(
             isLate ? holdMs + random.Between(0, 20) : random.Between(0, holdMs));
     }
 
-    internal override void Begin(FaultScene scene) => scene.Holds.Add(this);
+    internal override void Begin(FaultInjector scene) => scene.Holds.Add(this);
 
     bool IMessageHold.IsWanted(in NetworkMessage message) =>
         message.Api == Api
         && message.IsResponse == IsResponse
         && (IsResponse ? message.From : message.To).Value == Node;
 
-    void IMessageHold.Hold(FaultScene scene, in NetworkMessage message)
+    void IMessageHold.Hold(FaultInjector scene, in NetworkMessage message)
     {
         scene.World.Network.Stall(message.From, message.To, scene.World.Now.PlusMs(HoldMs));
         scene.Mark(this);

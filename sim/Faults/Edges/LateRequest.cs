@@ -74,14 +74,14 @@ public sealed record LateRequest(
         return new PowerCut(others[draw.Random.Below(others.Count)], draw.Random.Between(1, ShortMsMax));
     }
 
-    internal override void Begin(FaultScene scene) => scene.Holds.Add(this);
+    internal override void Begin(FaultInjector scene) => scene.Holds.Add(this);
 
     bool IMessageHold.IsWanted(in NetworkMessage message) =>
         message.Api == Api
         && !message.IsResponse
         && message.From.Value == Node;
 
-    void IMessageHold.Hold(FaultScene scene, in NetworkMessage message)
+    void IMessageHold.Hold(FaultInjector scene, in NetworkMessage message)
     {
         scene.World.Network.HoldSending(Instant.Min(scene.World.Now.PlusMs(HoldMs), scene.HealsAt));
         scene.Mark(this);

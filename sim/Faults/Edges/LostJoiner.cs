@@ -29,7 +29,7 @@ public sealed record LostJoiner(int Node, long DownMs, long AwayMs) : Fault
     internal static LostJoiner Of(FaultDraw draw, int leader) => new(
         leader, draw.Random.Between(1, DownMsMax), draw.Random.Between(AwayMsMin, AwayMsMax));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         if (scene.Holds.JoinerOf(new NodeId(Node)) is not { } joiner)
         {

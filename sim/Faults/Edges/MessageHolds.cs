@@ -13,7 +13,7 @@ namespace Testbed.Sim.Faults;
 /// Brokers wrap requests to the active controller in Envelope requests (KIP-590). A trace event announces the
 /// inner request, so that faults can match its API.
 /// </remarks>
-internal sealed class MessageHolds(FaultScene scene) : IMessageWatcher, IOracle
+internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOracle
 {
     private readonly List<Waiting> _waiting = [];
     private readonly SortedDictionary<int, NodeId?> _joiners = [];    // by leader
@@ -89,5 +89,5 @@ internal interface IMessageHold
     bool IsWanted(in NetworkMessage message);
 
     /// <summary>Called once, when the message has left its sender and before any of it arrives.</summary>
-    void Hold(FaultScene scene, in NetworkMessage message);
+    void Hold(FaultInjector scene, in NetworkMessage message);
 }

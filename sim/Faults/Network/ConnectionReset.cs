@@ -18,6 +18,6 @@ public sealed record ConnectionReset(int One, int Other) : Fault
         return new ConnectionReset(one, draw.PeerOf(one));
     }
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.World.Network.ResetConnections(new NodeId(One), new NodeId(Other));
 }

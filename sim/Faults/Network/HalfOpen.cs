@@ -21,6 +21,6 @@ public sealed record HalfOpen(int One, int Other) : Fault
         return new HalfOpen(one, draw.PeerOf(one));
     }
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.World.Network.ForgetConnections(new NodeId(One), new NodeId(Other));
 }

@@ -24,7 +24,7 @@ public sealed record MessageDelay(int From, int To, long ExtraMs, long ForMs) : 
         return new MessageDelay(from, draw.PeerOf(from), draw.Random.Between(1, 400), draw.LastingMs());
     }
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var link = scene.World.Network.LinkOf(new NodeId(From), new NodeId(To));
         link.ExtraTicks += ExtraMs * Instant.TicksPerMs;

@@ -18,7 +18,7 @@ public sealed record OneWayPartition(IReadOnlyList<int> Side, long ForMs) : Faul
     internal static Fault Draw(FaultDraw draw) =>
         new OneWayPartition([draw.AnyNode()], draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var cuts = scene.World.Network.CutOff(Side, isBothWays: false);
         scene.EndAfter(this, ForMs, () => scene.World.Network.Heal(cuts));

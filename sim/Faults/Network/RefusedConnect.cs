@@ -15,7 +15,7 @@ public sealed record RefusedConnect(int Node, long ForMs) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new RefusedConnect(draw.Broker(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var node = scene.Node(Node);
         node.ConnectRefusals++;

@@ -22,7 +22,7 @@ public sealed record SlowLink(int From, int To, long BytesPerSecond, long ForMs)
         return new SlowLink(from, draw.PeerOf(from), draw.Random.Between(10_000, 500_000), draw.LastingMs());
     }
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var link = scene.World.Network.LinkOf(new NodeId(From), new NodeId(To));
         var ticksPerKiB = 1024 * 1000 * Instant.TicksPerMs / BytesPerSecond;

@@ -23,7 +23,7 @@ public sealed record Stall(int From, int To, long ForMs) : Fault
         return new Stall(from, draw.PeerOf(from), draw.LastingMs());
     }
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var until = scene.World.Now.PlusMs(ForMs);
         scene.World.Network.Stall(new NodeId(From), new NodeId(To), until);

@@ -21,7 +21,7 @@ public sealed record ClusterRestart(IReadOnlyList<int> Brokers, long GapMs, long
     internal static Fault Draw(FaultDraw draw) => new ClusterRestart(
         draw.Brokers, draw.Random.Between(0, 1_000), draw.Random.Between(500, 5_000), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         for (var i = 0; i < Brokers.Count; i++)
         {

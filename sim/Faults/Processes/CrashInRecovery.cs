@@ -24,7 +24,7 @@ public sealed record CrashInRecovery(int Node, long DownMs, IReadOnlyList<long> 
         return new CrashInRecovery(draw.Broker(), draw.Random.Between(1, 400), afterMs);
     }
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         scene.Crash(this, Node, CrashKind.PowerCut, DownMs);
         var atMs = 0L;

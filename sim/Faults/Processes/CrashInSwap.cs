@@ -20,14 +20,14 @@ public sealed record CrashInSwap(int Node, int Skip, long AfterUs, long DownMs) 
     internal static Fault Draw(FaultDraw draw) => new CrashInSwap(
         draw.Broker(), draw.Random.Below(6), draw.Random.Between(0, 4_000), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var passed = 0;
         scene.AtNext(
             this,
             Node,
             request => request.Kind == DiskRequestKind.Rename
-                && (request.Names(".cleaned") || request.Names(".swap"))
+                && (request.HasSuffix(".cleaned") || request.HasSuffix(".swap"))
                 && passed++ >= Skip,
             AfterUs,
             () => scene.Crash(this, Node, CrashKind.PowerCut, DownMs));

@@ -25,7 +25,7 @@ public sealed record LongAbsence(int Node, long AwayMs, long DownMs) : Fault
     internal static Fault Draw(FaultDraw draw) => new LongAbsence(
         draw.Broker(), draw.Random.Between(HourMs, 4 * HourMs), draw.Random.Between(500, 8_000));
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         scene.Crash(this, Node, CrashKind.Process, DownMs);
         foreach (var machine in scene.World.Nodes)

@@ -18,9 +18,9 @@ public sealed record Pause(int Node, long ForMs) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new Pause(draw.AnyNode(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         scene.Node(Node).Pause(scene.World.Now.PlusMs(ForMs));
-        scene.EndAfter(this, ForMs, () => scene.GoOn(this, Node));
+        scene.EndAfter(this, ForMs, () => scene.EndPause(this, Node));
     }
 }

@@ -15,6 +15,6 @@ public sealed record PowerCut(int Node, long DownMs) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new PowerCut(draw.Broker(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.Crash(this, Node, CrashKind.PowerCut, DownMs);
 }

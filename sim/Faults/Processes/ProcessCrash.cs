@@ -17,6 +17,6 @@ public sealed record ProcessCrash(int Node, long DownMs) : Fault
 
     internal static Fault Draw(FaultDraw draw) => new ProcessCrash(draw.AnyNode(), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene) =>
+    internal override void Begin(FaultInjector scene) =>
         scene.Crash(this, Node, CrashKind.Process, DownMs);
 }

@@ -20,7 +20,7 @@ public sealed record Restart(int Node, long StopMs, long DownMs) : Fault
     internal static Fault Draw(FaultDraw draw) =>
         new Restart(draw.Broker(), draw.Random.Between(1, 1_500), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         scene.Cluster.Machine(Node).BeginStop();
         scene.EndAfter(this, StopMs, () => scene.Crash(this, Node, CrashKind.Process, DownMs));

@@ -20,7 +20,7 @@ public sealed record RollingRestart(IReadOnlyList<int> Brokers, long StopMs, lon
     internal static Fault Draw(FaultDraw draw) => new RollingRestart(
         draw.Brokers, draw.Random.Between(200, 1_500), draw.Random.Between(1, 500), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         var atMs = 0L;
         foreach (var broker in Brokers)

@@ -21,7 +21,7 @@ public sealed record SettingsChange(
     internal static Fault Draw(FaultDraw draw) => new SettingsChange(
         draw.Broker(), BrokerSettings.Draw(draw.Random), draw.Random.Between(200, 1_500), draw.LastingMs());
 
-    internal override void Begin(FaultScene scene)
+    internal override void Begin(FaultInjector scene)
     {
         scene.Cluster.Machine(Node).Change(Settings);
         new Restart(Node, StopMs, DownMs) { Id = Id }.Begin(scene);

@@ -10,8 +10,10 @@ public static class PromiseCatalogue
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =
     [
-        .. LogPromises.Rows, .. FetchPromises.Rows, .. TransactionPromises.Rows, .. ReplicationPromises.Rows,
-        .. QuorumPromises.Rows, .. GroupPromises.Rows, .. RunPromises.Rows, .. ClientPromises.Rows,
+        .. LogPromiseRows.Rows, .. FetchPromiseRows.Rows, .. TransactionPromiseRows.Rows,
+        .. ReplicationPromiseRows.Rows,
+        .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. RunPromiseRows.Rows,
+        .. ClientPromiseRows.Rows,
     ];
 
     /// <summary>Null when no promise has this id.</summary>

@@ -33,7 +33,7 @@ public sealed class LogInspection : IOracle, IDiskWatcher
             Of(node, batch.Partition).Add(batch);
         }
         if (happened is LogOpened { Partition: var opened }
-            && LogPlace.Find(world.Node(node), opened) is { } place
+            && StoredLogLocation.Find(world.Node(node), opened) is { } place
             && !world.Damage.HasAnyOf(world.Node(node)))
         {
             Inspect(world, node, opened, place.Directory);
@@ -65,7 +65,7 @@ public sealed class LogInspection : IOracle, IDiskWatcher
         {
             foreach (var (name, found) in disk.Tree.Root.Live)
             {
-                if (found is DirectoryNode directory && LogPlace.PartitionOf(name) is { } partition)
+                if (found is DirectoryNode directory && StoredLogLocation.PartitionOf(name) is { } partition)
                 {
                     Inspect(world, node.Id, partition, directory);
                 }

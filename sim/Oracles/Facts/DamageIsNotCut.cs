@@ -49,7 +49,7 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
         var lost = groups.Ends.RemoveAll(one => one > end);
         // Each flipped bit may have hit the batches of a different sync. A disk that loses synced data
         // excuses any loss, because its logs may be recreated on another disk.
-        var isExcused = LogPlace.Find(node, opened.Partition) is not { } place
+        var isExcused = StoredLogLocation.Find(node, opened.Partition) is not { } place
             || node.Disks.Any(world.Damage.Forgets)
             || lost <= world.Damage.BitsRotten(place.Disk);
         if (!isExcused)

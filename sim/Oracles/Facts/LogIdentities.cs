@@ -36,9 +36,9 @@ public sealed class LogIdentities
     /// </summary>
     public string Of(SimNode node, TopicPartition partition)
     {
-        var topicId = LogPlace.TopicIdOf(node, partition);
+        var topicId = StoredLogLocation.TopicIdOf(node, partition);
         return _left.Contains((partition, node.Id.Value))
-            ? $"{topicId} in directory {LogPlace.Find(node, partition)?.Directory.Id}"
+            ? $"{topicId} in directory {StoredLogLocation.Find(node, partition)?.Directory.Id}"
             : topicId;
     }
 }

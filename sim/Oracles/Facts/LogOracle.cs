@@ -75,7 +75,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
     /// </summary>
     private void ResetIfReplaced(World world, SimNode node, TopicPartition partition)
     {
-        var topicId = LogPlace.TopicIdOf(node, partition);
+        var topicId = StoredLogLocation.TopicIdOf(node, partition);
         var epochs = EpochsOf(partition);
         if (epochs.TopicId != topicId || world.Damage.HasAnyOf(node))
         {

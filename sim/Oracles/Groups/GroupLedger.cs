@@ -13,7 +13,7 @@ namespace Testbed.Sim.Oracles;
 /// <param name="earlier">The ledger of the node's previous term as coordinator, or null.</param>
 internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
 {
-    public const long Nowhere = -1;
+    public const long NoOffset = -1;
 
     private readonly SortedDictionary<string, LoggedGroup> _groups = new(StringComparer.Ordinal);
     private readonly SortedDictionary<(string, TopicPartition), List<(Instant At, long Offset)>> _offsets =
@@ -58,10 +58,10 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
             var offsetKey = (key.Group, new TopicPartition(key.Topic, key.Partition));
             if (!_offsets.TryGetValue(offsetKey, out var offsets))
             {
-                offsets = [(loaded, Nowhere)];
+                offsets = [(loaded, NoOffset)];
                 _offsets.Add(offsetKey, offsets);
             }
-            offsets.Add((now, (record.Value as OffsetCommitValue)?.Offset ?? Nowhere));
+            offsets.Add((now, (record.Value as OffsetCommitValue)?.Offset ?? NoOffset));
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
         }
         if (!_offsets.TryGetValue((group, partition), out var offsets))
         {
-            return offset == Nowhere;
+            return offset == NoOffset;
         }
         for (var i = offsets.Count - 1; i >= 0; i--)
         {

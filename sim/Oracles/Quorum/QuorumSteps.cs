@@ -66,13 +66,13 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
     /// <summary>
     /// A node counts as elected when it saves itself as leader, which precedes its first append.
     /// </summary>
-    private BrokenPromise? TellOfState(NodeId node, Testbed.Node.Quorum.QuorumState state)
+    private BrokenPromise? TellOfState(NodeId node, Testbed.Node.Quorum.ElectionState state)
     {
         var broken = TellOfVote(node, state);
         return broken is null && state.Leader == node ? _trace.OnElected(node, state.Epoch) : broken;
     }
 
-    private BrokenPromise? TellOfVote(NodeId node, Testbed.Node.Quorum.QuorumState state) =>
+    private BrokenPromise? TellOfVote(NodeId node, Testbed.Node.Quorum.ElectionState state) =>
         state.VotedFor.IsNone
             ? _trace.OnEpoch(node, state.Epoch)
             : _trace.OnVoted(node, state.Epoch, state.VotedFor.Node);

@@ -60,7 +60,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     public void OnDiskAsked(World world, SimDisk disk, in DiskRequest request)
     {
         if (request.Kind is not (DiskRequestKind.Open or DiskRequestKind.Write)
-            || !request.Names(SegmentNames.Suffix))
+            || !request.HasSuffix(SegmentNames.Suffix))
         {
             return;
         }
@@ -102,9 +102,9 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
         foreach (var (name, entry) in disk.Tree.Root.Live)
         {
             if (entry is DirectoryNode directory
-                && LogPlace.PartitionOf(name) is not null
+                && StoredLogLocation.PartitionOf(name) is not null
                 && !_offline.Contains((node.Id.Value, name))
-                && ReferenceEquals(LogPlace.Find(node, name)?.Directory, directory)
+                && ReferenceEquals(StoredLogLocation.Find(node, name)?.Directory, directory)
                 && EndWithoutSnapshot(node, name, directory) is { } end)
             {
                 return $"and {name} was not closed: it has no snapshot of its end, {end}";
@@ -127,7 +127,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     {
         foreach (var (name, node) in disk.Tree.Root.Live)
         {
-            if (node is DirectoryNode directory && LogPlace.PartitionOf(name) is not null)
+            if (node is DirectoryNode directory && StoredLogLocation.PartitionOf(name) is not null)
             {
                 foreach (var (file, content) in directory.Live)
                 {

@@ -12,7 +12,7 @@ public sealed class CleaningLeavesActive : IOracle
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is LogCleaned cleaned
-            && LogPlace.Find(world.Node(node), cleaned.Partition) is { } place
+            && StoredLogLocation.Find(world.Node(node), cleaned.Partition) is { } place
             && SegmentNames.Last(place.Directory.Live) is { } newest
             && cleaned.CleanedEnd > newest)
         {

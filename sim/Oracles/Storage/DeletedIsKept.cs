@@ -17,7 +17,8 @@ internal sealed class DeletedIsKept
     /// </summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset begin)
     {
-        if (LogPlace.Find(world.Node(broker), partition) is not { } place || world.Damage.Has(place.Disk))
+        if (StoredLogLocation.Find(world.Node(broker), partition) is not { } place
+            || world.Damage.Has(place.Disk))
         {
             return;
         }
@@ -31,7 +32,7 @@ internal sealed class DeletedIsKept
         }
     }
 
-    private static Offset OldestSegment(LogPlace place) => place.Directory.Durable.Keys
+    private static Offset OldestSegment(StoredLogLocation place) => place.Directory.Durable.Keys
         .Select(static name => SegmentNames.Read(name, SegmentNames.Suffix))
         .FirstOrDefault(static first => first is not null) ?? Offset.Zero;
 }

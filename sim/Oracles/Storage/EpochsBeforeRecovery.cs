@@ -60,7 +60,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
             var epoch = log.Starts.FindLast(epoch => epoch.Start < point).Epoch;
             if (point > log.Begin
                 && NewestSaved(disk, name) < epoch
-                && LogPlace.Find(world.Node(disk.Node), name)?.Disk == disk)
+                && StoredLogLocation.Find(world.Node(disk.Node), name)?.Disk == disk)
             {
                 var words = $"the recovery point of {name} is {point}, and epoch {epoch} of records below it "
                     + $"is not in {EpochFile}";

@@ -41,7 +41,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
             ForgetFailures(world.Node(node));
         }
         if (happened is LogWritten written
-            && LogPlace.Find(world.Node(node), written.Partition) is { } place
+            && StoredLogLocation.Find(world.Node(node), written.Partition) is { } place
             && IsKnownToFail(place.Disk, time))
         {
             Fail(world, node, $"{written.Partition} counts as written up to {written.EndOffset}");
@@ -52,7 +52,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
     {
         if (_unsynced.Count > 0
             && request.Kind is DiskRequestKind.Open or DiskRequestKind.Read or DiskRequestKind.Write
-            && request.Names(SegmentNames.Suffix)
+            && request.HasSuffix(SegmentNames.Suffix)
             && IsStale(world.Node(disk.Node), disk)
             && !world.Damage.Has(disk))
         {
@@ -60,7 +60,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
         }
         if (_heard.Count > 0
             && request.Kind == DiskRequestKind.Write
-            && request.Names(SegmentNames.Suffix)
+            && request.HasSuffix(SegmentNames.Suffix)
             && IsKnownToFail(disk, world.Now))
         {
             Fail(world, disk.Node, $"{request.Path} is written at {request.Offset}");
@@ -73,7 +73,7 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
             || (status == IoStatus.NoSpace && !request.Path.Contains(Move, StringComparison.Ordinal));
         if (isRefused
             && request.Kind is DiskRequestKind.Write or DiskRequestKind.Sync
-            && request.Names(SegmentNames.Suffix))
+            && request.HasSuffix(SegmentNames.Suffix))
         {
             var postTicksMax = world.Options.PostDelayTicksMax + world.Options.LateTicksMax;
             var heard = world.After(postTicksMax * PostsMax);

@@ -20,7 +20,7 @@ public sealed class LogShrinksAtItsEnds : IDiskWatcher
         if (kind is not (DiskRequestKind.Rename or DiskRequestKind.Delete)
             || status != IoStatus.Ok
             || SegmentNames.Read(path[(path.LastIndexOf('/') + 1)..], SegmentNames.Suffix) is not { } gone
-            || LogPlace.PartitionOf(DiskTree.ParentOf(path)) is not { } partition
+            || StoredLogLocation.PartitionOf(DiskTree.ParentOf(path)) is not { } partition
             || disk.Tree.FindDirectory(DiskTree.ParentOf(path)) is not { } directory
             || world.Damage.Has(disk)
             || directory.Live.Keys.Any(IsSwap))

@@ -26,7 +26,7 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
     /// <summary>Continues the scan. Returns false if the log's directory no longer exists.</summary>
     private bool GoOn()
     {
-        if (LogPlace.Find(node, name) is not { } place)
+        if (StoredLogLocation.Find(node, name) is not { } place)
         {
             return false;
         }

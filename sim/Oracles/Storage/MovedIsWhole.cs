@@ -17,7 +17,7 @@ public sealed class MovedIsWhole : IDiskWatcher
 
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
-        if (request.Kind != DiskRequestKind.Rename || status != IoStatus.Ok || !request.Names(Future))
+        if (request.Kind != DiskRequestKind.Rename || status != IoStatus.Ok || !request.HasSuffix(Future))
         {
             return;
         }

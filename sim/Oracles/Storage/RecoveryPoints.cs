@@ -17,7 +17,7 @@ public sealed class RecoveryPoints : IDiskWatcher
     {
         foreach (var (name, point) in Saved(world, disk, in request, status))
         {
-            if (LogPlace.Find(world.Node(disk.Node), name)?.Disk != disk)
+            if (StoredLogLocation.Find(world.Node(disk.Node), name)?.Disk != disk)
             {
                 continue;    // the log is being deleted, and its entry is removed next
             }

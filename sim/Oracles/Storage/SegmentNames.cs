@@ -43,7 +43,7 @@ internal static class SegmentNames
     }
 
     /// <summary>Returns the total bytes of all segments, synced or not, or 0 if there is no log.</summary>
-    public static long SizeOf(LogPlace? place)
+    public static long SizeOf(StoredLogLocation? place)
     {
         var sizeBytes = 0L;
         foreach (var (name, file) in place?.Directory.Live ?? [])

@@ -36,7 +36,7 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
     public void OnOpened(Instant now)
     {
         _walk = new LogWalk(node, name, isSynced);
-        var directoryId = LogPlace.Find(node, name)?.Directory.Id ?? 0;
+        var directoryId = StoredLogLocation.Find(node, name)?.Directory.Id ?? 0;
         if (_directoryId != 0 && directoryId != _directoryId)
         {
             Lose(now);

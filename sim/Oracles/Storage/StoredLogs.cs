@@ -30,7 +30,7 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
         var node = world.Node(broker);
         var log = Of(node, partition);
         if (log.Reaches(offset, world.Now)
-            || LogPlace.Find(node, partition) is not { } place
+            || StoredLogLocation.Find(node, partition) is not { } place
             || world.Damage.Has(place.Disk))
         {
             return null;
@@ -45,7 +45,7 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
     /// while the response was in flight.
     /// </summary>
     public string? MissingAnywhere(World world, NodeId broker, TopicPartition partition, Offset offset) =>
-        world.Nodes.Any(node => LogPlace.Find(node, partition) is not null
+        world.Nodes.Any(node => StoredLogLocation.Find(node, partition) is not null
             && Of(node, partition).Reaches(offset, world.Now))
             ? null
             : Missing(world, broker, partition, offset);

@@ -19,9 +19,9 @@ public sealed class TopicBeforeRecords : IDiskWatcher
         var directory = DiskTree.ParentOf(request.Path);
         if (request.Kind == DiskRequestKind.Open
             && status == IoStatus.Ok
-            && request.Names(SegmentNames.Suffix)
+            && request.HasSuffix(SegmentNames.Suffix)
             && directory != MetadataQuorum.Directory
-            && LogPlace.PartitionOf(directory) is not null
+            && StoredLogLocation.PartitionOf(directory) is not null
             && !world.Damage.Has(disk)
             && !IsNamed(disk, directory))
         {

@@ -28,12 +28,13 @@ public sealed class AdminTests
                     new DescribeConfigsResponseResult { ResourceName = resource.ResourceName }),
             ],
         });
-        var described = Ask(admin => admin.DescribeConfigs(ConfigResource.Broker, ["3", "", "2"], TimeoutMs));
+        var described =
+            Ask(admin => admin.DescribeConfigs(ConfigResourceKind.Broker, ["3", "", "2"], TimeoutMs));
         Assert.Equal(["3", "", "2"], described.Value!.Select(one => one.Name));
         var asked = Asked(ApiKey.DescribeConfigs);
         Assert.Equal((3, 2), (asked[0].Broker.Value, asked[2].Broker.Value));
 
-        Ask(admin => admin.DescribeConfigs(ConfigResource.Topic, ["a", "b"], TimeoutMs));
+        Ask(admin => admin.DescribeConfigs(ConfigResourceKind.Topic, ["a", "b"], TimeoutMs));
         Assert.Equal(4, Asked(ApiKey.DescribeConfigs).Count);
     }
 
@@ -42,7 +43,7 @@ public sealed class AdminTests
     {
         Serve(ApiKey.IncrementalAlterConfigs, _ => new IncrementalAlterConfigsResponse());
         var outcome = Ask(admin =>
-            admin.AlterConfigs(ConfigResource.Broker, "9", [new ConfigChange("a", "1")], TimeoutMs));
+            admin.AlterConfigs(ConfigResourceKind.Broker, "9", [new AlterConfigOp("a", "1")], TimeoutMs));
         Assert.Equal(ErrorCode.BrokerNotAvailable, outcome.Error);
         Assert.Equal("the cluster has no broker 9 now", outcome.Message);
         Assert.Empty(Asked(ApiKey.IncrementalAlterConfigs));
@@ -55,8 +56,8 @@ public sealed class AdminTests
         {
             Responses = [new IncrementalAlterConfigsResponseAlterConfigsResourceResponse()],
         });
-        var changes = new ConfigChange[] { new("a", "1"), new("b", null) };
-        var outcome = Ask(admin => admin.AlterConfigs(ConfigResource.Topic, "t", changes, TimeoutMs));
+        var changes = new AlterConfigOp[] { new("a", "1"), new("b", null) };
+        var outcome = Ask(admin => admin.AlterConfigs(ConfigResourceKind.Topic, "t", changes, TimeoutMs));
         Assert.Equal(("t", ErrorCode.None), (outcome.Value!.Name, outcome.Value.Error));
         var sent = Asked(ApiKey.IncrementalAlterConfigs)[0].As<IncrementalAlterConfigsRequest>();
         Assert.Equal(

@@ -226,7 +226,7 @@ public sealed class BrokerConnectionTests
         Cluster.Intercept = ask => ask.Request is ProduceRequest ? Reply.Silence : null;
         var connection = Connect();
         var sent = _world.Await(() => connection.Send<ProduceResponse>(
-            new ProduceRequest(), new RequestTerms(1_000, HasNoAnswer: true)));
+            new ProduceRequest(), new RequestOptions(1_000, HasNoResponse: true)));
         Assert.True(sent.IsAnswered);
         Assert.Null(sent.Response);
         _world.Do(() => Send(connection, 1));
@@ -273,7 +273,8 @@ public sealed class BrokerConnectionTests
     {
         for (var i = 0; i < count; i++)
         {
-            _sent.Add(connection.Send<MetadataResponse>(new MetadataRequest(), new RequestTerms(timeoutMs)));
+            _sent.Add(
+                connection.Send<MetadataResponse>(new MetadataRequest(), new RequestOptions(timeoutMs)));
         }
     }
 

@@ -142,7 +142,7 @@ public sealed class ClusterClientTests
         Cluster.Intercept = ask => ask.Request is InitProducerIdRequest && lost++ < 2 ? Reply.Close : null;
         var client = _world.NewClient();
         var outcome = _world.Run(() => client.SendToAny<InitProducerIdResponse>(
-            new InitProducerIdRequest(), new RequestTerms(30_000), isRepeatable: true));
+            new InitProducerIdRequest(), new RequestOptions(30_000), isRepeatable: true));
         Assert.True(outcome.IsAnswered);
         Assert.Equal(3, new HashSet<NodeId>(Cluster.Asked.FindAll(ask => ask.Request is InitProducerIdRequest)
             .ConvertAll(ask => ask.Broker)).Count);

@@ -5,8 +5,8 @@ using Testbed.Node.Requests.Fetching;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
-using FetchSession = Testbed.Client.FetchSession;
-using FetchWish = Testbed.Client.FetchWish;
+using FetchSession = Testbed.Client.ClientFetchSession;
+using FetchWish = Testbed.Client.PartitionFetchSpec;
 
 namespace Testbed.Tests.Engine.Client;
 
@@ -18,7 +18,7 @@ public sealed class FetchSessionTests
 
     private static readonly Uuid FirstId = new(1, 1);
     private readonly FetchSessions _broker = new(2, new Prng(1));
-    private readonly FetchSession _client = new();
+    private readonly ClientFetchSession _client = new();
     private FetchRequest _request = new();
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class FetchSessionTests
             {
                 topicIds[random.Below(2)] = new Uuid(3, (ulong)round);    // deleted and made anew
             }
-            var wishes = new List<FetchWish>();
+            var wishes = new List<PartitionFetchSpec>();
             for (var i = 0; i < 8; i++)
             {
                 if (random.Chance(2, 3))
@@ -75,7 +75,7 @@ public sealed class FetchSessionTests
     [Fact]
     public void A_session_that_was_dropped_is_opened_anew()
     {
-        FetchWish[] wishes = [Wish(new TopicPartition("t", 0), FirstId, 5)];
+        PartitionFetchSpec[] wishes = [Wish(new TopicPartition("t", 0), FirstId, 5)];
         Ask(wishes, ById);
         Assert.Null(Ask(wishes, ById, broker: new FetchSessions(2, new Prng(2))));
         Assert.Equal(1, _request.SessionEpoch);
@@ -87,7 +87,7 @@ public sealed class FetchSessionTests
     [Fact]
     public void A_broker_without_room_is_told_everything_each_time()
     {
-        FetchWish[] wishes = [Wish(new TopicPartition("t", 0), FirstId, 5)];
+        PartitionFetchSpec[] wishes = [Wish(new TopicPartition("t", 0), FirstId, 5)];
         for (var i = 0; i < 3; i++)
         {
             Assert.Single(Ask(wishes, ById, broker: new FetchSessions(0, new Prng(2)))!);
@@ -95,12 +95,13 @@ public sealed class FetchSessionTests
         }
     }
 
-    private static FetchWish Wish(TopicPartition id, Uuid topicId, long from) =>
+    private static PartitionFetchSpec Wish(TopicPartition id, Uuid topicId, long from) =>
         new(id, topicId, new Offset(from), new LeaderEpoch(0), LeaderEpoch.None, Offset.None, 1 << 20);
 
     /// <summary>What the broker then serves; null when it refuses.</summary>
     private List<(string Topic, int Partition, long From)>? Ask(
-        IReadOnlyList<FetchWish> wishes, short version, bool isLost = false, FetchSessions? broker = null)
+        IReadOnlyList<PartitionFetchSpec> wishes, short version, bool isLost = false,
+        FetchSessions? broker = null)
     {
         _request = new FetchRequest();
         _client.Fill(_request, wishes);
@@ -113,7 +114,7 @@ public sealed class FetchSessionTests
             ? context.Parts.ConvertAll(part => (
                 version == ByName ? part.Key.Topic : part.Key.TopicId.ToString(),
                 part.Key.Partition,
-                part.Wish.FetchOffset))
+                part.Spec.FetchOffset))
             : null;
     }
 

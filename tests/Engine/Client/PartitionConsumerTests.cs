@@ -274,7 +274,7 @@ public sealed class PartitionConsumerTests
         _world.AssertNothingLeaks();
     }
 
-    private OffsetAnswer Find(OffsetFinder finder, long timestamp) =>
+    private OffsetLookupResult Find(OffsetFinder finder, long timestamp) =>
         _world.Run(() => finder.Find(First, timestamp, default, _world.Shard.Now.PlusMs(10_000)));
 
     private PartitionConsumer NewConsumer(params (TopicPartition Partition, long From)[] assignment)

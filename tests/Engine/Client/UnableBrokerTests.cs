@@ -92,7 +92,7 @@ public sealed class UnableBrokerTests
         _client.MarkStale("t");
         var since = _world.Shard.Now;
         _world.Do(() => _ = _client.SendToAny<InitProducerIdResponse>(
-            new InitProducerIdRequest(), new RequestTerms(60_000), isRepeatable: true));
+            new InitProducerIdRequest(), new RequestOptions(60_000), isRepeatable: true));
 
         var leader = _world.Run(() => _client.FindLeader(new TopicPartition("t", 0), In(60_000)));
         Assert.True(leader.IsFound);

@@ -60,7 +60,7 @@ public sealed class DurableOpeningTests
         bench.Reopen();
 
         Assert.Contains("cannot be synced", bench.Log.OfflineReason);
-        Assert.Equal(kind == DiskRequestKind.Sync, bench.Log.Place.IsOffline);
+        Assert.Equal(kind == DiskRequestKind.Sync, bench.Log.LogDir.IsOffline);
     }
 
     /// <summary>A truncation lowers the recovery point before it cuts.</summary>

@@ -136,7 +136,7 @@ public sealed class FailedSyncTests
         {
             var fails = _hasFailed
                 ? then is null || request.Kind == then
-                : request.Kind == DiskRequestKind.Sync && request.Names(".log");
+                : request.Kind == DiskRequestKind.Sync && request.HasSuffix(".log");
             _hasFailed |= fails;
             return fails ? new DiskFault(IoStatus.Failed) : DiskFault.None;
         }

@@ -19,7 +19,7 @@ public sealed class FetchSessionsTests
 
         Assert.NotEqual(0, context.SessionId);
         Assert.Equal(["a", "b"], context.Parts.Select(part => part.Key.Topic));
-        Assert.Equal(2, context.PartsToAnswer().Count);
+        Assert.Equal(2, context.PartsForResponse().Count);
     }
 
     [Fact]
@@ -35,8 +35,8 @@ public sealed class FetchSessionsTests
         var id = Open("a", "b");
         var second = WithWatermarks(Begin(id, 1), 0, 7);
 
-        Assert.Equal(["b"], second.PartsToAnswer().Select(part => part.Key.Topic));
-        Assert.Empty(WithWatermarks(Begin(id, 2), 0, 7).PartsToAnswer());
+        Assert.Equal(["b"], second.PartsForResponse().Select(part => part.Key.Topic));
+        Assert.Empty(WithWatermarks(Begin(id, 2), 0, 7).PartsForResponse());
     }
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class FetchSessionsTests
         {
             var context = Begin(id, epoch);
             context.Parts[0].Fail(ErrorCode.UnknownTopicOrPartition);
-            Assert.Single(context.PartsToAnswer());
+            Assert.Single(context.PartsForResponse());
         }
     }
 
@@ -57,7 +57,7 @@ public sealed class FetchSessionsTests
         var id = Open("a", "b", "c");
         var context = WithWatermarks(Begin(id, 1), 5, 0, 0);
         context.Parts[0].Records = RecordData.Copied(new byte[61]);
-        context.PartsToAnswer();
+        context.PartsForResponse();
 
         Assert.Equal(["b", "c", "a"], Begin(id, 2).Parts.Select(part => part.Key.Topic));
     }
@@ -118,7 +118,7 @@ public sealed class FetchSessionsTests
     private int Open(params string[] topics)
     {
         var context = WithWatermarks(Begin(0, 0, topics), new long[topics.Length]);
-        context.PartsToAnswer();
+        context.PartsForResponse();
         return context.SessionId;
     }
 

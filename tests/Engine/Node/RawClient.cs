@@ -51,7 +51,7 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
 
     public void OnConnectFailed(long token, CloseReason reason) => Closed = reason;
 
-    public Memory<byte> ReceiveBuffer() => _frames.Room();
+    public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
 
     public void OnReceived(int count)
     {

@@ -51,7 +51,7 @@ public sealed class PlanCommandsTests
             line.StartsWith("power-cut ", StringComparison.Ordinal)
             && line.Contains(" node downMs ") && line.Contains(" A machine loses power"));
 
-        var words = new FaultWords();
+        var words = new FaultDescriptions();
         Assert.All(FaultKinds.All, kind => Assert.NotEmpty(words.WhatItDoes(kind)));
 
         var json = (await Invocation.Run("sim", "faults", "--json")).Lines;

@@ -77,7 +77,7 @@ public sealed class SweepTests : IDisposable
         {
             Seeds = new SeedRange(StrangeWorker.DeadlySeed, StrangeWorker.DeadlySeed),
             Programs = [StrangeWorker.With("waiting")],
-            Patience = TimeSpan.FromSeconds(1),
+            HangTimeout = TimeSpan.FromSeconds(1),
         });
         Assert.Equal(ExitCode.Failed, run.ExitCode);
         Assert.Equal("seed 3 broke run-ends: the run did not finish within 3 s", run.Lines[0]);

@@ -42,7 +42,7 @@ public sealed class BatchSizeTests
 
     private void SetLargest(int bytes)
     {
-        var change = new ConfigChange("max.message.bytes", $"{bytes}");
-        _bench.Run(() => _bench.Admin.AlterConfigs(ConfigResource.Topic, "t", [change], 5_000));
+        var change = new AlterConfigOp("max.message.bytes", $"{bytes}");
+        _bench.Run(() => _bench.Admin.AlterConfigs(ConfigResourceKind.Topic, "t", [change], 5_000));
     }
 }

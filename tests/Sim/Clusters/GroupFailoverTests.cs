@@ -94,9 +94,9 @@ public sealed class GroupFailoverTests
     /// <summary>One more than the groups' topic can do without.</summary>
     private NodeId LoseReplica()
     {
-        ConfigChange[] change = [new("min.insync.replicas", "3")];
+        AlterConfigOp[] change = [new("min.insync.replicas", "3")];
         Assert.True(_bench.Run(() => _bench.Admin.AlterConfigs(
-            ConfigResource.Topic, GroupCoordinator.Topic, change, 5_000)).IsOk);
+            ConfigResourceKind.Topic, GroupCoordinator.Topic, change, 5_000)).IsOk);
         var lost = _bench.Ids.First(id => id != Coordinator && id != _bench.Controller);
         _bench.Crash(lost, CrashKind.Process);
         _bench.World.RunForMs(40_000);

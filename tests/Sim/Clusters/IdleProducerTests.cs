@@ -12,14 +12,14 @@ public sealed class IdleProducerTests
     public void Its_next_records_are_stored_in_order_when_the_first_batch_has_to_be_split()
     {
         var bench = new ClusterBench(seed: 1, count: 3);
-        Set(bench, ConfigResource.Broker, "", "producer.id.expiration.ms", "60000");
+        Set(bench, ConfigResourceKind.Broker, "", "producer.id.expiration.ms", "60000");
         bench.Run(() => bench.Admin.CreateTopics([new NewTopic("t", 1, 3)], 5_000));
         var options = new ProducerOptions { LingerMs = 0, BatchSizeBytes = 1_000 };
         var producer = new Producer(bench.Cluster, options);
         bench.Run(() => producer.Prepare("t", bench.World.Now.PlusMs(10_000)));
         var record = new ProducerRecord("t", null, new byte[400]) { Partition = 0 };
         bench.Send(producer, record);
-        Set(bench, ConfigResource.Topic, "t", "max.message.bytes", "600");
+        Set(bench, ConfigResourceKind.Topic, "t", "max.message.bytes", "600");
         bench.World.RunUntil(bench.World.Now.PlusMs(70_000));
 
         var results = new Told();
@@ -36,9 +36,10 @@ public sealed class IdleProducerTests
         Assert.Equal(results.Offsets.Order(), results.Offsets);    // in the order of sending
     }
 
-    private static void Set(ClusterBench bench, ConfigResource kind, string name, string key, string value) =>
+    private static void Set(
+        ClusterBench bench, ConfigResourceKind kind, string name, string key, string value) =>
         Assert.Equal(ErrorCode.None, bench.Run(() =>
-            bench.Admin.AlterConfigs(kind, name, [new ConfigChange(key, value)], 5_000)).Value!.Error);
+            bench.Admin.AlterConfigs(kind, name, [new AlterConfigOp(key, value)], 5_000)).Value!.Error);
 
     private sealed class Told : IProduceListener
     {

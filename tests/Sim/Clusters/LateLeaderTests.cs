@@ -67,11 +67,11 @@ public sealed class LateLeaderTests
         bench.Run(() => producer.Prepare("busy", bench.World.Now.PlusMs(10_000)));
         bench.Send(producer, record);
         var copy = bench.Node(follower).Partitions.Find("busy", 0)!;
-        Assert.True(copy.TryHold());
+        Assert.True(copy.TryLock());
         bench.Stop(old);
         bench.Until(() => bench.Node(follower).Metadata.Image.Topic("busy")!.Partitions[0].Leader == next);
         bench.World.RunForMs(30);
-        copy.Release();
+        copy.Unlock();
 
         var sentAt = bench.World.Now;
         bench.Send(producer, record);

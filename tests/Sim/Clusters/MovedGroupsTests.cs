@@ -28,9 +28,9 @@ public sealed class MovedGroupsTests
     {
         _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("t", Partitions, 1)], 5_000));
         _bench.Until(() => Commit(0) == ErrorCode.None);
-        ConfigChange[] small = [new("segment.bytes", "1048576")];    // so that reading takes long
+        AlterConfigOp[] small = [new("segment.bytes", "1048576")];    // so that reading takes long
         Assert.True(_bench.Run(() => _bench.Admin.AlterConfigs(
-            ConfigResource.Topic, GroupCoordinator.Topic, small, 5_000)).IsOk);
+            ConfigResourceKind.Topic, GroupCoordinator.Topic, small, 5_000)).IsOk);
         for (var i = 1; i <= Commits; i++)
         {
             Assert.Equal(ErrorCode.None, Commit(i));

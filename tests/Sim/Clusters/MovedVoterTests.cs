@@ -52,10 +52,10 @@ public sealed class MovedVoterTests
     {
         var id = shard.Id.Node.Value;
         var settings = Settings(id, _ports[id]);
-        Assert.Null(await NodeFormat.Run(shard, settings, new FormatWishes
+        Assert.Null(await NodeFormat.Run(shard, settings, new NodeFormatOptions
         {
-            Founders = [.. Enumerable.Range(1, count).Select(Founder)],
-            SparesFormatted = true,
+            InitialVoters = [.. Enumerable.Range(1, count).Select(Founder)],
+            IgnoresFormatted = true,
         }));
         var node = new Testbed.Node.Node(shard, settings);
         Assert.Null(node.Listen());

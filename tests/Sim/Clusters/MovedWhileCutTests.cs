@@ -23,21 +23,21 @@ public sealed class MovedWhileCutTests
         var (old, next) = (brokers[0], brokers[1]);
         int[] both = [old.Value, next.Value];
         _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("t") { Assignment = [both] }], 5_000));
-        var slow = new ConfigChange("replica.alter.log.dirs.io.max.bytes.per.second", $"{RecordBytes}");
+        var slow = new AlterConfigOp("replica.alter.log.dirs.io.max.bytes.per.second", $"{RecordBytes}");
         Assert.True(_bench.Run(() => _bench.Admin.AlterConfigs(
-            ConfigResource.Broker, $"{old}", [slow], 5_000)).IsOk);
+            ConfigResourceKind.Broker, $"{old}", [slow], 5_000)).IsOk);
         _bench.SendAll(One, 20, valueBytes: RecordBytes);
         _bench.World.RunForMs(2_000);
         _bench.Separate(old);
         _bench.SendAll(One, 5, valueBytes: RecordBytes, isSafe: false);
-        var from = Copy(old).Log.Place.Disk.Name;
+        var from = Copy(old).Log.LogDir.Disk.Name;
         Move(old, from == "one" ? "two" : "one");
         _bench.Until(() => Copy(next).IsLeader);
         _bench.Reunite(old);
         _bench.Until(() => Copy(old) is { IsLeader: false, Log.EndOffset.Value: 20 });
-        Assert.Equal(from, Copy(old).Log.Place.Disk.Name);
+        Assert.Equal(from, Copy(old).Log.LogDir.Disk.Name);
 
-        _bench.Until(() => Copy(old).Log.Place.Disk.Name != from);
+        _bench.Until(() => Copy(old).Log.LogDir.Disk.Name != from);
     }
 
     private void Move(NodeId broker, string to)

@@ -29,8 +29,9 @@ public sealed class NoLongerCompactedTests
         topic.LetClean();
         topic.Reassign(next.Value);
         _bench.Until(() => topic.Image.Leader == next && topic.Copy(next).IsLeader);
-        ConfigChange[] change = [new("cleanup.policy", "delete")];
-        _bench.Run(() => _bench.Admin.AlterConfigs(Testbed.Client.ConfigResource.Topic, "c", change, 5_000));
+        AlterConfigOp[] change = [new("cleanup.policy", "delete")];
+        _bench.Run(
+            () => _bench.Admin.AlterConfigs(Testbed.Client.ConfigResourceKind.Topic, "c", change, 5_000));
         _bench.World.RunForMs(1_000);
         var (end, known) = (topic.Copy(next).Log.EndOffset, topic.KeysWithValues().Count);
         Assert.True(known >= Keys);

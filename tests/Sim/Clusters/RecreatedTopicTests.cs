@@ -75,7 +75,7 @@ public sealed class RecreatedTopicTests
         bench.Run(() => bench.Admin.DeleteTopics(["t"], 5_000));
         bench.Run(() => bench.Admin.CreateTopics([topic], 5_000));
         bench.Until(() => bench.Node(leader).Metadata.Image.Topic("t") is { } now && now.Id != old.TopicId);
-        Assert.False(old.IsGone);
+        Assert.False(old.IsRemoved);
 
         var latest = new ListOffsetsRequestPartition { Timestamp = -1, CurrentLeaderEpoch = -1 };
         var request = new ListOffsetsRequest

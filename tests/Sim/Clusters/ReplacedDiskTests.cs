@@ -49,7 +49,7 @@ public sealed class ReplacedDiskTests
         var second = new List<TopicPartition>();
         _bench.Until(() =>
         {
-            second = [.. Partitions().Where(static one => one.Log.Place.Disk.Name == Second)
+            second = [.. Partitions().Where(static one => one.Log.LogDir.Disk.Name == Second)
                 .Select(static one => one.Name)];
             return second.Count > 0;
         });
@@ -79,7 +79,7 @@ public sealed class ReplacedDiskTests
 
     private IEnumerable<Partition> Partitions() => _bench.Node(_hit).Partitions.All;
 
-    private IEnumerable<LogDirectory> Directories() => Partitions().Select(static one => one.Log.Place);
+    private IEnumerable<LogDirectory> Directories() => Partitions().Select(static one => one.Log.LogDir);
 
     private void Replace(string disk)
     {

@@ -52,7 +52,7 @@ public sealed class ShortDeliveryTests
 
     private static void Set(ClusterBench bench, string minInSync)
     {
-        var change = new ConfigChange("min.insync.replicas", minInSync);
-        bench.Run(() => bench.Admin.AlterConfigs(ConfigResource.Topic, "t", [change], 5_000));
+        var change = new AlterConfigOp("min.insync.replicas", minInSync);
+        bench.Run(() => bench.Admin.AlterConfigs(ConfigResourceKind.Topic, "t", [change], 5_000));
     }
 }

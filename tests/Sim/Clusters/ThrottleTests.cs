@@ -32,9 +32,9 @@ public sealed class ThrottleTests
         Fill();
         foreach (var id in _bench.Ids)
         {
-            Alter(ConfigResource.Broker, $"{id}", $"{side}.replication.throttled.rate", BytesPerSecond);
+            Alter(ConfigResourceKind.Broker, $"{id}", $"{side}.replication.throttled.rate", BytesPerSecond);
         }
-        Alter(ConfigResource.Topic, "t", $"{side}.replication.throttled.replicas", "*");
+        Alter(ConfigResourceKind.Topic, "t", $"{side}.replication.throttled.replicas", "*");
 
         // 6 MB at 1 MB a second; the last of them, and half a second's, may come ahead of their time.
         Assert.InRange(CopyMs(), 3_500, 8_000);
@@ -62,9 +62,9 @@ public sealed class ThrottleTests
         return _bench.World.Now.MsSince(began);
     }
 
-    private void Alter(ConfigResource kind, string name, string setting, string value)
+    private void Alter(ConfigResourceKind kind, string name, string setting, string value)
     {
-        var change = new ConfigChange(setting, value);
+        var change = new AlterConfigOp(setting, value);
         var told = _bench.Run(() => _bench.Admin.AlterConfigs(kind, name, [change], 5_000));
         Assert.True(told.IsOk, told.Message);
     }

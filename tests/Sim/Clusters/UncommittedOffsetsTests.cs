@@ -26,9 +26,9 @@ public sealed class UncommittedOffsetsTests
     {
         _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("t", 1, 5)], 5_000));
         _bench.Until(() => _bench.Commit("g", 1) == ErrorCode.None);
-        ConfigChange[] two = [new("min.insync.replicas", "2")];
+        AlterConfigOp[] two = [new("min.insync.replicas", "2")];
         Assert.True(_bench.Run(() => _bench.Admin.AlterConfigs(
-            Testbed.Client.ConfigResource.Topic, GroupCoordinator.Topic, two, 5_000)).IsOk);
+            Testbed.Client.ConfigResourceKind.Topic, GroupCoordinator.Topic, two, 5_000)).IsOk);
         Assert.Equal(ErrorCode.None, _bench.Commit("g", 2));
         var leader = Image.Leader;
 

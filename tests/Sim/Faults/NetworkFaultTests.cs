@@ -94,7 +94,7 @@ public sealed class NetworkFaultTests
     public void A_partition_cuts_both_ways_and_overlapping_ones_end_one_by_one()
     {
         var bench = new FaultBench(
-            new Partition([SmallPlan.Producer], ForMs: 1_000) { Id = 1, AtMs = 1_000 },
+            new NetworkPartition([SmallPlan.Producer], ForMs: 1_000) { Id = 1, AtMs = 1_000 },
             new OneWayPartition([SmallPlan.Producer], ForMs: 1_000) { Id = 2, AtMs = 1_500 });
         var network = bench.World.Network;
         Assert.Equal(

@@ -28,8 +28,8 @@ internal sealed record ClassicMistake(ClassicRules Rules, int Steps, string Harm
         [nameof(ClassicRules.AcceptsReplaced)] = new(
             Right with { AcceptsReplaced = true }, 9,
             "member 1 commits partition 0, which it does not have any more") { SharesInstance = true },
-        [nameof(ClassicRules.CountsAnew)] = new(
-            Right with { CountsAnew = true }, 8,
+        [nameof(ClassicRules.ResetsGenerationWhenEmpty)] = new(
+            Right with { ResetsGenerationWhenEmpty = true }, 8,
             "generation 1 is followed by 0"),
         [nameof(ClassicRules.ExpiresWhileRead)] = new(
             Right with { ExpiresWhileRead = true }, 9,

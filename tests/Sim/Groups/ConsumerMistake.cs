@@ -31,8 +31,8 @@ internal sealed record ConsumerMistake(ConsumerRules Rules, int Steps, string Ha
         [nameof(ConsumerRules.AcceptsDropped)] = new(
             Right with { AcceptsDropped = true }, 6,
             "member 0 commits [0], which it does not have any more"),
-        [nameof(ConsumerRules.CountsAnew)] = new(
-            Right with { CountsAnew = true }, 4,
+        [nameof(ConsumerRules.ResetsEpochWhenEmpty)] = new(
+            Right with { ResetsEpochWhenEmpty = true }, 4,
             "group epoch 1 is followed by 0"),
     };
 }

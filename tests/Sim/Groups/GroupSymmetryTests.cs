@@ -46,8 +46,8 @@ public sealed class GroupSymmetryTests
         }
     }
 
-    private static ClassicState Rename(
-        ClassicState state, ImmutableArray<int> members, ImmutableArray<int> partitions) => state with
+    private static ClassicModelState Rename(
+        ClassicModelState state, ImmutableArray<int> members, ImmutableArray<int> partitions) => state with
         {
             Log =
             [
@@ -67,8 +67,8 @@ public sealed class GroupSymmetryTests
             Acknowledged = Move(state.Acknowledged, partitions),
         };
 
-    private static ConsumerState Rename(
-        ConsumerState state, ImmutableArray<int> members, ImmutableArray<int> partitions) => new(
+    private static ConsumerModelState Rename(
+        ConsumerModelState state, ImmutableArray<int> members, ImmutableArray<int> partitions) => new(
         [
             .. state.Log.Select(content => new ConsumerContent(
                 content.Epoch,
@@ -78,7 +78,8 @@ public sealed class GroupSymmetryTests
         Move([.. state.Clients.Select(one => one with { Holds = Rename(one.Holds, partitions) })], members),
         Rename(state.Sent, members, partitions));
 
-    private static ConsumerMember Rename(ConsumerMember member, ImmutableArray<int> partitions) => member with
+    private static ConsumerModelMember Rename(ConsumerModelMember member, ImmutableArray<int> partitions) =>
+        member with
     {
         Assigned = Rename(member.Assigned, partitions),
         Revoking = Rename(member.Revoking, partitions),

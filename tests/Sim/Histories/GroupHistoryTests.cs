@@ -74,7 +74,7 @@ public sealed class GroupHistoryTests
     public void A_group_that_is_made_anew_counts_from_the_beginning()
     {
         _group.OnAssigned("a", generation: 1, partition: 0);
-        _group.BeginAnew();
+        _group.OnGroupDeleted();
 
         Assert.Null(_group.OnAssigned("b", generation: 1, partition: 0));
     }
@@ -107,7 +107,7 @@ public sealed class GroupHistoryTests
         Assert.Null(history.OnAssigned("a", 1, 0));
         Assert.Null(history.OnAssigned("b", 2, 0));
         Assert.Equal(expected, history.HasNewerOwner(member, since, 0));
-        history.BeginAnew();
+        history.OnGroupDeleted();
         Assert.False(history.HasNewerOwner(member, since, 0));
     }
 }

@@ -79,7 +79,7 @@ internal sealed class LogCrashes(LogMachine machine, ModelLog model)
         machine.Wait(machine.Place.RecoveryPoints.Write());
         if (Log.IsStartWithinSegment)
         {
-            machine.Wait(machine.Place.LogStarts.Keep(LogMachine.Name, Log.StartOffset));
+            machine.Wait(machine.Place.LogStarts.Save(LogMachine.Name, Log.StartOffset));
             model.KeepStart(model.Start);
         }
         var closing = Log.Close();

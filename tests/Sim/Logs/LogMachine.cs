@@ -218,19 +218,19 @@ internal sealed class LogMachine : ILogListener, IOracle
             return LogOpener.Offline(_shard, place, Directory, Name, Settings, reason);
         }
         await place.RecoveryPoints.Read();
-        await place.CleanerPoints.Read();
+        await place.CleanerOffsets.Read();
         var opening = new LogOpening
         {
             StartOffset = place.LogStarts.Of(Name),
             RecoveryPoint = place.RecoveryPoints.Of(Name),
-            GapsEnd = place.CleanerPoints.Of(Name),
+            GapsEnd = place.CleanerOffsets.Of(Name),
             IsClean = isClean,
             NewestEpoch = NewestEpoch,
         };
         var log = await LogOpener.Open(_shard, place, Directory, Name, Settings, opening);
         if (log.IsOffline
             || log.StartOffset >= opening.StartOffset
-            || await place.LogStarts.Keep(Name, log.StartOffset))
+            || await place.LogStarts.Save(Name, log.StartOffset))
         {
             return log;
         }

@@ -23,7 +23,7 @@ internal sealed class PendingRequests(LogMachine machine, ModelLog model)
     /// <summary>DeleteRecords: the log's start is written down.</summary>
     public void KeepStart()
     {
-        var kept = machine.Place.LogStarts.Keep(LogMachine.Name, machine.Log.StartOffset);
+        var kept = machine.Place.LogStarts.Save(LogMachine.Name, machine.Log.StartOffset);
         _starts.Add((kept, machine.Log.StartOffset));
     }
 

@@ -111,7 +111,7 @@ public sealed class PlantedCleaningBugTests
     public void A_checkpoint_that_takes_dirty_records_for_clean_is_found()
     {
         var twins = Fill();
-        twins.Machine.Place.CleanerPoints.Set(LogMachine.Name, new Offset(2));
+        twins.Machine.Place.CleanerOffsets.Set(LogMachine.Name, new Offset(2));
         Breaks(twins, Compact, "for clean");
     }
 

@@ -159,7 +159,7 @@ public sealed class MetadataOracleTests
             _node.Bench.World,
             One,
             default,
-            new QuorumStateSaved(new QuorumState(new LeaderEpoch(5), NodeId.None, vote)));
+            new QuorumStateSaved(new ElectionState(new LeaderEpoch(5), NodeId.None, vote)));
         _node.AssertBroken(expected);
     }
 

@@ -89,7 +89,7 @@ internal sealed class QuorumMachine
         served.Add(new QuorumHandler<EndQuorumEpochRequest>(quorum));
         served.Add(new QuorumHandler<FetchRequest>(quorum));
         served.Add(new QuorumHandler<FetchSnapshotRequest>(quorum));
-        served.Add(new AnswerHandler<ApiVersionsRequest>(_ => new ApiVersionsResponse
+        served.Add(new ImmediateHandler<ApiVersionsRequest>(_ => new ApiVersionsResponse
         {
             ApiKeys = [.. served.Entries.Select(static api => new ApiVersionsResponseApiVersion
             {

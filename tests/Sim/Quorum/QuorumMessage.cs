@@ -21,7 +21,8 @@ internal enum QuorumMessageKind
 /// <param name="HighWatermark">The sender's.</param>
 /// <param name="IsAwaited">The sender of a request still waits for its answer.</param>
 internal sealed record QuorumMessage(
-    QuorumMessageKind Kind, NodeId From, NodeId To, LeaderEpoch Epoch, QuorumLog Log, Offset HighWatermark,
+    QuorumMessageKind Kind, NodeId From, NodeId To, LeaderEpoch Epoch, QuorumModelLog Log,
+    Offset HighWatermark,
     bool IsAwaited = true)
 {
     public bool IsRequest => Kind is QuorumMessageKind.VoteRequest or QuorumMessageKind.Fetch;

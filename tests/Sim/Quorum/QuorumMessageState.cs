@@ -30,6 +30,6 @@ internal sealed record QuorumMessageState(QuorumState Quorum, ImmutableList<Quor
         return Encoding.ASCII.GetBytes($"{all};{Text(Quorum.Committed)} {Quorum.CommittedIn}", bytes);
     }
 
-    private static string Text(QuorumLog log) =>
+    private static string Text(QuorumModelLog log) =>
         log.End == Offset.Zero ? "" : $"{Text(log.Before)}{log.Epoch}-{log.End},";
 }

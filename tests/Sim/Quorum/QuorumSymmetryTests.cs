@@ -59,7 +59,7 @@ public sealed class QuorumSymmetryTests
                 VoteGiven = Rename(node.VoteGiven, places),
                 Votes = Enumerable.Range(0, nodes.Length).Select(static voter => new NodeId(voter))
                     .Where(node.Votes.Has)
-                    .Aggregate(default(VoterSet), (votes, voter) => votes.With(Rename(voter, places))),
+                    .Aggregate(default(VoterBitSet), (votes, voter) => votes.With(Rename(voter, places))),
                 Reported = [.. node.Reported.Select((_, place) => node.Reported[places.IndexOf(place)])],
             };
         }

@@ -110,7 +110,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
                 });
                 break;
             case QuorumMessageKind.Diverging when IsIn(node, QuorumRole.Follower, message):
-                var log = node.Log.UpTo(message.Log.Epoch).Cut(message.Log.End);
+                var log = node.Log.UpTo(message.Log.Epoch).Truncate(message.Log.End);
                 Add(steps, QuorumStepKind.Copy, message, state, node with
                 {
                     Log = log,
@@ -162,7 +162,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
         QuorumMessage request,
         QuorumMessageKind kind,
         QuorumNode node,
-        QuorumLog log) =>
+        QuorumModelLog log) =>
         !request.IsAwaited ? state : state with
         {
             Messages = state.Messages.Add(new QuorumMessage(

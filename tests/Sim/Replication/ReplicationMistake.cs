@@ -45,11 +45,11 @@ internal sealed record ReplicationMistake(
         [nameof(ReplicationRules.CountsOtherEpochs)] = new(
             Right with { CountsOtherEpochs = true }, Epochs: 3, MinInSync: 2, Crashes: 0, Steps: 16,
             "node 0 is in sync without the committed record 0", "I5"),
-        [nameof(ReplicationRules.AdmitsEarlierLives)] = new(
-            Right with { AdmitsEarlierLives = true }, Epochs: 2, MinInSync: 2, Crashes: 1, Steps: 12,
+        [nameof(ReplicationRules.AdmitsOldIncarnations)] = new(
+            Right with { AdmitsOldIncarnations = true }, Epochs: 2, MinInSync: 2, Crashes: 1, Steps: 12,
             "node 1 is in sync without the committed record 0", "I2"),
-        [nameof(ReplicationRules.CountsEarlierLives)] = new(
-            Right with { CountsEarlierLives = true }, Epochs: 2, MinInSync: 2, Crashes: 1, Steps: 13,
+        [nameof(ReplicationRules.CountsOldIncarnations)] = new(
+            Right with { CountsOldIncarnations = true }, Epochs: 2, MinInSync: 2, Crashes: 1, Steps: 13,
             "node 1 is in sync without the committed record 0", "I2"),
         [nameof(ReplicationRules.AdmitsBelowEpochStart)] = new(
             Right with { AdmitsBelowEpochStart = true }, Epochs: 2, MinInSync: 1, Crashes: 0, Steps: 14,

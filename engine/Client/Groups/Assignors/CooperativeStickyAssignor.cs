@@ -17,8 +17,8 @@ public sealed class CooperativeStickyAssignor : IAssignor
     public SortedDictionary<string, List<TopicPartition>> Assign(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts)
     {
-        var readers = Shares.Readers(members, partitionCounts);
-        var counts = Shares.None(members).Keys.ToDictionary(static id => id, static _ => 0);
+        var readers = AssignorSteps.Subscribers(members, partitionCounts);
+        var counts = AssignorSteps.None(members).Keys.ToDictionary(static id => id, static _ => 0);
         var assigned = new SortedDictionary<TopicPartition, string>();
         foreach (var (partition, owner) in Owners(members))
         {
@@ -44,7 +44,7 @@ public sealed class CooperativeStickyAssignor : IAssignor
     private static SortedDictionary<TopicPartition, string> Owners(IReadOnlyList<MemberSubscription> members)
     {
         var claims = new SortedDictionary<TopicPartition, (int Generation, string? Owner)>();
-        foreach (var member in Shares.InOrder(members))
+        foreach (var member in AssignorSteps.InOrder(members))
         {
             foreach (var partition in member.Owned.Distinct())
             {
@@ -131,7 +131,7 @@ public sealed class CooperativeStickyAssignor : IAssignor
                 holders[partition] = holders.ContainsKey(partition) ? null : member.MemberId;
             }
         }
-        var assignments = Shares.None(members);
+        var assignments = AssignorSteps.None(members);
         foreach (var (partition, owner) in assigned)
         {
             if (!holders.TryGetValue(partition, out var holder) || holder == owner)

@@ -18,10 +18,10 @@ public sealed class RoundRobinAssignor : IAssignor
     public SortedDictionary<string, List<TopicPartition>> Assign(
         IReadOnlyList<MemberSubscription> members, SortedDictionary<string, int> partitionCounts)
     {
-        var assignments = Shares.None(members);
-        var circle = Shares.InOrder(members);
+        var assignments = AssignorSteps.None(members);
+        var circle = AssignorSteps.InOrder(members);
         var turn = 0;
-        foreach (var (topic, _) in Shares.Readers(members, partitionCounts))
+        foreach (var (topic, _) in AssignorSteps.Subscribers(members, partitionCounts))
         {
             for (var index = 0; index < partitionCounts[topic]; index++)
             {

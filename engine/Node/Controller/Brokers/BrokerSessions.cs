@@ -53,7 +53,7 @@ public sealed class BrokerSessions(long timeoutMs)
     /// Shortens the session of a broker that may have died to a third of the timeout. That leaves a live
     /// broker time for one heartbeat.
     /// </summary>
-    public void Doubt(NodeId broker, Instant now)
+    public void Shorten(NodeId broker, Instant now)
     {
         var latest = new Instant(long.Max(0, now.Ticks - timeoutMs * 2 / 3 * Instant.TicksPerMs));
         if (_sessions.TryGetValue(broker.Value, out var session) && session.LastContact > latest)

@@ -22,11 +22,11 @@ internal static class BrokerRules
             ? new AdminError(
                 ErrorCode.InvalidRequest,
                 $"{name} can change for one listener at a time: set listener.name.LISTENER.{name}")
-            : PlaceProblem(resource, name);
+            : ScopeProblem(resource, name);
     }
 
     /// <summary>Rejects cluster-wide values for per-broker configs, such as those of listeners.</summary>
-    public static AdminError? PlaceProblem(ConfigResource resource, string name) =>
+    public static AdminError? ScopeProblem(ConfigResource resource, string name) =>
         resource == ConfigResource.Cluster && IsOfOneBroker(name)
             ? new AdminError(ErrorCode.InvalidRequest, $"{name} is a per-broker config; specify a broker id")
             : null;

@@ -46,7 +46,7 @@ internal static class ConfigRules
         {
             definition = SettingDefinition.Unknown(change.Name);
             error = isBroker && isSet
-                ? BrokerRules.PlaceProblem(resource, change.Name)
+                ? BrokerRules.ScopeProblem(resource, change.Name)
                 : Unknown(resource, change, table.Nearest(change.Name));
         }
         else if (!isSet && !IsList(resource, definition))

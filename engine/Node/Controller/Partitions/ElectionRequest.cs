@@ -108,7 +108,7 @@ public static class ElectionRequest
         var after = PartitionChanges.Make(draft, topic, partition, rules);
         if (isUnclean && isNamed && after.Leader == NodeId.None)
         {
-            after = LostReplicas.BeginAnew(draft, topic, after, rules);
+            after = LostReplicas.Recreate(draft, topic, after, rules);
         }
         if (after.Leader != partition.Leader)
         {

@@ -24,7 +24,7 @@ public static class EligibleLeaders
                 (before.Isr.Contains(replica) || before.Elr.Contains(replica))
                 && !after.Isr.Contains(replica)
                 && !rules.Unreliable.Contains(replica)
-                && !MayBeginAnew(after, replica)),
+                && !MayBeRecreated(after, replica)),
         ];
     }
 
@@ -32,7 +32,7 @@ public static class EligibleLeaders
     /// True if the replica's log is unusable and another broker leads, so that the replica may be recreated
     /// empty and must leave the ELR. Without a leader it stays eligible, because its log may be repaired.
     /// </summary>
-    public static bool MayBeginAnew(PartitionImage partition, int replica) =>
+    public static bool MayBeRecreated(PartitionImage partition, int replica) =>
         partition.IsLost(replica)
         && partition.Leader != NodeId.None
         && partition.Leader.Value != replica;

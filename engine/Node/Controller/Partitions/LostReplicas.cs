@@ -14,7 +14,7 @@ internal static class LostReplicas
     /// Assigns an online directory to the first replica on an active broker and elects that replica. Returns
     /// the partition unchanged if there is no such replica.
     /// </summary>
-    public static PartitionImage BeginAnew(
+    public static PartitionImage Recreate(
         MetadataDraft draft, TopicImage topic, PartitionImage partition, PartitionRules rules)
     {
         var broker = partition.Replicas.Except(rules.Unheard)

@@ -93,7 +93,7 @@ internal static class PartitionChanges
         || partition.Directories.Contains(DirectoryIds.Unassigned)
         || partition.Isr.Any(replica => !IsAble(image, partition, replica))
         || partition.Elr.Any(unreliable.Contains)
-        || partition.Elr.Any(replica => EligibleLeaders.MayBeginAnew(partition, replica))
+        || partition.Elr.Any(replica => EligibleLeaders.MayBeRecreated(partition, replica))
         || (partition.Elr.Count > 0
             && (!HasElr(image) || partition.Isr.Count >= settings.MinInSyncReplicas));
 

@@ -11,7 +11,7 @@ public static class PartitionGrowth
     /// <summary>
     /// Adds the new partitions to the draft and returns their assignment, or returns an error.
     /// </summary>
-    public static TopicPlan Make(
+    public static TopicCreationPlan Make(
         MetadataDraft draft, PartitionAllowance allowance, CreatePartitionsRequestTopic entry)
     {
         var plan = Plan(draft.Image, allowance, entry);
@@ -22,40 +22,41 @@ public static class PartitionGrowth
         return plan;
     }
 
-    private static TopicPlan Plan(
+    private static TopicCreationPlan Plan(
         MetadataImage image, PartitionAllowance allowance, CreatePartitionsRequestTopic entry)
     {
         var topic = image.Topic(entry.Name);
         if (topic is null)
         {
-            return TopicPlan.Refused(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{entry.Name}'");
+            return TopicCreationPlan.Refused(
+                ErrorCode.UnknownTopicOrPartition, $"there is no topic '{entry.Name}'");
         }
         if (TopicNames.IsInternal(entry.Name))
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidRequest,
                 $"'{entry.Name}' cannot get more partitions, because coordinator lookup uses their count");
         }
         var present = topic.Partitions.Count;
         if (entry.Count <= present)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidPartitions,
                 $"topic '{entry.Name}' has {present} partitions; the new count {entry.Count} must be higher");
         }
         var added = entry.Count - present;
         if (!allowance.TryTake(added))
         {
-            return TopicPlan.Refused(ErrorCode.PolicyViolation, PartitionAllowance.Excess);
+            return TopicCreationPlan.Refused(ErrorCode.PolicyViolation, PartitionAllowance.Excess);
         }
         var brokers = ReplicaHosts.Usable(image);
         var replicationFactor = Reassignment.Original(topic.Partitions[0]).Count;
         if (entry.Assignments is null)
         {
             return replicationFactor <= brokers.Count
-                ? new TopicPlan(null, Placement.Spread(
+                ? new TopicCreationPlan(null, Placement.Spread(
                     brokers, entry.Name, present, added, replicationFactor))
-                : TopicPlan.Refused(
+                : TopicCreationPlan.Refused(
                     ErrorCode.InvalidReplicationFactor,
                     $"topic '{entry.Name}' has {replicationFactor} replicas, "
                     + $"but only {brokers.Count} brokers are available");
@@ -64,7 +65,7 @@ public static class PartitionGrowth
     }
 
     public static IReadOnlyList<IMetadataRecord> Records(
-        MetadataImage image, TopicImage topic, TopicPlan plan)
+        MetadataImage image, TopicImage topic, TopicCreationPlan plan)
     {
         var records = new List<IMetadataRecord>();
         for (var i = 0; i < plan.Assignment.Count; i++)
@@ -75,7 +76,7 @@ public static class PartitionGrowth
         return records;
     }
 
-    private static TopicPlan PlanByHand(
+    private static TopicCreationPlan PlanByHand(
         MetadataImage image, CreatePartitionsRequestTopic entry, int present, int replicationFactor)
     {
         var added = entry.Count - present;
@@ -90,7 +91,7 @@ public static class PartitionGrowth
                 + $"the assignment has {assignment[0].Count}";
         }
         return problem is null
-            ? new TopicPlan(null, assignment)
-            : TopicPlan.Refused(ErrorCode.InvalidReplicaAssignment, problem);
+            ? new TopicCreationPlan(null, assignment)
+            : TopicCreationPlan.Refused(ErrorCode.InvalidReplicaAssignment, problem);
     }
 }

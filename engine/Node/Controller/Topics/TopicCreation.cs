@@ -15,7 +15,7 @@ public static class TopicCreation
     /// <param name="draft">Receives the topic's records.</param>
     /// <param name="entry">The topic's entry in the request.</param>
     /// <param name="topicId">A newly generated topic id.</param>
-    public static TopicPlan Make(
+    public static TopicCreationPlan Make(
         MetadataDraft draft, CreateTopicsRequestCreatableTopic entry, Uuid topicId)
     {
         var plan = Plan(draft.Image, draft.Settings.Topics, entry);
@@ -29,36 +29,37 @@ public static class TopicCreation
     /// <summary>
     /// Validates the request against the metadata, and returns the replica assignment or an error.
     /// </summary>
-    public static TopicPlan Plan(
+    public static TopicCreationPlan Plan(
         MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic entry)
     {
         if (TopicNames.Problem(entry.Name) is { } nameProblem)
         {
-            return TopicPlan.Refused(ErrorCode.InvalidTopicException, nameProblem);
+            return TopicCreationPlan.Refused(ErrorCode.InvalidTopicException, nameProblem);
         }
         if (entry.Name == TopicNames.Metadata)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidRequest, $"{entry.Name} is the metadata log and cannot be a topic");
         }
         if (image.Topic(entry.Name) is not null)
         {
-            return TopicPlan.Refused(ErrorCode.TopicAlreadyExists, $"topic '{entry.Name}' already exists");
+            return TopicCreationPlan.Refused(
+                ErrorCode.TopicAlreadyExists, $"topic '{entry.Name}' already exists");
         }
         if (TopicNames.Collision(entry.Name, image.Topics) is { } other)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidTopicException,
                 $"topic '{entry.Name}' collides with existing topic '{other}': "
                 + "'.' and '_' are the same in metrics");
         }
         if (CaseProblem(image, entry.Name) is { } caseProblem)
         {
-            return TopicPlan.Refused(ErrorCode.InvalidTopicException, caseProblem);
+            return TopicCreationPlan.Refused(ErrorCode.InvalidTopicException, caseProblem);
         }
         if (ConfigProblem(entry.Configs) is { } configProblem)
         {
-            return TopicPlan.Refused(ErrorCode.InvalidConfig, configProblem);
+            return TopicCreationPlan.Refused(ErrorCode.InvalidConfig, configProblem);
         }
         return entry.Assignments.Count > 0
             ? PlanByHand(image, entry)
@@ -67,7 +68,7 @@ public static class TopicCreation
 
     /// <summary>Returns the records that create the topic, in the order in which Kafka writes them.</summary>
     public static IReadOnlyList<IMetadataRecord> Records(
-        MetadataImage image, TopicPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry)
+        MetadataImage image, TopicCreationPlan plan, Uuid topicId, CreateTopicsRequestCreatableTopic entry)
     {
         var records = new List<IMetadataRecord> { new TopicRecord { Name = entry.Name, TopicId = topicId } };
         foreach (var config in entry.Configs)
@@ -135,11 +136,11 @@ public static class TopicCreation
         return TopicSettingRules.Conflict(own);
     }
 
-    private static TopicPlan PlanByHand(MetadataImage image, CreateTopicsRequestCreatableTopic entry)
+    private static TopicCreationPlan PlanByHand(MetadataImage image, CreateTopicsRequestCreatableTopic entry)
     {
         if (entry.NumPartitions != -1 || entry.ReplicationFactor != -1)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidRequest,
                 "with an assignment, partitions and replication factor must both be -1");
         }
@@ -148,7 +149,7 @@ public static class TopicCreation
         {
             if (ordered[i].PartitionIndex != i)
             {
-                return TopicPlan.Refused(
+                return TopicCreationPlan.Refused(
                     ErrorCode.InvalidReplicaAssignment,
                     "an assignment must number the partitions from 0 without a gap");
             }
@@ -156,11 +157,11 @@ public static class TopicCreation
         IReadOnlyList<IReadOnlyList<int>> assignment = [.. ordered.Select(static row => row.BrokerIds)];
         var problem = ReplicaHosts.Problem(image, assignment, 0);
         return problem is null
-            ? new TopicPlan(null, assignment)
-            : TopicPlan.Refused(ErrorCode.InvalidReplicaAssignment, problem);
+            ? new TopicCreationPlan(null, assignment)
+            : TopicCreationPlan.Refused(ErrorCode.InvalidReplicaAssignment, problem);
     }
 
-    private static TopicPlan PlanBySpreading(
+    private static TopicCreationPlan PlanBySpreading(
         MetadataImage image, TopicDefaults defaults, CreateTopicsRequestCreatableTopic entry)
     {
         var partitions = entry.NumPartitions == -1 ? defaults.PartitionCount : entry.NumPartitions;
@@ -168,29 +169,30 @@ public static class TopicCreation
         var brokers = ReplicaHosts.Usable(image);
         if (partitions < 1)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidPartitions,
                 $"{partitions} partitions: allowed is 1 or more, or -1 for the default");
         }
         if (replicas < 1 || replicas > brokers.Count)
         {
-            return TopicPlan.Refused(
+            return TopicCreationPlan.Refused(
                 ErrorCode.InvalidReplicationFactor,
                 $"replication factor {replicas}: allowed is 1 to the number of brokers, {brokers.Count}, "
                 + "or -1 for the default");
         }
-        return new TopicPlan(null, Placement.Spread(brokers, entry.Name, 0, partitions, replicas));
+        return new TopicCreationPlan(null, Placement.Spread(brokers, entry.Name, 0, partitions, replicas));
     }
 }
 
 /// <summary>
 /// The outcome of creating a topic or partitions: an error, or each new partition's replicas.
 /// </summary>
-public sealed record TopicPlan(AdminError? Error, IReadOnlyList<IReadOnlyList<int>> Assignment)
+public sealed record TopicCreationPlan(AdminError? Error, IReadOnlyList<IReadOnlyList<int>> Assignment)
 {
     public int PartitionCount => Assignment.Count;
 
     public int ReplicationFactor => Assignment[0].Count;
 
-    public static TopicPlan Refused(ErrorCode code, string message) => new(new AdminError(code, message), []);
+    public static TopicCreationPlan Refused(ErrorCode code, string message) =>
+        new(new AdminError(code, message), []);
 }

@@ -11,7 +11,7 @@ public static class UniformAssignor
 {
     public static IReadOnlyList<SortedSet<TopicIdPartition>> Assign(AssignorInput input)
     {
-        var shares = new MemberShares(input);
+        var shares = new AssignmentBuilder(input);
         var topics = new SortedDictionary<string, GroupTopic>(System.StringComparer.Ordinal);
         foreach (var topic in input.Subscriptions.SelectMany(static one => one))
         {
@@ -22,11 +22,11 @@ public static class UniformAssignor
             Keep(input, member, shares);
         }
         // Assign topics with few subscribers first, because the other topics can then even out the load.
-        foreach (var topic in topics.Values.OrderBy(topic => shares.ReadersOf(topic.Id)))
+        foreach (var topic in topics.Values.OrderBy(topic => shares.SubscriberCount(topic.Id)))
         {
             for (var partition = 0; partition < topic.Partitions; partition++)
             {
-                shares.GiveIfFree(new TopicIdPartition(topic.Id, partition));
+                shares.AssignIfFree(new TopicIdPartition(topic.Id, partition));
             }
         }
         while (Balance(topics.Values, shares))
@@ -34,10 +34,10 @@ public static class UniformAssignor
             // If subscriptions differ, one move can enable another. The loop ends because every move reduces
             // the imbalance.
         }
-        return shares.Parts;
+        return shares.Assignments;
     }
 
-    private static void Keep(AssignorInput input, int member, MemberShares shares)
+    private static void Keep(AssignorInput input, int member, AssignmentBuilder shares)
     {
         var (_, _, subscription, target) = input.Members[member];
         if (target.Count == 0)
@@ -55,7 +55,7 @@ public static class UniformAssignor
         }
     }
 
-    private static bool Balance(IReadOnlyCollection<GroupTopic> topics, MemberShares shares)
+    private static bool Balance(IReadOnlyCollection<GroupTopic> topics, AssignmentBuilder shares)
     {
         var hasMoved = false;
         foreach (var topic in topics)

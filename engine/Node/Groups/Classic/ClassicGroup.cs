@@ -92,7 +92,7 @@ public sealed class ClassicGroup(string id)
     /// Returns whether a joining member is compatible with the group. The member must have the group's
     /// protocol type and offer a protocol that all members support.
     /// </summary>
-    public bool Takes(string protocolType, IReadOnlyList<MemberProtocol> protocols) =>
+    public bool IsCompatible(string protocolType, IReadOnlyList<MemberProtocol> protocols) =>
         protocolType.Length > 0
         && protocols.Count > 0
         && (_members.Count == 0

@@ -9,25 +9,26 @@ namespace Testbed.Node.Groups;
 /// Handles JoinGroup for a classic group. Decides whether the member may join and whether the join needs a
 /// rebalance (KIP-345, KIP-394, KIP-814).
 /// </summary>
-public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupTerms terms, IGroupHost host)
+public sealed class ClassicJoins(
+    ClassicGroup group, Rebalance rebalance, GroupCoordinatorConfig terms, IGroupHost host)
 {
-    public void Join(JoinWish request, Action<JoinAnswer> reply)
+    public void Join(JoinCommand request, Action<GroupJoinResult> reply)
     {
-        if (!group.Takes(request.ProtocolType, request.Protocols))
+        if (!group.IsCompatible(request.ProtocolType, request.Protocols))
         {
-            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, request.MemberId));
+            reply(new GroupJoinResult(ErrorCode.InconsistentGroupProtocol, request.MemberId));
         }
         else if (request.MemberId.Length == 0)
         {
             JoinNew(request, reply);
         }
-        else if (rebalance.Welcome(request.MemberId))
+        else if (rebalance.RemovePending(request.MemberId))
         {
             Admit(request, request.MemberId, reply);
         }
         else if (group.Check(request.MemberId, request.InstanceId) is var error && error != ErrorCode.None)
         {
-            reply(new JoinAnswer(error, request.MemberId));
+            reply(new GroupJoinResult(error, request.MemberId));
         }
         else
         {
@@ -35,7 +36,7 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         }
     }
 
-    private void JoinNew(JoinWish request, Action<JoinAnswer> reply)
+    private void JoinNew(JoinCommand request, Action<GroupJoinResult> reply)
     {
         if (request.InstanceId is { } instance)
         {
@@ -53,8 +54,8 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         var announced = NewMemberId(request.ClientId);
         if (request.NeedsKnownId && HasCapacity())
         {
-            rebalance.Announce(announced, request.SessionTimeoutMs);
-            reply(new JoinAnswer(ErrorCode.MemberIdRequired, announced));
+            rebalance.AddPending(announced, request.SessionTimeoutMs);
+            reply(new GroupJoinResult(ErrorCode.MemberIdRequired, announced));
         }
         else
         {
@@ -68,13 +69,13 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     private string NewMemberId(string name) =>
         $"{name[..int.Min(name.Length, Limits.MemberNameMaxLength)]}-{host.NewId()}";
 
-    private bool HasCapacity() => group.Members.Count + rebalance.AnnouncedCount < terms.MembersMax;
+    private bool HasCapacity() => group.Members.Count + rebalance.PendingCount < terms.MembersMax;
 
-    private void Admit(JoinWish request, string memberId, Action<JoinAnswer> reply)
+    private void Admit(JoinCommand request, string memberId, Action<GroupJoinResult> reply)
     {
         if (!HasCapacity())
         {
-            reply(new JoinAnswer(ErrorCode.GroupMaxSizeReached, ""));
+            reply(new GroupJoinResult(ErrorCode.GroupMaxSizeReached, ""));
             return;
         }
         group.ProtocolType = group.Members.Count == 0 ? request.ProtocolType : group.ProtocolType;
@@ -104,15 +105,17 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
     /// subscription is unchanged and every partition is assigned. An unassigned partition may be one that the
     /// old process had to revoke, and only another rebalance assigns it (KIP-429).
     /// </summary>
-    private void Replace(ClassicMember member, JoinWish request, string memberId, Action<JoinAnswer> reply)
+    private void Replace(
+        ClassicMember member, JoinCommand request, string memberId, Action<GroupJoinResult> reply)
     {
-        member.Answer(new JoinAnswer(ErrorCode.FencedInstanceId, member.Id));
-        member.Answer(new SyncAnswer(ErrorCode.FencedInstanceId));
+        member.Respond(new GroupJoinResult(ErrorCode.FencedInstanceId, member.Id));
+        member.Respond(new GroupSyncResult(ErrorCode.FencedInstanceId));
         var isStable = group.State == ClassicState.Stable;
         var isConsumer = group.ProtocolType == Subscription.ProtocolType;
         var isSame = isStable
-            && (member.HasSame(request.Protocols) || (isConsumer && member.ReadsSame(request.Protocols)))
-            && (!isConsumer || Subscription.IsAllGiven(group, host.Topics));
+            && (member.HasSame(request.Protocols)
+                || (isConsumer && member.HasSameSubscription(request.Protocols)))
+            && (!isConsumer || Subscription.IsFullyAssigned(group, host.Topics));
         var wasLeader = group.Leader == member.Id;
         var formerId = member.Id;
         group.Rename(member, memberId);
@@ -130,7 +133,7 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         }
         Update(member, request);
         member.Renew(host.Now);
-        var response = rebalance.AnswerTo(member);
+        var response = rebalance.ResponseFor(member);
         if (wasLeader)
         {
             // A client that does not support SkipAssignment must not learn that it is the leader. Otherwise
@@ -142,10 +145,10 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         // Respond only after the new member id is committed, because the next coordinator must know it.
         host.Write(
             [ClassicRecords.Write(group)],
-            error => reply(error == ErrorCode.None ? response : new JoinAnswer(error, memberId)));
+            error => reply(error == ErrorCode.None ? response : new GroupJoinResult(error, memberId)));
     }
 
-    private void JoinAgain(ClassicMember member, JoinWish request, Action<JoinAnswer> reply)
+    private void JoinAgain(ClassicMember member, JoinCommand request, Action<GroupJoinResult> reply)
     {
         var isSame = member.HasSame(request.Protocols);
         var hasAssignment = group.State == ClassicState.Stable && isSame && group.Leader != member.Id;
@@ -153,13 +156,13 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         if (hasAssignment || missedResponse)
         {
             member.Renew(host.Now);
-            reply(rebalance.AnswerTo(member));
+            reply(rebalance.ResponseFor(member));
             return;
         }
         if (!FitsInGeneration(member))
         {
             rebalance.Remove([member]);
-            reply(new JoinAnswer(ErrorCode.GroupMaxSizeReached, ""));
+            reply(new GroupJoinResult(ErrorCode.GroupMaxSizeReached, ""));
             return;
         }
         Update(member, request);
@@ -174,10 +177,10 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         member.Joining is not null
         || group.Members.Count(static one => one.Joining is not null) < terms.MembersMax;
 
-    private void JoinNext(ClassicMember member, Action<JoinAnswer> reply)
+    private void JoinNext(ClassicMember member, Action<GroupJoinResult> reply)
     {
         // Fail the member's earlier JoinGroup, if any, because the client now waits for this one.
-        member.Answer(new JoinAnswer(ErrorCode.UnknownMemberId, member.Id));
+        member.Respond(new GroupJoinResult(ErrorCode.UnknownMemberId, member.Id));
         member.Joining = reply;
         if (group.State == ClassicState.PreparingRebalance)
         {
@@ -189,7 +192,7 @@ public sealed class ClassicJoins(ClassicGroup group, Rebalance rebalance, GroupT
         }
     }
 
-    private static void Update(ClassicMember member, JoinWish request)
+    private static void Update(ClassicMember member, JoinCommand request)
     {
         member.ClientId = request.ClientId;
         member.ClientHost = request.ClientHost;

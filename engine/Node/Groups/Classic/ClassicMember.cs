@@ -27,10 +27,10 @@ public sealed class ClassicMember
     public ReadOnlyMemory<byte> Assignment { get; set; }
 
     /// <summary>Completes the member's pending JoinGroup request; null if there is none.</summary>
-    public Action<JoinAnswer>? Joining { get; set; }
+    public Action<GroupJoinResult>? Joining { get; set; }
 
     /// <summary>Completes the member's pending SyncGroup request; null if there is none.</summary>
-    public Action<SyncAnswer>? Syncing { get; set; }
+    public Action<GroupSyncResult>? Syncing { get; set; }
 
     /// <summary>Whether the member has sent SyncGroup in this generation.</summary>
     public bool HasSynced { get; set; }
@@ -55,7 +55,7 @@ public sealed class ClassicMember
     /// Comparing the bytes would not work, because they also list owned partitions, and a restarted consumer
     /// owns none.
     /// </summary>
-    public bool ReadsSame(IReadOnlyList<MemberProtocol> protocols) =>
+    public bool HasSameSubscription(IReadOnlyList<MemberProtocol> protocols) =>
         Protocols.Count == protocols.Count
         && Protocols.Zip(protocols).All(static pair => pair.First.Name == pair.Second.Name
             && Subscription.TopicsOf(pair.First.Metadata) is { } own
@@ -63,15 +63,15 @@ public sealed class ClassicMember
             && own.Order(StringComparer.Ordinal).SequenceEqual(other.Order(StringComparer.Ordinal)));
 
     /// <summary>Completes the member's pending request of this kind, if there is one.</summary>
-    public void Answer(JoinAnswer answer)
+    public void Respond(GroupJoinResult answer)
     {
         var joining = Joining;
         Joining = null;
         joining?.Invoke(answer);
     }
 
-    /// <inheritdoc cref="Answer(JoinAnswer)"/>
-    public void Answer(SyncAnswer answer)
+    /// <inheritdoc cref="Respond(GroupJoinResult)"/>
+    public void Respond(GroupSyncResult answer)
     {
         var syncing = Syncing;
         Syncing = null;

@@ -18,7 +18,7 @@ public sealed class ClassicMembers : IGroupMembers
     private readonly Rebalance _rebalance;
     private readonly ClassicJoins _joins;
 
-    public ClassicMembers(ClassicGroup group, GroupTerms terms, IGroupHost host)
+    public ClassicMembers(ClassicGroup group, GroupCoordinatorConfig terms, IGroupHost host)
     {
         (_host, _membersMax) = (host, terms.MembersMax);
         Group = group;
@@ -40,7 +40,7 @@ public sealed class ClassicMembers : IGroupMembers
         Group.State is ClassicState.PreparingRebalance or ClassicState.CompletingRebalance;
 
     public bool IsVoid => Group is { State: ClassicState.Empty, Generation: 0 }
-        && _rebalance.AnnouncedCount == 0;
+        && _rebalance.PendingCount == 0;
 
     public long EmptySinceMs => Group.StateSinceMs;
 
@@ -79,18 +79,18 @@ public sealed class ClassicMembers : IGroupMembers
     public void OnTime() => _rebalance.OnTime();
 
     /// <summary>Fails all pending JoinGroup and SyncGroup requests with the given error.</summary>
-    public void Dismiss(ErrorCode error)
+    public void FailPendingRequests(ErrorCode error)
     {
         foreach (var member in Group.Members)
         {
-            member.Answer(new JoinAnswer(error, member.Id));
-            member.Answer(new SyncAnswer(error));
+            member.Respond(new GroupJoinResult(error, member.Id));
+            member.Respond(new GroupSyncResult(error));
         }
     }
 
-    public void Join(JoinWish wish, Action<JoinAnswer> reply) => _joins.Join(wish, reply);
+    public void Join(JoinCommand wish, Action<GroupJoinResult> reply) => _joins.Join(wish, reply);
 
-    public void Sync(SyncWish wish, Action<SyncAnswer> reply)
+    public void Sync(SyncCommand wish, Action<GroupSyncResult> reply)
     {
         var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
         if (error == ErrorCode.None && !HasProtocol(wish))
@@ -108,7 +108,7 @@ public sealed class ClassicMembers : IGroupMembers
         }
         if (error != ErrorCode.None)
         {
-            reply(new SyncAnswer(error));
+            reply(new GroupSyncResult(error));
             return;
         }
         var member = Group.Find(wish.MemberId)!;
@@ -121,7 +121,7 @@ public sealed class ClassicMembers : IGroupMembers
         }
 
         // Fail the member's earlier SyncGroup, if any, because this request replaces it.
-        member.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));
+        member.Respond(new GroupSyncResult(ErrorCode.RebalanceInProgress));
         member.Syncing = reply;
         if (member.Id == Group.Leader)
         {
@@ -157,7 +157,7 @@ public sealed class ClassicMembers : IGroupMembers
             var id = memberId.Length == 0 && instanceId is not null
                 ? Group.MemberOf(instanceId) ?? ""
                 : memberId;
-            if (instanceId is null && _rebalance.Welcome(id))
+            if (instanceId is null && _rebalance.RemovePending(id))
             {
                 errors.Add(ErrorCode.None);
                 isForgotten = true;
@@ -180,7 +180,7 @@ public sealed class ClassicMembers : IGroupMembers
         return errors;
     }
 
-    public ErrorCode CheckCommit(CommitWish wish)
+    public ErrorCode CheckCommit(CommitCommand wish)
     {
         if (wish.Generation < 0 && IsEmpty)
         {
@@ -213,7 +213,7 @@ public sealed class ClassicMembers : IGroupMembers
 
     public IReadOnlyList<GroupRecord> Delete() => [ClassicRecords.Delete(Group.Id)];
 
-    private bool HasProtocol(SyncWish wish) =>
+    private bool HasProtocol(SyncCommand wish) =>
         (wish.ProtocolType ?? Group.ProtocolType) == Group.ProtocolType
         && (wish.Protocol ?? Group.Protocol) == Group.Protocol;
 
@@ -241,12 +241,12 @@ public sealed class ClassicMembers : IGroupMembers
             foreach (var member in Group.Members.Where(static member => member.Syncing is not null).ToList())
             {
                 member.Renew(_host.Now);
-                member.Answer(error == ErrorCode.None ? AnswerTo(member) : new SyncAnswer(error));
+                member.Respond(error == ErrorCode.None ? AnswerTo(member) : new GroupSyncResult(error));
             }
         });
     }
 
-    private SyncAnswer AnswerTo(ClassicMember member) => new(ErrorCode.None)
+    private GroupSyncResult AnswerTo(ClassicMember member) => new(ErrorCode.None)
     {
         ProtocolType = Group.ProtocolType,
         Protocol = Group.Protocol,

@@ -9,17 +9,17 @@ namespace Testbed.Node.Groups;
 /// Routes JoinGroup, SyncGroup, Heartbeat and LeaveGroup requests to their group, which can be a classic
 /// group or a consumer group (KIP-848).
 /// </summary>
-public sealed class ClassicRequests(GroupTable groups, ProtocolChange protocols, GroupTerms terms)
+public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols, GroupCoordinatorConfig terms)
 {
-    public void Join(string groupId, JoinWish request, Action<JoinAnswer> reply)
+    public void Join(string groupId, JoinCommand request, Action<GroupJoinResult> reply)
     {
         if (request.SessionTimeoutMs < terms.SessionMinMs || request.SessionTimeoutMs > terms.SessionMaxMs)
         {
-            reply(new JoinAnswer(ErrorCode.InvalidSessionTimeout, request.MemberId));
+            reply(new GroupJoinResult(ErrorCode.InvalidSessionTimeout, request.MemberId));
         }
         else if (groups.Find(groupId) is null && request.MemberId.Length > 0)
         {
-            reply(new JoinAnswer(ErrorCode.UnknownMemberId, request.MemberId));
+            reply(new GroupJoinResult(ErrorCode.UnknownMemberId, request.MemberId));
         }
         else
         {
@@ -30,11 +30,11 @@ public sealed class ClassicRequests(GroupTable groups, ProtocolChange protocols,
         }
     }
 
-    public void Sync(string groupId, SyncWish request, Action<SyncAnswer> reply)
+    public void Sync(string groupId, SyncCommand request, Action<GroupSyncResult> reply)
     {
         if (groups.Find(groupId) is not { } group)
         {
-            reply(new SyncAnswer(ErrorCode.UnknownMemberId));
+            reply(new GroupSyncResult(ErrorCode.UnknownMemberId));
             return;
         }
         group.Members.Sync(request, reply);

@@ -10,7 +10,7 @@ namespace Testbed.Node.Groups;
 /// Runs the rebalances of a classic group. Waits for all members to rejoin, starts the next generation, and
 /// removes members that miss a deadline.
 /// </summary>
-public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost host)
+public sealed class Rebalance(ClassicGroup group, GroupCoordinatorConfig terms, IGroupHost host)
 {
     private const int AwayMinMs = 1_000;
 
@@ -45,14 +45,14 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     /// The number of pending members, which received an id with MEMBER_ID_REQUIRED but have not joined with
     /// it yet.
     /// </summary>
-    public int AnnouncedCount => _pending.Count;
+    public int PendingCount => _pending.Count;
 
     /// <summary>Adds a pending member, which expires unless it joins within its session timeout.</summary>
-    public void Announce(string memberId, int sessionTimeoutMs) =>
+    public void AddPending(string memberId, int sessionTimeoutMs) =>
         _pending[memberId] = host.Now.PlusMs(sessionTimeoutMs);
 
     /// <summary>Removes a pending member. Returns false if the id was not pending.</summary>
-    public bool Welcome(string memberId) => _pending.Remove(memberId);
+    public bool RemovePending(string memberId) => _pending.Remove(memberId);
 
     /// <summary>Starts a rebalance, in which all members must rejoin.</summary>
     public void Begin()
@@ -60,7 +60,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         foreach (var waiting in group.Members.Where(static member => member.IsWaiting))
         {
             waiting.Renew(host.Now);    // the member could not send heartbeats while it waited
-            waiting.Answer(new SyncAnswer(ErrorCode.RebalanceInProgress));
+            waiting.Respond(new GroupSyncResult(ErrorCode.RebalanceInProgress));
         }
         _syncBy = Instant.Never;
         _isFirst = group.State == ClassicState.Empty;
@@ -114,8 +114,8 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
         foreach (var member in members)
         {
             group.Remove(member);
-            member.Answer(new JoinAnswer(ErrorCode.UnknownMemberId, member.Id));
-            member.Answer(new SyncAnswer(ErrorCode.UnknownMemberId));
+            member.Respond(new GroupJoinResult(ErrorCode.UnknownMemberId, member.Id));
+            member.Respond(new GroupSyncResult(ErrorCode.UnknownMemberId));
         }
         if (members.Count == 0)
         {
@@ -206,7 +206,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
             if (member.Joining is not null)
             {
                 member.Renew(host.Now);
-                member.Answer(AnswerTo(member));
+                member.Respond(ResponseFor(member));
             }
         }
     }
@@ -220,7 +220,7 @@ public sealed class Rebalance(ClassicGroup group, GroupTerms terms, IGroupHost h
     }
 
     /// <summary>Builds the member's JoinGroup response for the current generation.</summary>
-    public JoinAnswer AnswerTo(ClassicMember member) => new(ErrorCode.None, member.Id)
+    public GroupJoinResult ResponseFor(ClassicMember member) => new(ErrorCode.None, member.Id)
     {
         Generation = group.Generation,
         ProtocolType = group.ProtocolType,

@@ -46,7 +46,7 @@ public static class Subscription
     /// Returns whether every partition of the subscribed topics is assigned to a member. Also returns true if
     /// an assignment has user data, or if an assignment or subscription cannot be parsed.
     /// </summary>
-    public static bool IsAllGiven(ClassicGroup group, IGroupTopics topics)
+    public static bool IsFullyAssigned(ClassicGroup group, IGroupTopics topics)
     {
         var wanted = new SortedSet<TopicIdPartition>();
         var given = new SortedSet<TopicIdPartition>();

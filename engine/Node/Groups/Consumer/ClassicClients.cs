@@ -11,16 +11,16 @@ namespace Testbed.Node.Groups;
 /// must change.
 /// </summary>
 internal sealed class ClassicClients(
-    ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
+    ConsumerGroup group, MemberProgress progress, GroupCoordinatorConfig terms, IGroupHost host)
 {
-    public void Join(JoinWish request, Action<JoinAnswer> reply)
+    public void Join(JoinCommand request, Action<GroupJoinResult> reply)
     {
         var subscription = request.Protocols.Count > 0
             ? Subscription.Read(request.Protocols[0].Metadata)
             : null;
         if (subscription is null || !IsCompatible(request))
         {
-            reply(new JoinAnswer(ErrorCode.InconsistentGroupProtocol, request.MemberId));
+            reply(new GroupJoinResult(ErrorCode.InconsistentGroupProtocol, request.MemberId));
             return;
         }
         var former = request.InstanceId is { } instance ? group.MemberOf(instance) : null;
@@ -51,7 +51,7 @@ internal sealed class ClassicClients(
         progress.Advance(memberId, owned, known is null || !member.HasSameSubscription(known), changes);
         progress.Sessions.OnDone(memberId);
         progress.Await(memberId);    // the member must send SyncGroup within its rebalance timeout
-        var response = new JoinAnswer(ErrorCode.None, memberId)
+        var response = new GroupJoinResult(ErrorCode.None, memberId)
         {
             Generation = group.AssignmentOf(memberId).Epoch,
             ProtocolType = Subscription.ProtocolType,
@@ -59,10 +59,10 @@ internal sealed class ClassicClients(
         };
         host.Write(
             changes.Records,
-            error => reply(error == ErrorCode.None ? response : new JoinAnswer(error, memberId)));
+            error => reply(error == ErrorCode.None ? response : new GroupJoinResult(error, memberId)));
     }
 
-    public void Sync(SyncWish request, Action<SyncAnswer> reply)
+    public void Sync(SyncCommand request, Action<GroupSyncResult> reply)
     {
         var error = Check(request.MemberId, request.InstanceId, request.Generation);
         var protocol = group.Find(request.MemberId)?.Classic?.Protocols[0].Name;
@@ -79,19 +79,19 @@ internal sealed class ClassicClients(
         }
         if (error != ErrorCode.None)
         {
-            reply(new SyncAnswer(error));
+            reply(new GroupSyncResult(error));
             return;
         }
         progress.Renew(request.MemberId);
         progress.Sessions.OnDone(request.MemberId);
-        var response = new SyncAnswer(ErrorCode.None)
+        var response = new GroupSyncResult(ErrorCode.None)
         {
             ProtocolType = Subscription.ProtocolType,
             Protocol = protocol,
             Assignment = host.Encode(Subscription.AssignmentOf(
                 group.AssignmentOf(request.MemberId).Assigned.Keys, host.Topics)),
         };
-        host.Write([], outcome => reply(outcome == ErrorCode.None ? response : new SyncAnswer(outcome)));
+        host.Write([], outcome => reply(outcome == ErrorCode.None ? response : new GroupSyncResult(outcome)));
     }
 
     public ErrorCode Heartbeat(string memberId, string? instanceId, int generation)
@@ -114,7 +114,7 @@ internal sealed class ClassicClients(
     /// Returns whether the joining member is a consumer and shares a protocol with all other classic members.
     /// They need a common protocol if the group is downgraded to a classic group.
     /// </summary>
-    private bool IsCompatible(JoinWish request) =>
+    private bool IsCompatible(JoinCommand request) =>
         request.ProtocolType == Subscription.ProtocolType
         && request.Protocols.Any(protocol => group.Members.All(member =>
             member.Classic is null
@@ -129,11 +129,11 @@ internal sealed class ClassicClients(
     /// Whether the client reports owned partitions. If its member id is unknown, the client must learn that
     /// it has lost them.
     /// </param>
-    private JoinAnswer? Refusal(JoinWish request, string? former, bool hasPartitions)
+    private GroupJoinResult? Refusal(JoinCommand request, string? former, bool hasPartitions)
     {
         if (request.InstanceId is not null && request.MemberId.Length > 0 && former != request.MemberId)
         {
-            return new JoinAnswer(
+            return new GroupJoinResult(
                 former is null ? ErrorCode.UnknownMemberId : ErrorCode.FencedInstanceId, request.MemberId);
         }
         if (former is not null || group.Find(request.MemberId) is not null)
@@ -142,14 +142,14 @@ internal sealed class ClassicClients(
         }
         if (request.MemberId.Length > 0 && hasPartitions)
         {
-            return new JoinAnswer(ErrorCode.UnknownMemberId, request.MemberId);
+            return new GroupJoinResult(ErrorCode.UnknownMemberId, request.MemberId);
         }
         if (group.Members.Count >= terms.ConsumersMax)
         {
-            return new JoinAnswer(ErrorCode.GroupMaxSizeReached, "");
+            return new GroupJoinResult(ErrorCode.GroupMaxSizeReached, "");
         }
         return request is { MemberId: "", InstanceId: null, NeedsKnownId: true }
-            ? new JoinAnswer(ErrorCode.MemberIdRequired, $"{host.NewId()}")
+            ? new GroupJoinResult(ErrorCode.MemberIdRequired, $"{host.NewId()}")
             : null;
     }
 
@@ -191,6 +191,6 @@ internal sealed class ClassicClients(
         return assignment.Epoch < group.AssignmentEpoch
             || assignment.State == MemberState.UnrevokedPartitions
             || (assignment.State == MemberState.UnreleasedPartitions && group.TargetOf(memberId)
-                .Any(one => !assignment.Assigned.ContainsKey(one) && !group.IsHeld(one)));
+                .Any(one => !assignment.Assigned.ContainsKey(one) && !group.IsOwned(one)));
     }
 }

@@ -77,7 +77,7 @@ public sealed class ConsumerGroup(string id)
         && _members.Count + _assignments.Count + _targets.Count + _matches.Count == 0;
 
     /// <summary>Returns whether the partition is assigned to a member or still pending revocation.</summary>
-    public bool IsHeld(TopicIdPartition partition) => _holders.ContainsKey(partition);
+    public bool IsOwned(TopicIdPartition partition) => _holders.ContainsKey(partition);
 
     /// <summary>Applies a record. A null value is a tombstone.</summary>
     public void Apply(ICoordinatorKey key, ICoordinatorValue? value)

@@ -10,9 +10,9 @@ namespace Testbed.Node.Groups;
 /// then adds, updates or removes the member, and responds with its assignment.
 /// </summary>
 internal sealed class ConsumerHeartbeats(
-    ConsumerGroup group, MemberProgress progress, GroupTerms terms, IGroupHost host)
+    ConsumerGroup group, MemberProgress progress, GroupCoordinatorConfig terms, IGroupHost host)
 {
-    public void Heartbeat(ConsumerWish request, Action<ConsumerAnswer> reply)
+    public void Heartbeat(HeartbeatCommand request, Action<HeartbeatResult> reply)
     {
         if (Refusal(request) is { } refusal)
         {
@@ -20,25 +20,25 @@ internal sealed class ConsumerHeartbeats(
             return;
         }
         var changes = new GroupChanges(group);
-        var response = request.MemberEpoch < ConsumerWish.Joins
+        var response = request.MemberEpoch < HeartbeatCommand.Joins
             ? Leave(request, changes)
             : JoinOrUpdate(request, changes);
         // Respond only after the records are committed, so that the member never sees state that can still be
         // lost.
         host.Write(changes.Records, error => reply(error == ErrorCode.None
             ? response
-            : new ConsumerAnswer(error, "another broker coordinates the group now")));
+            : new HeartbeatResult(error, "another broker coordinates the group now")));
     }
 
     /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
-    public ConsumerAnswer? Refusal(ConsumerWish request)
+    public HeartbeatResult? Refusal(HeartbeatCommand request)
     {
-        if (group.Find(request.MemberId) is null && request.MemberEpoch == ConsumerWish.Joins)
+        if (group.Find(request.MemberId) is null && request.MemberEpoch == HeartbeatCommand.Joins)
         {
             var isReplacing = request.InstanceId is { } name && group.MemberOf(name) is not null;
             if (!isReplacing && group.Members.Count >= terms.ConsumersMax)
             {
-                return new ConsumerAnswer(
+                return new HeartbeatResult(
                     ErrorCode.GroupMaxSizeReached,
                     $"the group has {terms.ConsumersMax} members, the limit of group.consumer.max.size");
             }
@@ -47,14 +47,14 @@ internal sealed class ConsumerHeartbeats(
         {
             return ValidateInstance(request, instance);
         }
-        if (request.MemberEpoch == ConsumerWish.Joins)
+        if (request.MemberEpoch == HeartbeatCommand.Joins)
         {
             return null;
         }
         return group.Find(request.MemberId) is null ? Unknown(request.MemberId) : ValidateEpoch(request);
     }
 
-    private ConsumerAnswer JoinOrUpdate(ConsumerWish request, GroupChanges changes)
+    private HeartbeatResult JoinOrUpdate(HeartbeatCommand request, GroupChanges changes)
     {
         var before = group.AssignmentOf(request.MemberId).Assigned;
         var replaced = request.InstanceId is { } instance ? group.MemberOf(instance) : null;
@@ -65,20 +65,20 @@ internal sealed class ConsumerHeartbeats(
         }
         progress.Advance(request.MemberId, request.Owned, hasChanged, changes);
         var now = group.AssignmentOf(request.MemberId);
-        return new ConsumerAnswer(ErrorCode.None)
+        return new HeartbeatResult(ErrorCode.None)
         {
             MemberId = request.MemberId,
             MemberEpoch = now.Epoch,
-            HeartbeatIntervalMs = host.TermsOf(group.Id).HeartbeatIntervalMs,
+            HeartbeatIntervalMs = host.ConfigOf(group.Id).HeartbeatIntervalMs,
             Assignment = request.IsFull || !now.Assigned.Keys.SequenceEqual(before.Keys)
                 ? [.. now.Assigned.Keys]
                 : null,
         };
     }
 
-    private ConsumerAnswer Leave(ConsumerWish request, GroupChanges changes)
+    private HeartbeatResult Leave(HeartbeatCommand request, GroupChanges changes)
     {
-        if (request.MemberEpoch == ConsumerWish.LeavesForAWhile)
+        if (request.MemberEpoch == HeartbeatCommand.LeavesTemporarily)
         {
             LeaveTemporarily(request.MemberId, changes);
             progress.Renew(request.MemberId);
@@ -88,7 +88,7 @@ internal sealed class ConsumerHeartbeats(
         {
             progress.Remove([request.MemberId], changes);
         }
-        return new ConsumerAnswer(ErrorCode.None)
+        return new HeartbeatResult(ErrorCode.None)
         {
             MemberId = request.MemberId,
             MemberEpoch = request.MemberEpoch,
@@ -98,10 +98,10 @@ internal sealed class ConsumerHeartbeats(
     /// <summary>
     /// Adds or updates the member. Returns true if the group needs a new target assignment.
     /// </summary>
-    private bool Admit(ConsumerWish request, GroupChanges changes)
+    private bool Admit(HeartbeatCommand request, GroupChanges changes)
     {
         var known = group.Find(request.MemberId);
-        if (request is { MemberEpoch: ConsumerWish.Joins, InstanceId: { } instance }
+        if (request is { MemberEpoch: HeartbeatCommand.Joins, InstanceId: { } instance }
             && group.MemberOf(instance) is { } former
             && former != request.MemberId)
         {
@@ -131,14 +131,14 @@ internal sealed class ConsumerHeartbeats(
         changes.Add(ConsumerRecords.Assignment(group.Id, memberId, assignment));
     }
 
-    private static ConsumerAnswer Unknown(string memberId) => new(
+    private static HeartbeatResult Unknown(string memberId) => new(
         ErrorCode.UnknownMemberId,
         $"'{memberId}' is not a member of the group: its session may have ended; join again");
 
-    private ConsumerAnswer? ValidateInstance(ConsumerWish request, string instance)
+    private HeartbeatResult? ValidateInstance(HeartbeatCommand request, string instance)
     {
         var known = group.MemberOf(instance);
-        if (request.MemberEpoch == ConsumerWish.Joins)
+        if (request.MemberEpoch == HeartbeatCommand.Joins)
         {
             // A process may rejoin with its own member id. A classic static member can always be replaced,
             // because it sends no LeaveGroup when it restarts to upgrade to this protocol.
@@ -147,19 +147,19 @@ internal sealed class ConsumerHeartbeats(
                 || group.Find(known)!.Classic is not null
                 || group.AssignmentOf(known).Epoch == MemberAssignment.AwayEpoch
                 ? null
-                : new ConsumerAnswer(
+                : new HeartbeatResult(
                     ErrorCode.UnreleasedInstanceId,
                     $"the instance '{instance}' is in the group as '{known}': stop that consumer first, or "
                     + "give this one a group.instance.id of its own");
         }
         if (known is null)
         {
-            return new ConsumerAnswer(
+            return new HeartbeatResult(
                 ErrorCode.UnknownMemberId, $"the instance '{instance}' is not in the group; join again");
         }
         if (known != request.MemberId)
         {
-            return new ConsumerAnswer(
+            return new HeartbeatResult(
                 ErrorCode.FencedInstanceId,
                 $"the member '{known}' has taken over the instance id '{instance}'");
         }
@@ -170,7 +170,7 @@ internal sealed class ConsumerHeartbeats(
     /// Validates the member epoch. The previous epoch is accepted if the member owns only partitions of its
     /// current assignment, because the member may have missed the last response.
     /// </summary>
-    private ConsumerAnswer? ValidateEpoch(ConsumerWish request)
+    private HeartbeatResult? ValidateEpoch(HeartbeatCommand request)
     {
         var assignment = group.AssignmentOf(request.MemberId);
         if (request.MemberEpoch < 0
@@ -182,7 +182,7 @@ internal sealed class ConsumerHeartbeats(
         {
             return null;
         }
-        return new ConsumerAnswer(
+        return new HeartbeatResult(
             ErrorCode.FencedMemberEpoch,
             $"the member is in epoch {assignment.Epoch}, not {request.MemberEpoch}: it must abandon all "
             + "partitions and join again");
@@ -200,7 +200,7 @@ internal sealed class ConsumerHeartbeats(
         return member;
     }
 
-    private static ConsumerMember Updated(ConsumerMember member, ConsumerWish request) => member with
+    private static ConsumerMember Updated(ConsumerMember member, HeartbeatCommand request) => member with
     {
         InstanceId = request.InstanceId ?? member.InstanceId,
         RackId = request.RackId ?? member.RackId,

@@ -19,7 +19,7 @@ public sealed class ConsumerMembers : IGroupMembers
     private readonly ConsumerHeartbeats _heartbeats;
     private readonly ClassicClients _classics;
 
-    public ConsumerMembers(ConsumerGroup group, GroupTerms terms, IGroupHost host)
+    public ConsumerMembers(ConsumerGroup group, GroupCoordinatorConfig terms, IGroupHost host)
     {
         _host = host;
         Group = group;
@@ -66,9 +66,9 @@ public sealed class ConsumerMembers : IGroupMembers
     public IReadOnlySet<string> Subscribed() => _subscriptions.AllNames();
 
     /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
-    public ConsumerAnswer? Refusal(ConsumerWish wish) => _heartbeats.Refusal(wish);
+    public HeartbeatResult? Refusal(HeartbeatCommand wish) => _heartbeats.Refusal(wish);
 
-    public void Heartbeat(ConsumerWish wish, Action<ConsumerAnswer> reply) =>
+    public void Heartbeat(HeartbeatCommand wish, Action<HeartbeatResult> reply) =>
         _heartbeats.Heartbeat(wish, reply);
 
     public void OnLoaded()
@@ -83,9 +83,9 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public void OnTime() => Change(changes => _progress.Remove(_progress.Sessions.Late(_host.Now), changes));
 
-    public void Join(JoinWish wish, Action<JoinAnswer> reply) => _classics.Join(wish, reply);
+    public void Join(JoinCommand wish, Action<GroupJoinResult> reply) => _classics.Join(wish, reply);
 
-    public void Sync(SyncWish wish, Action<SyncAnswer> reply) => _classics.Sync(wish, reply);
+    public void Sync(SyncCommand wish, Action<GroupSyncResult> reply) => _classics.Sync(wish, reply);
 
     public ErrorCode Heartbeat(string memberId, string? instanceId, int generation) =>
         _classics.Heartbeat(memberId, instanceId, generation);
@@ -115,7 +115,7 @@ public sealed class ConsumerMembers : IGroupMembers
     /// Accepts a commit with the current member epoch. Also accepts an older epoch if the member has owned
     /// all partitions of the commit since that epoch (KIP-1251).
     /// </summary>
-    public ErrorCode CheckCommit(CommitWish wish)
+    public ErrorCode CheckCommit(CommitCommand wish)
     {
         if (wish.Generation < 0 && IsEmpty)
         {
@@ -154,7 +154,7 @@ public sealed class ConsumerMembers : IGroupMembers
     {
         var changes = new GroupChanges(Group);
         change(changes);
-        _targets.Decide(changes);
+        _targets.ComputeIfDue(changes);
         if (changes.Records.Count > 0)
         {
             _host.Write(changes.Records, static _ => { });

@@ -29,11 +29,11 @@ internal sealed class MemberProgress(
         {
             targets.OnMembersChanged(changes);
         }
-        targets.Decide(changes);
+        targets.ComputeIfDue(changes);
         var before = group.AssignmentOf(memberId);
         if (hasChanged || before.State != MemberState.Stable || before.Epoch != group.AssignmentEpoch)
         {
-            var next = new Reconciliation(group.AssignmentEpoch, TargetOf(memberId), owned, group.IsHeld)
+            var next = new Reconciliation(group.AssignmentEpoch, TargetOf(memberId), owned, group.IsOwned)
                 .Next(before);
             if (!ReferenceEquals(next, before))
             {
@@ -45,7 +45,7 @@ internal sealed class MemberProgress(
     }
 
     public void Renew(string memberId) => Sessions.Renew(memberId, host.Now.PlusMs(
-        group.Find(memberId)?.Classic?.SessionTimeoutMs ?? host.TermsOf(group.Id).SessionTimeoutMs));
+        group.Find(memberId)?.Classic?.SessionTimeoutMs ?? host.ConfigOf(group.Id).SessionTimeoutMs));
 
     /// <summary>Starts the member's rebalance timeout, unless it is already running.</summary>
     public void Await(string memberId) =>
@@ -73,7 +73,7 @@ internal sealed class MemberProgress(
         if (memberIds.Count > 0)
         {
             targets.OnMembersChanged(changes);
-            targets.Decide(changes);
+            targets.ComputeIfDue(changes);
         }
     }
 

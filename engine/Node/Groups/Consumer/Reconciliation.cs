@@ -12,12 +12,12 @@ namespace Testbed.Node.Groups;
 /// <param name="Epoch">The epoch of the target assignment.</param>
 /// <param name="Target">The member's target assignment.</param>
 /// <param name="Owned">The partitions that the member reports as owned; null if it did not send them.</param>
-/// <param name="IsHeld">Tells whether a partition is assigned to any member or pending revocation.</param>
+/// <param name="IsOwned">Tells whether a partition is assigned to any member or pending revocation.</param>
 internal sealed record Reconciliation(
     int Epoch,
     ImmutableSortedSet<TopicIdPartition> Target,
     IReadOnlySet<TopicIdPartition>? Owned,
-    Func<TopicIdPartition, bool> IsHeld)
+    Func<TopicIdPartition, bool> IsOwned)
 {
     /// <summary>Returns the member's next assignment, or the same object if nothing changes.</summary>
     public MemberAssignment Next(MemberAssignment now)
@@ -37,7 +37,7 @@ internal sealed record Reconciliation(
                 };
         }
         var missing = Target.Except(kept.Keys);
-        var free = missing.Where(one => !IsHeld(one) || now.Revoking.ContainsKey(one)).ToList();
+        var free = missing.Where(one => !IsOwned(one) || now.Revoking.ContainsKey(one)).ToList();
         var state = free.Count < missing.Count ? MemberState.UnreleasedPartitions : MemberState.Stable;
         var isSame = free.Count == 0 && revoked.Count == 0 && now.Revoking.Count == 0;
         return isSame && state == now.State && now.Epoch == Epoch

@@ -9,7 +9,7 @@ namespace Testbed.Node.Groups;
 /// assignment interval.
 /// </summary>
 internal sealed class TargetAssignment(
-    ConsumerGroup group, Subscriptions subscriptions, GroupTerms terms, IGroupHost host)
+    ConsumerGroup group, Subscriptions subscriptions, GroupCoordinatorConfig terms, IGroupHost host)
 {
     /// <summary>
     /// The name of the assignor that most members prefer. Defaults to the first entry of
@@ -30,7 +30,7 @@ internal sealed class TargetAssignment(
                 return null;
             }
             var sinceMs = host.WallMs - group.AssignedMs;
-            var intervalMs = host.TermsOf(group.Id).AssignmentIntervalMs;
+            var intervalMs = host.ConfigOf(group.Id).AssignmentIntervalMs;
             return group.HasTargets && sinceMs >= 0 ? long.Max(0, intervalMs - sinceMs) : 0;
         }
     }
@@ -53,7 +53,7 @@ internal sealed class TargetAssignment(
     }
 
     /// <summary>Computes a new target assignment if one is due.</summary>
-    public void Decide(GroupChanges changes)
+    public void ComputeIfDue(GroupChanges changes)
     {
         if (WaitMs != 0)
         {

@@ -10,7 +10,7 @@ namespace Testbed.Node.Groups;
 public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 {
     /// <summary>Checks whether the sender may commit offsets for the group.</summary>
-    public ErrorCode CheckCommit(string groupId, CommitWish request) =>
+    public ErrorCode CheckCommit(string groupId, CommitCommand request) =>
         groups.Find(groupId)?.Members.CheckCommit(request)
             ?? (request.Generation < 0 ? ErrorCode.None
                 : request.KnowsEpochs ? ErrorCode.GroupIdNotFound
@@ -99,7 +99,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 }
 
 /// <summary>The sender and the partitions of an OffsetCommit request.</summary>
-public sealed record CommitWish
+public sealed record CommitCommand
 {
     /// <summary>The member id; empty if the client is not a group member.</summary>
     public required string MemberId { get; init; }

@@ -13,10 +13,10 @@ internal sealed record PatternNode(PatternKind Kind)
     public AsciiSet Letters { get; init; }
 
     /// <summary>
-    /// The position that a <see cref="PatternKind.Place"/> node matches: A for the start, z for the end, b
+    /// The position that a <see cref="PatternKind.Anchor"/> node matches: A for the start, z for the end, b
     /// for a word boundary, B for no word boundary.
     /// </summary>
-    public char Place { get; init; }
+    public char Anchor { get; init; }
 
     public IReadOnlyList<PatternNode> Parts { get; init; } = [];
 
@@ -28,7 +28,7 @@ internal sealed record PatternNode(PatternKind Kind)
 
     public static PatternNode OneOf(AsciiSet letters) => new(PatternKind.Letter) { Letters = letters };
 
-    public static PatternNode At(char anchor) => new(PatternKind.Place) { Place = anchor };
+    public static PatternNode At(char anchor) => new(PatternKind.Anchor) { Anchor = anchor };
 }
 
 /// <summary>The kind of a node in the syntax tree of a regular expression.</summary>
@@ -47,5 +47,5 @@ internal enum PatternKind
     Letter,
 
     /// <summary>An anchor, which matches a position and consumes no character.</summary>
-    Place,
+    Anchor,
 }

@@ -33,8 +33,8 @@ internal sealed class PatternProgram
         {
             case PatternKind.Letter:
                 return Add(new PatternStep(PatternStep.Letter, node.Letters, next, PatternStep.Nowhere));
-            case PatternKind.Place:
-                return Add(new PatternStep(node.Place, default, next, PatternStep.Nowhere));
+            case PatternKind.Anchor:
+                return Add(new PatternStep(node.Anchor, default, next, PatternStep.Nowhere));
             case PatternKind.Sequence:
                 for (var i = node.Parts.Count - 1; i >= 0; i--)
                 {
@@ -86,7 +86,7 @@ internal sealed class PatternProgram
 /// <summary>One state of the automaton that a pattern is compiled to.</summary>
 /// <param name="Kind">
 /// <see cref="Letter"/> consumes a character and <see cref="Fork"/> consumes none. Any other value is an
-/// anchor, as in <see cref="PatternNode.Place"/>.
+/// anchor, as in <see cref="PatternNode.Anchor"/>.
 /// </param>
 /// <param name="Letters">The characters that a <see cref="Letter"/> state accepts.</param>
 /// <param name="Next">The index of the next state.</param>

@@ -11,28 +11,28 @@ namespace Testbed.Node.Quorum;
 /// closes or the oldest request times out, all pending requests fail, and the next request needs a new
 /// instance.
 /// </summary>
-internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerQuestion>
+internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerRequest>
 {
     private const int AnswerMaxBytes = 64 * 1024 * 1024;
 
-    private readonly IAnswerTaker _taker;
+    private readonly IPeerResponseSink _taker;
     private readonly long _timeoutMs;
     private readonly IShard _shard;
     private readonly FrameAssembler _frames;
     private readonly WireWriter _writer;
-    private readonly DeadlineQueue<PeerQuestion> _deadlines;
-    private readonly Queue<PeerQuestion> _open = new();    // oldest first; sent once connected
+    private readonly DeadlineQueue<PeerRequest> _deadlines;
+    private readonly Queue<PeerRequest> _open = new();    // oldest first; sent once connected
     private IConnection? _connection;
     private int _asked;
 
-    public PeerConnection(IShard shard, NetworkAddress address, long timeoutMs, IAnswerTaker taker)
+    public PeerConnection(IShard shard, NetworkAddress address, long timeoutMs, IPeerResponseSink taker)
     {
         _shard = shard;
         _taker = taker;
         _timeoutMs = timeoutMs;
         _frames = new FrameAssembler(shard.Buffers, AnswerMaxBytes);
         _writer = new WireWriter(shard.Buffers);
-        _deadlines = new DeadlineQueue<PeerQuestion>(shard, this);
+        _deadlines = new DeadlineQueue<PeerRequest>(shard, this);
         shard.Network.Connect(address, this, 0, shard.Now.PlusMs(timeoutMs));
     }
 
@@ -41,7 +41,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     public void Ask(QuorumCall call)
     {
         Invariant.Assert(!HasEnded);
-        var pending = new PeerQuestion(call, QuorumWire.Write(call)) { CorrelationId = _asked };
+        var pending = new PeerRequest(call, QuorumWire.Write(call)) { CorrelationId = _asked };
         _asked = (_asked + 1) & int.MaxValue;
         _open.Enqueue(pending);
         if (_connection is not null)
@@ -66,9 +66,9 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     }
 
     void IConnectionHost.OnConnectFailed(long token, CloseReason reason) =>
-        End(reason == CloseReason.Refused ? QuorumAnswer.NobodyThere : null);
+        End(reason == CloseReason.Refused ? QuorumAnswer.ConnectionRefused : null);
 
-    Memory<byte> IConnectionSink.ReceiveBuffer() => _frames.Room();
+    Memory<byte> IConnectionSink.ReceiveBuffer() => _frames.FreeSpace();
 
     void IConnectionSink.OnReceived(int count)
     {
@@ -99,13 +99,13 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         End();
     }
 
-    void IDeadlineSink<PeerQuestion>.OnDeadline(PeerQuestion row) => Close(CloseReason.Timeout);
+    void IDeadlineSink<PeerRequest>.OnDeadline(PeerRequest row) => Close(CloseReason.Timeout);
 
     /// <summary>
     /// Sends a request and starts its timeout. The timeout excludes connecting, because that also takes long
     /// on a slow link.
     /// </summary>
-    private void Send(PeerQuestion pending)
+    private void Send(PeerRequest pending)
     {
         pending.Deadline = _deadlines.Add(_shard.Now.PlusMs(_timeoutMs), pending);
         var header = new RequestHeader { CorrelationId = pending.CorrelationId, ClientId = "quorum" };
@@ -151,7 +151,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 }
 
 /// <summary>A request to another replica that has no response yet.</summary>
-internal sealed class PeerQuestion(QuorumCall call, IRequest request)
+internal sealed class PeerRequest(QuorumCall call, IRequest request)
 {
     public QuorumCall Call => call;
 
@@ -169,7 +169,7 @@ internal sealed class PeerQuestion(QuorumCall call, IRequest request)
 }
 
 /// <summary>Receives the responses to Raft requests, each in its own unit of work on the shard.</summary>
-internal interface IAnswerTaker
+internal interface IPeerResponseSink
 {
     /// <summary>
     /// Called by the connection when a request completes. <paramref name="answer"/> is null if the request or

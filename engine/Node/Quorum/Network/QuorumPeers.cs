@@ -8,7 +8,8 @@ namespace Testbed.Node.Quorum;
 /// Manages the addresses of and connections to the other replicas. Fetches use a separate connection, because
 /// a fetch may wait for half a second and must not delay other requests.
 /// </summary>
-internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswerTaker taker) : IAnswerTaker
+internal sealed class QuorumPeers(
+    IShard shard, QuorumSettings settings, IPeerResponseSink taker) : IPeerResponseSink
 {
     private readonly Dictionary<(NetworkAddress To, bool IsFetch), PeerConnection> _connections = [];
 
@@ -49,7 +50,7 @@ internal sealed class QuorumPeers(IShard shard, QuorumSettings settings, IAnswer
     public void OnLeader(NodeId leader, NetworkAddress address, VoterSet voters) =>
         _moved[leader.Value] = (address, AddressIn(voters, leader));
 
-    void IAnswerTaker.OnAnswer(QuorumCall call, QuorumAnswer? answer)
+    void IPeerResponseSink.OnAnswer(QuorumCall call, QuorumAnswer? answer)
     {
         if (answer?.LeaderAddress is { } address)
         {

@@ -13,7 +13,7 @@ namespace Testbed.Node.Quorum;
 public record QuorumAnswer(ErrorCode Error, LeaderEpoch Epoch, NodeId Leader)
 {
     /// <summary>A locally created response which means that the connection was refused.</summary>
-    public static QuorumAnswer NobodyThere { get; } =
+    public static QuorumAnswer ConnectionRefused { get; } =
         new(ErrorCode.NetworkException, LeaderEpoch.None, NodeId.None);
 
     /// <summary>
@@ -30,7 +30,7 @@ public sealed record VoteAnswer(LeaderEpoch Epoch, NodeId Leader, bool IsGranted
 /// The leader's response to a fetch. It has at most one of three things: new batches, the diverging epoch, or
 /// a snapshot id if the requested records were deleted.
 /// </summary>
-public sealed record FetchAnswer(LeaderEpoch Epoch, NodeId Leader, Offset HighWatermark)
+public sealed record QuorumFetchAnswer(LeaderEpoch Epoch, NodeId Leader, Offset HighWatermark)
     : QuorumAnswer(ErrorCode.None, Epoch, Leader)
 {
     /// <summary>Whole batches from the fetch offset; empty if there is nothing new.</summary>

@@ -42,7 +42,7 @@ public sealed class RaftCore
     /// <param name="now">The current time.</param>
     public RaftCore(
         ReplicaSettings settings,
-        QuorumState state,
+        ElectionState state,
         LogOutline log,
         VoterHistory voters,
         Prng random,
@@ -61,7 +61,7 @@ public sealed class RaftCore
     /// <summary>The current leader as known to this replica; None if unknown.</summary>
     public NodeId Leader => _roles.Leader;
 
-    public QuorumState State => _replica.State;
+    public ElectionState State => _replica.State;
 
     public LogOutline Log => _replica.Log;
 
@@ -115,7 +115,7 @@ public sealed class RaftCore
     {
         _replica.Now = now;
         answer = answer?.Epoch > CallRules.LatestEpoch ? null : answer;
-        if (answer is FetchAnswer)
+        if (answer is QuorumFetchAnswer)
         {
             _roles.OnLeaderHeard(answer.Epoch, answer.Leader);
         }
@@ -166,7 +166,7 @@ public sealed class RaftCore
     /// Makes a static quorum dynamic by writing the voters and their current directory ids to the log
     /// (KIP-853).
     /// </summary>
-    public ErrorCode NameVoters(Instant now) => Change(now, static changes => changes.Name());
+    public ErrorCode UpgradeToDynamic(Instant now) => Change(now, static changes => changes.Name());
 
     /// <summary>Resigns leadership before a shutdown. Does nothing unless this replica leads.</summary>
     public void Resign(Instant now)

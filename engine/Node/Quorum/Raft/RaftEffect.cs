@@ -12,7 +12,7 @@ namespace Testbed.Node.Quorum;
 public abstract record RaftEffect;
 
 /// <summary>Save the election state durably: write a file, rename it, and sync the directory.</summary>
-public sealed record SaveState(QuorumState State) : RaftEffect;
+public sealed record SaveState(ElectionState State) : RaftEffect;
 
 /// <summary>
 /// Send a request to <see cref="QuorumCall.To"/>, or to any reachable replica if that is None. Pass the
@@ -28,7 +28,7 @@ public sealed record Answer(long Token, QuorumAnswer Reply) : RaftEffect;
 /// replica loses leadership during the read, the log may have been truncated, so the batches must not be
 /// sent.
 /// </summary>
-public sealed record AnswerWithBatches(long Token, FetchAnswer Reply, Offset Start) : RaftEffect;
+public sealed record AnswerWithBatches(long Token, QuorumFetchAnswer Reply, Offset Start) : RaftEffect;
 
 /// <summary>Respond with a chunk of the requested snapshot, or with an error.</summary>
 public sealed record AnswerWithSnapshot(long Token, FetchSnapshotCall Call) : RaftEffect;

@@ -9,7 +9,7 @@ namespace Testbed.Node.Quorum;
 /// Methods that change this state also queue the effect (I/O command) that the host must execute.
 /// </summary>
 internal sealed class Replica(
-    ReplicaSettings settings, QuorumState state, LogOutline log, VoterHistory voters, Prng random)
+    ReplicaSettings settings, ElectionState state, LogOutline log, VoterHistory voters, Prng random)
 {
     private readonly List<RaftEffect> _effects = [];
 
@@ -22,7 +22,7 @@ internal sealed class Replica(
     /// <summary>The time of the event being processed.</summary>
     public Instant Now { get; set; }
 
-    public QuorumState State { get; private set; } = state;
+    public ElectionState State { get; private set; } = state;
 
     public LogOutline Log => log;
 
@@ -89,7 +89,7 @@ internal sealed class Replica(
         return taken;
     }
 
-    public void Remember(QuorumState next)
+    public void Remember(ElectionState next)
     {
         if (next != State)
         {

@@ -43,7 +43,7 @@ internal sealed record MetadataSnapshot(
         var end = Offset.Zero;
         foreach (var batch in batches)
         {
-            end = StoredBatch.Place(batch, end, Id.Epoch).EndOffset;
+            end = StoredBatch.AssignOffset(batch, end, Id.Epoch).EndOffset;
         }
         return [.. batches.SelectMany(static batch => batch)];
     }

@@ -47,7 +47,7 @@ internal sealed class QuorumLog
     public void Listen(ILogListener listener) => _log.Listen(listener);
 
     /// <summary>Reads the saved election state. Returns NotFound and null in a new directory.</summary>
-    public async EngineTask<(IoStatus Status, QuorumState? State)> ReadState()
+    public async EngineTask<(IoStatus Status, ElectionState? State)> ReadState()
     {
         var (status, text) = await AtomicText.Read(_log.Disk, StatePath);
         var state = text is null ? null : QuorumStateText.TryParse(text);
@@ -55,7 +55,7 @@ internal sealed class QuorumLog
     }
 
     /// <summary>Saves the election state durably. Returns false on a disk error.</summary>
-    public async EngineTask<bool> SaveState(QuorumState state) =>
+    public async EngineTask<bool> SaveState(ElectionState state) =>
         Check(await AtomicText.Write(_log.Disk, StatePath, QuorumStateText.Format(state)));
 
     /// <summary>
@@ -66,7 +66,7 @@ internal sealed class QuorumLog
     {
         if (status != IoStatus.Ok)
         {
-            _log.Place.Fail($"writing the metadata log in log directory {_log.Disk.Name} failed");
+            _log.LogDir.Fail($"writing the metadata log in log directory {_log.Disk.Name} failed");
         }
         return status == IoStatus.Ok;
     }

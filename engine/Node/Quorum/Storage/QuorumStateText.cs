@@ -18,7 +18,7 @@ public static class QuorumStateText
 {
     public const string FileName = "quorum-state";
 
-    public static string Format(QuorumState state) =>
+    public static string Format(ElectionState state) =>
         $"{{\"leaderId\":{state.Leader},\"leaderEpoch\":{state.Epoch},\"votedId\":{state.VotedFor.Node},"
         + $"\"votedDirectoryId\":\"{state.VotedFor.Directory}\","
         + (state.IsNewcomer ? "\"isNewcomer\":1," : "")
@@ -27,7 +27,7 @@ public static class QuorumStateText
     /// <summary>
     /// Returns null if the text is malformed. The replica's epoch and vote are then unknown.
     /// </summary>
-    public static QuorumState? TryParse(string text)
+    public static ElectionState? TryParse(string text)
     {
         var fields = Fields(text);
         if (fields is null
@@ -46,7 +46,7 @@ public static class QuorumStateText
         {
             return null;
         }
-        return new QuorumState(
+        return new ElectionState(
             new LeaderEpoch(epoch), new NodeId(leader), new ReplicaKey(new NodeId(voted), directory))
         {
             IsNewcomer = fields.ContainsKey("isNewcomer"),

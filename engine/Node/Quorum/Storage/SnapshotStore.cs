@@ -83,7 +83,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
     /// Reads bootstrap.checkpoint, the initial metadata written by `kafka-storage.sh format`; null if the
     /// file is missing or unreadable.
     /// </summary>
-    public async EngineTask<byte[]?> ReadFounding() => (await Read(Founding, 0, int.MaxValue))?.Bytes;
+    public async EngineTask<byte[]?> ReadBootstrap() => (await Read(Founding, 0, int.MaxValue))?.Bytes;
 
     /// <summary>Reads the whole `.part` file of a fetched snapshot.</summary>
     public async EngineTask<byte[]?> ReadPart(SnapshotId id) =>

@@ -57,7 +57,7 @@ internal static class BeginQuorumEpochWire
 
     public static BeginQuorumEpochResponse Write(QuorumAnswer answer)
     {
-        var response = new BeginQuorumEpochResponse { ErrorCode = WholeError.Of(answer.Error) };
+        var response = new BeginQuorumEpochResponse { ErrorCode = TopLevelError.Of(answer.Error) };
         response.Topics.Add(new BeginQuorumEpochResponseTopicData
         {
             TopicName = QuorumLog.Topic,

@@ -47,7 +47,7 @@ internal static class EndQuorumEpochWire
 
     public static EndQuorumEpochResponse Write(QuorumAnswer answer)
     {
-        var response = new EndQuorumEpochResponse { ErrorCode = WholeError.Of(answer.Error) };
+        var response = new EndQuorumEpochResponse { ErrorCode = TopLevelError.Of(answer.Error) };
         response.Topics.Add(new EndQuorumEpochResponseTopicData
         {
             TopicName = QuorumLog.Topic,

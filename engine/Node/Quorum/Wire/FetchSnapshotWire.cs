@@ -73,7 +73,7 @@ internal static class FetchSnapshotWire
             told.Position = part.Position;
             told.UnalignedRecords = RecordData.Copied(part.Bytes);
         }
-        var response = new FetchSnapshotResponse { ErrorCode = WholeError.Of(answer.Error) };
+        var response = new FetchSnapshotResponse { ErrorCode = TopLevelError.Of(answer.Error) };
         response.Topics.Add(
             new FetchSnapshotResponseTopicSnapshot { Name = QuorumLog.Topic, Partitions = [told] });
         return response;

@@ -70,11 +70,11 @@ internal static class FetchWire
             },
             Records = RecordData.Empty,
         };
-        if (answer is FetchAnswer fetched)
+        if (answer is QuorumFetchAnswer fetched)
         {
             Write(fetched, told);
         }
-        var response = new FetchResponse { ErrorCode = WholeError.Of(answer.Error) };
+        var response = new FetchResponse { ErrorCode = TopLevelError.Of(answer.Error) };
         response.Responses.Add(
             new FetchResponseFetchableTopicResponse { TopicId = TopicId, Partitions = [told] });
         if (answer.LeaderAddress is { } address)
@@ -114,7 +114,7 @@ internal static class FetchWire
         }
         var (diverging, snapshot) = (told.DivergingEpoch, told.SnapshotId);
         var batches = BatchBytes.TryRead(told.Records.Memory.ToArray());
-        return batches is null ? null : new FetchAnswer(epoch, leader, new Offset(told.HighWatermark))
+        return batches is null ? null : new QuorumFetchAnswer(epoch, leader, new Offset(told.HighWatermark))
         {
             Batches = batches,
             Diverging = diverging.EndOffset < 0
@@ -126,7 +126,7 @@ internal static class FetchWire
         };
     }
 
-    private static void Write(FetchAnswer answer, FetchResponsePartitionData told)
+    private static void Write(QuorumFetchAnswer answer, FetchResponsePartitionData told)
     {
         told.HighWatermark = answer.HighWatermark.Value;
         told.Records = RecordData.Copied(BatchBytes.Join(answer.Batches));

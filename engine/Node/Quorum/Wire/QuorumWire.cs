@@ -68,7 +68,7 @@ public static class QuorumWire
 }
 
 /// <summary>Selects the errors that Kafka also expects in a response's top-level error code.</summary>
-internal static class WholeError
+internal static class TopLevelError
 {
     public static ErrorCode Of(ErrorCode error) =>
         error is ErrorCode.InconsistentClusterId or ErrorCode.InvalidRequest ? error : ErrorCode.None;

@@ -52,7 +52,7 @@ internal static class VoteWire
 
     public static VoteResponse Write(QuorumAnswer answer)
     {
-        var response = new VoteResponse { ErrorCode = WholeError.Of(answer.Error) };
+        var response = new VoteResponse { ErrorCode = TopLevelError.Of(answer.Error) };
         response.Topics.Add(new VoteResponseTopicData
         {
             TopicName = QuorumLog.Topic,

@@ -25,7 +25,7 @@ public sealed class ControllerRequestHandler<TRequest>(
     {
         if (needsTime && timeoutMs(request) <= 0)
         {
-            exchange.Respond(Undecided.AtOnce.Answer(request, exchange.Version));
+            exchange.Respond(TimeoutResponses.NotAttempted.Answer(request, exchange.Version));
             return;
         }
         _ = Answer(exchange, request);
@@ -37,6 +37,6 @@ public sealed class ControllerRequestHandler<TRequest>(
         var deadline = admin.Node.Shard.Now.PlusMs(limitMs);
         var response = await admin.Controller.Ask<IResponse>(request, limitMs, exchange.Version);
         await admin.Partitions.Settle(deadline);
-        exchange.Respond(response ?? Undecided.InTime.Answer(request, exchange.Version));
+        exchange.Respond(response ?? TimeoutResponses.Expired.Answer(request, exchange.Version));
     }
 }

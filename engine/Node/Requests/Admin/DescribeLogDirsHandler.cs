@@ -59,7 +59,7 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
     /// </summary>
     private DescribeLogDirsResponsePartition? Describe(Partition partition, LogDirectory directory)
     {
-        if (partition.Log.Place == directory)
+        if (partition.Log.LogDir == directory)
         {
             return new DescribeLogDirsResponsePartition
             {

@@ -48,7 +48,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
     }
 
     private CreateTopicsResponseCreatableTopicResult Created(
-        MetadataImage image, TopicPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
+        MetadataImage image, TopicCreationPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
     {
         var result = new CreateTopicsResponseCreatableTopicResult
         {

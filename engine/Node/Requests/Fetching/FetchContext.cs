@@ -43,17 +43,17 @@ public sealed class FetchContext
         var parts = new List<FetchPart>(session.Count);
         foreach (var part in session.InOrder)
         {
-            parts.Add(new FetchPart(part.Key, part.Wish) { Remembered = part });
+            parts.Add(new FetchPart(part.Key, part.Spec) { SessionEntry = part });
         }
         return new FetchContext(ErrorCode.None, session, isFull, parts);
     }
 
     /// <summary>Releases the log segments that were pinned for this fetch.</summary>
-    public void LetGo()
+    public void Release()
     {
         foreach (var part in Parts)
         {
-            part.LetGo();
+            part.Release();
         }
     }
 
@@ -61,7 +61,7 @@ public sealed class FetchContext
     /// Returns the partitions to include in the response and updates the session. Call it once, after all
     /// reads. Omits partitions that a later fetch on another connection has removed from the session.
     /// </summary>
-    public List<FetchPart> PartsToAnswer()
+    public List<FetchPart> PartsForResponse()
     {
         if (_session is null)
         {
@@ -70,7 +70,8 @@ public sealed class FetchContext
         var answered = new List<FetchPart>();
         foreach (var part in Parts)
         {
-            if (part.Remembered is { IsForgotten: false } remembered && remembered.Tell(part, _isFull))
+            if (part.SessionEntry is { IsForgotten: false } remembered
+                && remembered.UpdateSent(part, _isFull))
             {
                 answered.Add(part);
                 if (!_isFull && part.Records.SizeBytes > 0)
@@ -91,7 +92,7 @@ public sealed class FetchContext
         var hints = needsHints ? new LeaderHints(node, exchange.ListenerIndex) : null;
         var response = new FetchResponse { SessionId = SessionId };
         FetchKey? last = null;
-        foreach (var part in PartsToAnswer())
+        foreach (var part in PartsForResponse())
         {
             if (last is not { } known || !known.IsSameTopic(part.Key))
             {
@@ -129,7 +130,7 @@ public sealed class FetchContext
     /// </summary>
     private static FetchResponsePartitionData RowOf(FetchPart part, sbyte isolation, LeaderHints? hints)
     {
-        var answer = part.ToAnswer();
+        var answer = part.ToResponse();
         var isCommitted = isolation == IsolationLevels.ReadCommitted;
         var hasList = !part.WasKnown || (isCommitted && part.Error == ErrorCode.None);
         answer.AbortedTransactions = hasList

@@ -109,7 +109,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             if (_isWaiting)
             {
                 StopWaiting();
-                _context.LetGo();
+                _context.Release();
                 _exchange.RespondNothing();
             }
         }
@@ -176,12 +176,12 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         /// Whether a partition was removed during the read. It would never wake a waiting fetch.
         /// </summary>
         private bool HasGone() =>
-            _context.Parts.Exists(static part => part.Partition is { IsGone: true });
+            _context.Parts.Exists(static part => part.Partition is { IsRemoved: true });
 
         private void Wait()
         {
             _isWaiting = true;
-            _exchange.WaitBy(this);
+            _exchange.SetWaiter(this);
             foreach (var part in _context.Parts)
             {
                 part.Partition?.Waits.Watch(this, _reading.IsReplica);
@@ -201,9 +201,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
 
         private void Answer()
         {
-            _context.Parts.ForEach(static part => part.DropWhatMayBeCut());
+            _context.Parts.ForEach(static part => part.DropIfTruncated());
             _exchange.Respond(_context.ToResponse(_node, _exchange, _request));
-            _context.LetGo();
+            _context.Release();
         }
     }
 }

@@ -9,16 +9,16 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Fetching;
 
 /// <summary>One partition of a running fetch: the request's parameters and the result of the read.</summary>
-public sealed class FetchPart(FetchKey key, FetchWish spec)
+public sealed class FetchPart(FetchKey key, FetchSpec spec)
 {
     private LogSlice _slice;
 
     public FetchKey Key { get; } = key;
 
     /// <summary>The partition's entry in the fetch session, or null without a session.</summary>
-    internal FetchSessions.SessionPart? Remembered { get; init; }
+    internal FetchSessions.SessionPart? SessionEntry { get; init; }
 
-    public FetchWish Wish { get; } = spec;
+    public FetchSpec Spec { get; } = spec;
 
     /// <summary>The local replica, or null if this node has none.</summary>
     public Partition? Partition
@@ -70,13 +70,13 @@ public sealed class FetchPart(FetchKey key, FetchWish spec)
     /// Replaces the records with NOT_LEADER_OR_FOLLOWER if they may have been truncated. A leader change can
     /// truncate the log while other partitions of the fetch are being read.
     /// </summary>
-    public void DropWhatMayBeCut()
+    public void DropIfTruncated()
     {
         var range = _slice.Range;
         if (_slice.SizeBytes > 0
             && (Partition?.Leading != ReadUnder || range.Offset + range.Count > range.File.Length))
         {
-            LetGo();
+            Release();
             Fail(ErrorCode.NotLeaderOrFollower);
         }
     }
@@ -84,7 +84,7 @@ public sealed class FetchPart(FetchKey key, FetchWish spec)
     /// <summary>Clears the result before the partition is read again.</summary>
     public void Reset()
     {
-        LetGo();
+        Release();
         Fail(ErrorCode.None);
     }
 
@@ -93,13 +93,13 @@ public sealed class FetchPart(FetchKey key, FetchWish spec)
     /// </summary>
     public void Take(in LogSlice slice)
     {
-        LetGo();
+        Release();
         _slice = slice;
         Records = slice.SizeBytes > 0 ? RecordData.Of(slice.Range) : RecordData.Empty;
     }
 
     /// <summary>Unpins the segment after the records were passed to the connection or discarded.</summary>
-    public void LetGo()
+    public void Release()
     {
         _slice.Release();
         _slice = default;
@@ -119,7 +119,7 @@ public sealed class FetchPart(FetchKey key, FetchWish spec)
     }
 
     public bool HasRecordsToRead =>
-        Diverging is null && PreferredReplica < 0 && Wish.FetchOffset < Bound.Value;
+        Diverging is null && PreferredReplica < 0 && Spec.FetchOffset < Bound.Value;
 
     /// <summary>
     /// True if the response must not wait for records, because the client must act on an error, a diverging
@@ -130,7 +130,7 @@ public sealed class FetchPart(FetchKey key, FetchWish spec)
         || PreferredReplica >= 0
         || Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition or ErrorCode.UnknownTopicId);
 
-    public FetchResponsePartitionData ToAnswer() => new()
+    public FetchResponsePartitionData ToResponse() => new()
     {
         PartitionIndex = Key.Partition,
         ErrorCode = Error,
@@ -173,7 +173,7 @@ public readonly record struct FetchKey(string Topic, Uuid TopicId, int Partition
 /// The offset below which a follower has compacted its log; -1 for consumers.
 /// </param>
 /// <param name="LogStartOffset">A follower's log start offset; -1 for consumers.</param>
-public readonly record struct FetchWish(
+public readonly record struct FetchSpec(
     long FetchOffset,
     int MaxBytes,
     int CurrentLeaderEpoch,

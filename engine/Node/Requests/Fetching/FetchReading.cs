@@ -67,8 +67,8 @@ internal sealed class FetchReading(
                 continue;
             }
             isChecked = false;    // partitions may change during the await below
-            var limit = (int)Math.Clamp(bytesMax - bytes, 0, part.Wish.MaxBytes < 0 ? 0 : part.Wish.MaxBytes);
-            var from = new Offset(part.Wish.FetchOffset);
+            var limit = (int)Math.Clamp(bytesMax - bytes, 0, part.Spec.MaxBytes < 0 ? 0 : part.Spec.MaxBytes);
+            var from = new Offset(part.Spec.FetchOffset);
             part.ReadUnder = part.Partition!.Leading;
             var slice = await part.Partition!.Log.Read(from, part.Bound, limit, atLeastOne: bytes == 0);
             if (slice.Status != IoStatus.Ok)
@@ -81,7 +81,7 @@ internal sealed class FetchReading(
             if (await FindAborted(part, from, slice))
             {
                 bytes += slice.SizeBytes;
-                partialBytes += slice.IsCut ? Math.Max(0, limit - slice.SizeBytes) : 0;
+                partialBytes += slice.IsLimited ? Math.Max(0, limit - slice.SizeBytes) : 0;
                 HasOlderSegment |= slice.IsInOlderSegment;
             }
         }
@@ -118,7 +118,7 @@ internal sealed class FetchReading(
             part.Aborted = aborted;
             return true;
         }
-        part.LetGo();
+        part.Release();
         part.Fail(ErrorCode.KafkaStorageError);
         return false;
     }
@@ -139,9 +139,9 @@ internal sealed class FetchReading(
             Resolve(part);
             if (part is { Error: ErrorCode.None, Diverging: null })
             {
-                var (from, start) = (new Offset(part.Wish.FetchOffset), new Offset(part.Wish.LogStartOffset));
+                var (from, start) = (new Offset(part.Spec.FetchOffset), new Offset(part.Spec.LogStartOffset));
                 part.Partition!.OnFetched(_replica, request.ReplicaState.ReplicaEpoch, from, start);
-                part.Partition.OnCompacted(_replica, new Offset(part.Wish.CompactedEnd));
+                part.Partition.OnCompacted(_replica, new Offset(part.Spec.CompactedEnd));
             }
         }
         return true;
@@ -155,12 +155,12 @@ internal sealed class FetchReading(
         part.Partition = node.Find(topic, topicId.IsZero ? null : topicId, index, out var error);
         if (part.Partition is { } partition)
         {
-            error = CheckRole(partition, part.Wish.CurrentLeaderEpoch);
+            error = CheckRole(partition, part.Spec.CurrentLeaderEpoch);
             if (error == ErrorCode.None)
             {
                 error = FindDivergence(part, partition.Log);
             }
-            if (error == ErrorCode.None && part.Diverging is null && !IsInRange(partition, part.Wish))
+            if (error == ErrorCode.None && part.Diverging is null && !IsInRange(partition, part.Spec))
             {
                 error = ErrorCode.OffsetOutOfRange;
             }
@@ -184,7 +184,7 @@ internal sealed class FetchReading(
     /// </summary>
     private static ErrorCode FindDivergence(FetchPart part, PartitionLog log)
     {
-        var lastFetched = part.Wish.LastFetchedEpoch;
+        var lastFetched = part.Spec.LastFetchedEpoch;
         if (lastFetched < 0)
         {
             return ErrorCode.None;
@@ -194,7 +194,7 @@ internal sealed class FetchReading(
         {
             return ErrorCode.OffsetOutOfRange;
         }
-        if (end.Epoch.Value < lastFetched || end.Start.Value < part.Wish.FetchOffset)
+        if (end.Epoch.Value < lastFetched || end.Start.Value < part.Spec.FetchOffset)
         {
             part.Diverging = new FetchResponseEpochEndOffset
             {
@@ -216,7 +216,7 @@ internal sealed class FetchReading(
         part.Bound = Bound(partition);
         part.PreferredReplica = IsReplica
             ? -1
-            : NearestReplica(partition, request.RackId, new Offset(part.Wish.FetchOffset));
+            : NearestReplica(partition, request.RackId, new Offset(part.Spec.FetchOffset));
     }
 
     /// <summary>
@@ -227,7 +227,7 @@ internal sealed class FetchReading(
         partition.Leading?.Assignment.Replicas.Contains(_replica) == true
         && !IsStaleBrokerEpoch(_replica, request.ReplicaState.ReplicaEpoch);
 
-    private static bool IsInRange(Partition partition, in FetchWish spec) =>
+    private static bool IsInRange(Partition partition, in FetchSpec spec) =>
         spec.FetchOffset >= partition.Log.StartOffset.Value
         && spec.FetchOffset <= partition.Log.EndOffset.Value;
 

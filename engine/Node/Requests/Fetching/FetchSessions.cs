@@ -93,7 +93,7 @@ public sealed class FetchSessions(int slots, Prng random)
     private static FetchKey Key(FetchRequestTopic topic, FetchRequestPartition partition) =>
         new(topic.Topic, topic.TopicId, partition.Partition);
 
-    private static FetchWish SpecOf(FetchRequestPartition partition) => new(
+    private static FetchSpec SpecOf(FetchRequestPartition partition) => new(
         partition.FetchOffset,
         partition.PartitionMaxBytes,
         partition.CurrentLeaderEpoch,
@@ -158,14 +158,14 @@ public sealed class FetchSessions(int slots, Prng random)
         public IEnumerable<SessionPart> InOrder => _order;
 
         /// <summary>Adds a partition or updates its fetch parameters.</summary>
-        public SessionPart Put(FetchKey key, FetchWish spec)
+        public SessionPart Put(FetchKey key, FetchSpec spec)
         {
             if (!_byKey.TryGetValue(key, out var node))
             {
                 node = _order.AddLast(new SessionPart(key));
                 _byKey.Add(key, node);
             }
-            node.Value.Wish = spec;
+            node.Value.Spec = spec;
             return node.Value;
         }
 
@@ -200,7 +200,7 @@ public sealed class FetchSessions(int slots, Prng random)
 
         public FetchKey Key { get; } = key;
 
-        public FetchWish Wish { get; set; }
+        public FetchSpec Spec { get; set; }
 
         /// <summary>
         /// True once the client has removed the partition from the session. An earlier fetch may still refer
@@ -209,29 +209,29 @@ public sealed class FetchSessions(int slots, Prng random)
         public bool IsForgotten { get; set; }
 
         /// <summary>The high watermark last sent; -1 forces the partition into the next response.</summary>
-        public long ToldHighWatermark { get; set; } = -1;
+        public long SentHighWatermark { get; set; } = -1;
 
-        public long ToldLogStartOffset { get; set; } = -1;
+        public long SentLogStartOffset { get; set; } = -1;
 
         /// <summary>
         /// Returns whether the response must include the partition (KIP-227), and records its offsets as
         /// sent.
         /// </summary>
-        public bool Tell(FetchPart part, bool isFull)
+        public bool UpdateSent(FetchPart part, bool isFull)
         {
             var hasChanged = part.Records.SizeBytes > 0
                 || part.Diverging is not null
                 || part.PreferredReplica >= 0
-                || part.HighWatermark != ToldHighWatermark
-                || part.LogStartOffset != ToldLogStartOffset
+                || part.HighWatermark != SentHighWatermark
+                || part.LogStartOffset != SentLogStartOffset
                 || part.CompactedByAll != _sentCompacted
                 || part.Error != Wire.ErrorCode.None;
             // A follower that is told to truncate ignores the offsets in this response, so the next response
             // must repeat them.
-            ToldHighWatermark = part.Error == Wire.ErrorCode.None && part.Diverging is null
+            SentHighWatermark = part.Error == Wire.ErrorCode.None && part.Diverging is null
                 ? part.HighWatermark
                 : -1;
-            ToldLogStartOffset = part.LogStartOffset;
+            SentLogStartOffset = part.LogStartOffset;
             _sentCompacted = part.CompactedByAll;
             return hasChanged || isFull;
         }

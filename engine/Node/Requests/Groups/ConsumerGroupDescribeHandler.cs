@@ -20,7 +20,7 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
 
     protected override void Handle(Exchange exchange, ConsumerGroupDescribeRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         var response = new ConsumerGroupDescribeResponse();
         var missing = 1;    // 1 for this loop, plus 1 for each group that waits for a commit
         foreach (var id in request.GroupIds)

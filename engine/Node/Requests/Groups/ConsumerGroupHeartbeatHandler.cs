@@ -18,23 +18,23 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
 
     protected override void Handle(Exchange exchange, ConsumerGroupHeartbeatRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         if (exchange.Version < FirstVersionWithOwnIds
-            && request is { MemberId: "", MemberEpoch: ConsumerWish.Joins })
+            && request is { MemberId: "", MemberEpoch: HeartbeatCommand.Joins })
         {
             request.MemberId = $"{node.Shard.Random("groups").NextUuid()}";
         }
         if (ConsumerSettings.Obstacle(node) is { } obstacle)
         {
-            Answer(later, new ConsumerAnswer(ErrorCode.UnsupportedVersion, obstacle));
+            Answer(later, new HeartbeatResult(ErrorCode.UnsupportedVersion, obstacle));
         }
-        else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Terms) is { } refusal)
+        else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config) is { } refusal)
         {
             Answer(later, refusal);
         }
         else if (coordinator.FindToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new ConsumerAnswer(error));
+            Answer(later, new HeartbeatResult(error));
         }
         else
         {
@@ -43,7 +43,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         }
     }
 
-    private static ConsumerWish Read(Exchange exchange, ConsumerGroupHeartbeatRequest request) => new()
+    private static HeartbeatCommand Read(Exchange exchange, ConsumerGroupHeartbeatRequest request) => new()
     {
         MemberId = request.MemberId,
         MemberEpoch = request.MemberEpoch,
@@ -60,7 +60,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
                 partition => new TopicIdPartition(topic.TopicId, partition)))),
     };
 
-    private static void Answer(LaterAnswer later, ConsumerAnswer answer) =>
+    private static void Answer(DeferredResponse later, HeartbeatResult answer) =>
         later.Respond(new ConsumerGroupHeartbeatResponse
         {
             ErrorCode = answer.Error,

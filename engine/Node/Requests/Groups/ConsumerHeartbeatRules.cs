@@ -10,15 +10,16 @@ namespace Testbed.Node.Requests.Groups;
 internal static class ConsumerHeartbeatRules
 {
     /// <summary>Returns the error response for an invalid request, or null for a valid one.</summary>
-    public static ConsumerAnswer? Refusal(ConsumerGroupHeartbeatRequest request, GroupTerms terms)
+    public static HeartbeatResult? Refusal(
+        ConsumerGroupHeartbeatRequest request, GroupCoordinatorConfig terms)
     {
         if (Problem(request) is { } problem)
         {
-            return new ConsumerAnswer(ErrorCode.InvalidRequest, problem);
+            return new HeartbeatResult(ErrorCode.InvalidRequest, problem);
         }
         if (request.ServerAssignor is { } assignor && !terms.Assignors.Contains(assignor))
         {
-            return new ConsumerAnswer(
+            return new HeartbeatResult(
                 ErrorCode.UnsupportedAssignor,
                 $"this broker has no assignor '{Quoted(assignor)}', only "
                 + string.Join(", ", terms.Assignors));
@@ -26,7 +27,7 @@ internal static class ConsumerHeartbeatRules
         if (request.SubscribedTopicRegex is { Length: > 0 } pattern
             && TopicPattern.Parse(pattern, out var reason) is null)
         {
-            return new ConsumerAnswer(
+            return new HeartbeatResult(
                 ErrorCode.InvalidRegularExpression,
                 $"'{Quoted(pattern)}' is not a valid RE2 regular expression: {reason}");
         }
@@ -50,11 +51,11 @@ internal static class ConsumerHeartbeatRules
         {
             return "InstanceId, RackId and ServerAssignor must be null or non-empty";
         }
-        if (request.MemberEpoch < ConsumerWish.LeavesForAWhile)
+        if (request.MemberEpoch < HeartbeatCommand.LeavesTemporarily)
         {
             return $"MemberEpoch is {request.MemberEpoch}; it must be -2 or greater";
         }
-        if (request is { MemberEpoch: ConsumerWish.LeavesForAWhile, InstanceId: null })
+        if (request is { MemberEpoch: HeartbeatCommand.LeavesTemporarily, InstanceId: null })
         {
             return "InstanceId is required with MemberEpoch -2 (a static member leaves temporarily)";
         }
@@ -62,7 +63,7 @@ internal static class ConsumerHeartbeatRules
         {
             return $"RebalanceTimeoutMs is {request.RebalanceTimeoutMs}; use 0 or more, or -1 if unchanged";
         }
-        return request.MemberEpoch == ConsumerWish.Joins ? ProblemOfJoin(request) : null;
+        return request.MemberEpoch == HeartbeatCommand.Joins ? ProblemOfJoin(request) : null;
     }
 
     private static string? ProblemOfJoin(ConsumerGroupHeartbeatRequest request) =>

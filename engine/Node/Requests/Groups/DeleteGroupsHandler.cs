@@ -10,7 +10,7 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
 {
     protected override void Handle(Exchange exchange, DeleteGroupsRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         var response = new DeleteGroupsResponse();
         var missing = 1;    // 1 for this loop, plus 1 for each pending deletion
         foreach (var id in request.GroupsNames.Distinct())

@@ -16,10 +16,10 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
 
     protected override void Handle(Exchange exchange, JoinGroupRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new JoinAnswer(error, request.MemberId));
+            Answer(later, new GroupJoinResult(error, request.MemberId));
             return;
         }
         found.Groups.Classic.Join(request.GroupId, Read(exchange, request), answer => Answer(later, answer));
@@ -29,7 +29,7 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
     /// Converts the request. Copies the protocol metadata, because the group keeps it after the request's
     /// buffer is released.
     /// </summary>
-    private static JoinWish Read(Exchange exchange, JoinGroupRequest request) => new()
+    private static JoinCommand Read(Exchange exchange, JoinGroupRequest request) => new()
     {
         MemberId = request.MemberId,
         InstanceId = request.GroupInstanceId,
@@ -49,7 +49,8 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
         CanSkipAssignment = exchange.Version >= FirstVersionThatSkips,
     };
 
-    private static void Answer(LaterAnswer later, JoinAnswer answer) => later.Respond(new JoinGroupResponse
+    private static void Answer(DeferredResponse later, GroupJoinResult answer) =>
+        later.Respond(new JoinGroupResponse
     {
         ErrorCode = answer.Error,
         GenerationId = answer.Generation,

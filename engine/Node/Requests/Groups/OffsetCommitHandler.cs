@@ -35,7 +35,7 @@ internal sealed class OffsetCommitHandler
 
     protected override void Handle(Exchange exchange, OffsetCommitRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         var response = new OffsetCommitResponse();
         var offsets = new List<(TopicPartition At, CommittedOffset Offset)>();
         var good = new List<OffsetCommitResponsePartition>();
@@ -61,7 +61,7 @@ internal sealed class OffsetCommitHandler
                 }
             }
         }
-        var commit = new CommitWish
+        var commit = new CommitCommand
         {
             MemberId = request.MemberId,
             InstanceId = request.GroupInstanceId,
@@ -113,7 +113,7 @@ internal sealed class OffsetCommitHandler
         {
             return ErrorCode.UnknownTopicOrPartition;
         }
-        return part.CommittedMetadata?.Length > _coordinator.Terms.MetadataMaxBytes
+        return part.CommittedMetadata?.Length > _coordinator.Config.MetadataMaxBytes
             ? ErrorCode.OffsetMetadataTooLarge
             : ErrorCode.None;
     }

@@ -52,7 +52,7 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
                 }
             }
         }
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         found.Groups.Offsets.Delete(group, deleted, outcome =>
         {
             response.ErrorCode = outcome;

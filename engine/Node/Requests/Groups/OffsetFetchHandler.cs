@@ -21,7 +21,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
 
     protected override void Handle(Exchange exchange, OffsetFetchRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         var queries = exchange.Version < FirstVersionWithGroups ? [AsGroup(request)] : request.Groups;
         var answers = new OffsetFetchResponseGroup[queries.Count];
         var missing = queries.Count;

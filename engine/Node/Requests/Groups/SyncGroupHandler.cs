@@ -16,16 +16,16 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
 
     protected override void Handle(Exchange exchange, SyncGroupRequest request)
     {
-        var later = new LaterAnswer(exchange);
+        var later = new DeferredResponse(exchange);
         if (exchange.Version >= FirstVersionWithProtocol
             && (request.ProtocolType is null || request.ProtocolName is null))
         {
-            Answer(later, new SyncAnswer(ErrorCode.InconsistentGroupProtocol));
+            Answer(later, new GroupSyncResult(ErrorCode.InconsistentGroupProtocol));
             return;
         }
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new SyncAnswer(error));
+            Answer(later, new GroupSyncResult(error));
             return;
         }
         found.Groups.Classic.Sync(
@@ -36,7 +36,8 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
     /// Delays a successful response until the group's state is committed. An assignment that the coordinator
     /// loaded from its log may be uncommitted, and could still be lost.
     /// </summary>
-    private static void AnswerWhenVisible(GroupPartition groups, LaterAnswer later, SyncAnswer answer)
+    private static void AnswerWhenVisible(
+        GroupPartition groups, DeferredResponse later, GroupSyncResult answer)
     {
         if (answer.Error != ErrorCode.None)
         {
@@ -44,17 +45,17 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
             return;
         }
         groups.WhenVisible(error =>
-            Answer(later, error == ErrorCode.None ? answer : new SyncAnswer(error)));
+            Answer(later, error == ErrorCode.None ? answer : new GroupSyncResult(error)));
     }
 
-    private static SyncWish Read(SyncGroupRequest request)
+    private static SyncCommand Read(SyncGroupRequest request)
     {
         var assignments = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
         foreach (var assignment in request.Assignments)
         {
             assignments[assignment.MemberId] = assignment.Assignment;
         }
-        return new SyncWish
+        return new SyncCommand
         {
             MemberId = request.MemberId,
             InstanceId = request.GroupInstanceId,
@@ -65,7 +66,8 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
         };
     }
 
-    private static void Answer(LaterAnswer later, SyncAnswer answer) => later.Respond(new SyncGroupResponse
+    private static void Answer(DeferredResponse later, GroupSyncResult answer) =>
+        later.Respond(new SyncGroupResponse
     {
         ErrorCode = answer.Error,
         ProtocolType = answer.ProtocolType,

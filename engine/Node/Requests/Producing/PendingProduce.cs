@@ -45,7 +45,7 @@ internal sealed class PendingProduce(
     /// Adds a partition's result to the last added topic. The partition may be null only for a rejected
     /// batch.
     /// </summary>
-    public void AddPartition(int index, Partition? partition, in AppendOutcome outcome)
+    public void AddPartition(int index, Partition? partition, in ProduceOutcome outcome)
     {
         var answer = new ProduceResponsePartitionProduceResponse
         {
@@ -77,11 +77,11 @@ internal sealed class PendingProduce(
     public void Complete(int timeoutMs)
     {
         _isComplete = true;
-        exchange.ForgetRequest();
+        exchange.ReleaseRequest();
         AnswerIfDone();
         if (!_isAnswered)
         {
-            exchange.WaitBy(this);
+            exchange.SetWaiter(this);
             var due = node.Shard.Now.PlusMs(Math.Max(WriteMs, timeoutMs));
             _deadline = acks == 0 ? default : deadlines.Add(due, this);
         }

@@ -49,7 +49,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                     ? _node.Find(topic.Name, topicId, part.Index, out error)
                     : null;
                 var outcome = partition is null
-                    ? AppendOutcome.Refused(error, null, Offset.None)
+                    ? ProduceOutcome.Refused(error, null, Offset.None)
                     : Append(exchange, partition, MemoryMarshal.AsMemory(part.Records.Memory), request.Acks);
                 pending.AddPartition(part.Index, partition, outcome);
             }
@@ -90,28 +90,28 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         return false;
     }
 
-    private AppendOutcome Append(Exchange exchange, Partition partition, Memory<byte> records, short acks)
+    private ProduceOutcome Append(Exchange exchange, Partition partition, Memory<byte> records, short acks)
     {
         var error = Controller.TopicNames.IsInternal(partition.Name.Topic)
             ? ErrorCode.InvalidTopicException
             : partition.CheckAppend();
         if (error != ErrorCode.None)
         {
-            return AppendOutcome.Refused(error, null, Offset.None);
+            return ProduceOutcome.Refused(error, null, Offset.None);
         }
         return acks == -1 && !partition.HasEnoughInSync
-            ? AppendOutcome.Refused(ErrorCode.NotEnoughReplicas, null, partition.Log.StartOffset)
+            ? ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, null, partition.Log.StartOffset)
             : AppendBatch(partition, records, exchange.RequestBuffer, exchange.Version);
     }
 
     /// <summary>Validates and appends a batch. Most batches are patched in place and never copied.</summary>
-    private AppendOutcome AppendBatch(Partition partition, Memory<byte> records, Lease owner, short version)
+    private ProduceOutcome AppendBatch(Partition partition, Memory<byte> records, Lease owner, short version)
     {
         var rules = partition.Settings.Produce;
         var verdict = BatchValidator.Validate(records.Span, rules, version, _node.Shard.WallMs, _unpacked);
         var outcome = verdict.IsOk ? AppendChecked(partition, records, owner, verdict.Facts)
             : IsStored(partition, records, verdict, out var stored) ? stored
-            : AppendOutcome.Refused(
+            : ProduceOutcome.Refused(
                 verdict.Error,
                 verdict.Message,
                 verdict.IsContentRefused ? partition.Log.StartOffset : Offset.None,
@@ -125,7 +125,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     /// were rejected, the producer would split it, and the pieces would not be recognized as duplicates.
     /// </summary>
     private static bool IsStored(
-        Partition partition, Memory<byte> records, in BatchVerdict refusal, out AppendOutcome stored)
+        Partition partition, Memory<byte> records, in BatchVerdict refusal, out ProduceOutcome stored)
     {
         stored = default;
         if (refusal.Error != ErrorCode.MessageTooLarge)
@@ -141,34 +141,34 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     private static SequencedBatch Sequence(RecordBatch batch) => new(
         new ProducerId(batch.ProducerId), batch.ProducerEpoch, batch.BaseSequence, batch.LastSequence);
 
-    private static AppendOutcome Known(Partition partition, in SequenceVerdict verdict) =>
+    private static ProduceOutcome Known(Partition partition, in SequenceVerdict verdict) =>
         new(verdict.Known.BaseOffset, verdict.Known.EndOffset)
         {
             LogStartOffset = partition.Log.StartOffset,
             LogAppendTimeMs = verdict.Known.TimestampMs,
         };
 
-    private AppendOutcome AppendChecked(
+    private ProduceOutcome AppendChecked(
         Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
     {
         var batch = new RecordBatch(records.Span);
         if (batch.Attributes.IsTransactional)
         {
             // No transaction can be open, because there is no transaction coordinator yet.
-            return AppendOutcome.Refused(ErrorCode.InvalidTxnState, "no transaction is open", Offset.None);
+            return ProduceOutcome.Refused(ErrorCode.InvalidTxnState, "no transaction is open", Offset.None);
         }
         var verdict = partition.Log.CanAppend(Sequence(batch));
         return verdict.Kind switch
         {
             SequenceVerdictKind.Append => Write(partition, records, owner, facts),
             SequenceVerdictKind.Duplicate => Known(partition, verdict),
-            SequenceVerdictKind.OutOfOrder => AppendOutcome.Refused(
+            SequenceVerdictKind.OutOfOrder => ProduceOutcome.Refused(
                 ErrorCode.OutOfOrderSequenceNumber, null, partition.Log.StartOffset),
-            _ => AppendOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
+            _ => ProduceOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
         };
     }
 
-    private AppendOutcome Write(Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
+    private ProduceOutcome Write(Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
     {
         AppendedBatch appended;
         if (facts.NeedsReencode)
@@ -178,7 +178,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             if (error != ErrorCode.None)
             {
                 _packed.Release();
-                return AppendOutcome.Refused(error, null, partition.Log.StartOffset);
+                return ProduceOutcome.Refused(error, null, partition.Log.StartOffset);
             }
             var packed = _packed.Detach();
             appended = partition.Append(packed.Memory, packed.Lease);
@@ -189,7 +189,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             RecordBatchPatch.Stamp(records.Span, facts);
             appended = partition.Append(records, owner);
         }
-        return new AppendOutcome(appended.BaseOffset, appended.EndOffset)
+        return new ProduceOutcome(appended.BaseOffset, appended.EndOffset)
         {
             LogStartOffset = partition.Log.StartOffset,
             LogAppendTimeMs = facts.TimestampType == TimestampType.LogAppendTime ? facts.MaxTimestampMs : -1,
@@ -198,7 +198,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
 }
 
 /// <summary>The result of appending one batch: its offsets [BaseOffset, EndOffset), or an error.</summary>
-internal readonly record struct AppendOutcome(Offset BaseOffset, Offset EndOffset)
+internal readonly record struct ProduceOutcome(Offset BaseOffset, Offset EndOffset)
 {
     public ErrorCode Error { get; private init; }
 
@@ -211,7 +211,7 @@ internal readonly record struct AppendOutcome(Offset BaseOffset, Offset EndOffse
     /// <summary>The append time if the topic uses LogAppendTime, a duplicate's timestamp, or -1.</summary>
     public long LogAppendTimeMs { get; init; } = -1;
 
-    public static AppendOutcome Refused(
+    public static ProduceOutcome Refused(
         ErrorCode error, string? message, Offset logStart, IReadOnlyList<RecordError>? recordErrors = null) =>
         new(Offset.None, Offset.None)
         {

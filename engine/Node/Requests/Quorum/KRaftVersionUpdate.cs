@@ -36,7 +36,7 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
         {
             return answer;
         }
-        return await quorum.NameVoters() switch
+        return await quorum.UpgradeToDynamic() switch
         {
             ErrorCode.None => answer,
             ErrorCode.RequestTimedOut => new UpdateFeaturesResponse

@@ -107,7 +107,7 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
             ClusterId = quorum.ClusterId,
             NodeId = voter.Key.Node.Value,
         };
-        var terms = new RequestTerms(Math.Clamp(timeoutMs, 1, ProbeMaxMs));
+        var terms = new RequestOptions(Math.Clamp(timeoutMs, 1, ProbeMaxMs));
         var outcome = await connection.Send<ApiVersionsResponse>(probe, terms);
         connection.Close();
         return outcome.TryResponse(out var answer) && answer.ErrorCode == ErrorCode.None

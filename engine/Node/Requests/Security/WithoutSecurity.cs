@@ -15,12 +15,12 @@ internal static class WithoutSecurity
 
     public static void AddTo(ServedApis served)
     {
-        served.Add(new AnswerHandler<DescribeAclsRequest>(static _ => new DescribeAclsResponse
+        served.Add(new ImmediateHandler<DescribeAclsRequest>(static _ => new DescribeAclsResponse
         {
             ErrorCode = ErrorCode.SecurityDisabled,
             ErrorMessage = NoAuthorizer,
         }));
-        served.Add(new AnswerHandler<CreateAclsRequest>(static request => new CreateAclsResponse
+        served.Add(new ImmediateHandler<CreateAclsRequest>(static request => new CreateAclsResponse
         {
             Results = request.Creations.ConvertAll(static _ => new CreateAclsResponseAclCreationResult
             {
@@ -28,7 +28,7 @@ internal static class WithoutSecurity
                 ErrorMessage = NoAuthorizer,
             }),
         }));
-        served.Add(new AnswerHandler<DeleteAclsRequest>(static request => new DeleteAclsResponse
+        served.Add(new ImmediateHandler<DeleteAclsRequest>(static request => new DeleteAclsResponse
         {
             FilterResults = request.Filters.ConvertAll(static _ => new DeleteAclsResponseFilterResult
             {
@@ -42,9 +42,9 @@ internal static class WithoutSecurity
 
     private static void AddLogins(ServedApis served)
     {
-        served.Add(new AnswerHandler<SaslHandshakeRequest>(static _ =>
+        served.Add(new ImmediateHandler<SaslHandshakeRequest>(static _ =>
             new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState }));
-        served.Add(new AnswerHandler<SaslAuthenticateRequest>(static _ => new SaslAuthenticateResponse
+        served.Add(new ImmediateHandler<SaslAuthenticateRequest>(static _ => new SaslAuthenticateResponse
         {
             ErrorCode = ErrorCode.IllegalSaslState,
             ErrorMessage = "this listener does not support SASL; connect with security.protocol=PLAINTEXT",
@@ -54,7 +54,7 @@ internal static class WithoutSecurity
     private static void AddTokens(ServedApis served)
     {
         const ErrorCode refused = ErrorCode.DelegationTokenRequestNotAllowed;
-        served.Add(new AnswerHandler<CreateDelegationTokenRequest>(static (_, version) =>
+        served.Add(new ImmediateHandler<CreateDelegationTokenRequest>(static (_, version) =>
             new CreateDelegationTokenResponse
             {
                 ErrorCode = refused,
@@ -66,11 +66,11 @@ internal static class WithoutSecurity
                 ExpiryTimestampMs = -1,
                 MaxTimestampMs = -1,
             }));
-        served.Add(new AnswerHandler<RenewDelegationTokenRequest>(static _ =>
+        served.Add(new ImmediateHandler<RenewDelegationTokenRequest>(static _ =>
             new RenewDelegationTokenResponse { ErrorCode = refused, ExpiryTimestampMs = -1 }));
-        served.Add(new AnswerHandler<ExpireDelegationTokenRequest>(static _ =>
+        served.Add(new ImmediateHandler<ExpireDelegationTokenRequest>(static _ =>
             new ExpireDelegationTokenResponse { ErrorCode = refused, ExpiryTimestampMs = -1 }));
-        served.Add(new AnswerHandler<DescribeDelegationTokenRequest>(static _ =>
+        served.Add(new ImmediateHandler<DescribeDelegationTokenRequest>(static _ =>
             new DescribeDelegationTokenResponse { ErrorCode = refused }));
     }
 }

@@ -20,7 +20,7 @@ public sealed class AssignorTests(ITestOutputHelper output)
     [InlineData("a:t,missing", "t1", "a=t-0")]
     [InlineData("b/1:t a/2:t c:t", "t3", "a=t-1 b=t-0 c=t-2")]    // instances first, by their names
     public void Ranges(string members, string topics, string expected) =>
-        Assert.Equal(expected, Assign(new RangeAssignor(), Members(members), Topics(topics)));
+        Assert.Equal(expected, Assign(new ClientRangeAssignor(), Members(members), Topics(topics)));
 
     [Theory]
     [InlineData("a:t,u b:t,u", "t3 u3", "a=t-0,t-2,u-1 b=t-1,u-0,u-2")]

@@ -68,7 +68,7 @@ public sealed class GivingUpTests
         var client = _world.NewClient();
         _world.Run(() => client.SendToAny<LeaveGroupResponse>(
             new LeaveGroupRequest { GroupId = "g", Members = [gone] },
-            new RequestTerms(5_000, 3),
+            new RequestOptions(5_000, 3),
             isRepeatable: false));
         _world.UntilShared("t-0 t-1", other);
 

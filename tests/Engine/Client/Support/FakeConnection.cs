@@ -25,7 +25,7 @@ internal sealed class FakeConnection(
     private short _version;
     private Reply? _reply;          // what is about to happen
 
-    public Memory<byte> ReceiveBuffer() => _assembler.Room();
+    public Memory<byte> ReceiveBuffer() => _assembler.FreeSpace();
 
     public void OnReceived(int count)
     {

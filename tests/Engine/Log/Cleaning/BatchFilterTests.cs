@@ -14,7 +14,7 @@ public sealed class BatchFilterTests
 {
     private const long NowMs = Batches.TimeMs + 1_000_000;
     private const long RetentionMs = 5_000;
-    private static readonly BatchKeeping Ask = new(true, false, false);
+    private static readonly BatchDecision Ask = new(true, false, false);
 
     private readonly BufferPool _pool = new(retainedBytesMax: 1 << 20, poison: true);
 
@@ -112,7 +112,7 @@ public sealed class BatchFilterTests
             Codec = CompressionCodec.Gzip, ProducerId = 7, ProducerEpoch = 3, BaseSequence = 100,
             DeleteHorizonMs = 5,
         };
-        var filtered = Filter(Batches.Of(3, options), new BatchKeeping(false, true, false));
+        var filtered = Filter(Batches.Of(3, options), new BatchDecision(false, true, false));
         var after = new RecordBatch(filtered.Bytes.Span);
 
         Assert.Equal(BatchLayout.Records, after.SizeInBytes);
@@ -165,7 +165,7 @@ public sealed class BatchFilterTests
         RecordBatchOptions.Default with { BaseOffset = offset };
 
     /// <summary>All offsets below 1000 are mapped: of each key the last one in the batch.</summary>
-    private FilteredBatch Filter(byte[] bytes, BatchKeeping keeping, bool hasKeys = true)
+    private FilteredBatch Filter(byte[] bytes, BatchDecision keeping, bool hasKeys = true)
     {
         var map = Map(100);
         var batch = new RecordBatch(bytes);
@@ -181,7 +181,7 @@ public sealed class BatchFilterTests
         return filtered;
     }
 
-    private TestBatch Rebuilt(byte[] bytes, BatchKeeping keeping)
+    private TestBatch Rebuilt(byte[] bytes, BatchDecision keeping)
     {
         var filtered = Filter(bytes, keeping);
         Assert.Equal(FilteredKind.Rebuilt, filtered.Kind);

@@ -83,6 +83,6 @@ public sealed class RecordRetentionTests
     {
         var batch = new CleanedBatch(new Offset(10), false, IsSettled: true, ofProducer, ofGroup, null);
 
-        Assert.Equal(new BatchKeeping(false, true, false), BatchRetention.Of(batch, Rule));
+        Assert.Equal(new BatchDecision(false, true, false), BatchRetention.Of(batch, Rule));
     }
 }

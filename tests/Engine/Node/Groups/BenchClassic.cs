@@ -15,9 +15,9 @@ namespace Testbed.Tests.Engine.Node.Groups;
 internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topics, string? instance = null)
     : IBenchMember
 {
-    private JoinAnswer? _place;
-    private Heard<JoinAnswer>? _joining;
-    private Heard<SyncAnswer>? _syncing;
+    private GroupJoinResult? _place;
+    private Heard<GroupJoinResult>? _joining;
+    private Heard<GroupSyncResult>? _syncing;
 
     public string Id { get; private set; } = "";
 
@@ -82,10 +82,10 @@ internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topic
     private void Join()
     {
         var subscription = new ConsumerProtocolSubscription { Topics = [.. topics] };
-        _joining = new Heard<JoinAnswer>();
+        _joining = new Heard<GroupJoinResult>();
         bench.Groups.Classic.Join(
             GroupBench.Id,
-            new JoinWish
+            new JoinCommand
             {
                 MemberId = Id,
                 InstanceId = instance,
@@ -100,7 +100,7 @@ internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topic
             _joining.Hear);
     }
 
-    private void OnJoined(JoinAnswer place)
+    private void OnJoined(GroupJoinResult place)
     {
         if (place.Error != ErrorCode.None)
         {
@@ -109,14 +109,15 @@ internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topic
             return;
         }
         (_place, Id) = (place, place.MemberId);
-        _syncing = new Heard<SyncAnswer>();
+        _syncing = new Heard<GroupSyncResult>();
         bench.Groups.Classic.Sync(
             GroupBench.Id,
-            new SyncWish { MemberId = Id, Generation = place.Generation, Assignments = Deal(place.Members) },
+            new SyncCommand { MemberId = Id, Generation = place.Generation, Assignments =
+                Deal(place.Members) },
             _syncing.Hear);
     }
 
-    private void OnSynced(SyncAnswer part)
+    private void OnSynced(GroupSyncResult part)
     {
         if (part.Error != ErrorCode.None)
         {

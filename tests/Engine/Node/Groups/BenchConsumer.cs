@@ -34,7 +34,7 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
     public ErrorCode Beat()
     {
         var isJoining = Epoch == 0;
-        var answer = Send(new ConsumerWish
+        var answer = Send(new HeartbeatCommand
         {
             MemberId = id,
             MemberEpoch = Epoch,
@@ -71,16 +71,16 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
     public ErrorCode Leave(bool forAWhile = false)
     {
         Drop();
-        return Send(new ConsumerWish
+        return Send(new HeartbeatCommand
         {
             MemberId = id,
-            MemberEpoch = forAWhile ? ConsumerWish.LeavesForAWhile : ConsumerWish.Leaves,
+            MemberEpoch = forAWhile ? HeartbeatCommand.LeavesTemporarily : HeartbeatCommand.Leaves,
             InstanceId = instance,
         }).Error;
     }
 
     public ErrorCode CheckCommit(int epoch, params TopicIdPartition[] partitions) =>
-        bench.Groups.Offsets.CheckCommit(GroupBench.Id, new CommitWish
+        bench.Groups.Offsets.CheckCommit(GroupBench.Id, new CommitCommand
         {
             MemberId = id,
             Generation = epoch,
@@ -95,9 +95,9 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
         _wanted = [];
     }
 
-    private ConsumerAnswer Send(ConsumerWish wish)
+    private HeartbeatResult Send(HeartbeatCommand wish)
     {
-        var heard = new Heard<ConsumerAnswer>();
+        var heard = new Heard<HeartbeatResult>();
         bench.Groups.ConsumerHeartbeat(GroupBench.Id, wish, heard.Hear);
         return heard.Answer!;
     }

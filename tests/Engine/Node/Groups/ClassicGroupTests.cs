@@ -225,6 +225,6 @@ public sealed class ClassicGroupTests
         Assert.Equal(ErrorCode.None, next.Join(present.MemberId, "i", "u").Answer!.Error);
     }
 
-    private static string? Part(Heard<SyncAnswer> heard) =>
+    private static string? Part(Heard<GroupSyncResult> heard) =>
         heard.Answer is { } answer ? Encoding.UTF8.GetString(answer.Assignment.Span) : null;
 }

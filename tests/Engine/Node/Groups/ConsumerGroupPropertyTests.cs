@@ -47,7 +47,7 @@ public sealed class ConsumerGroupPropertyTests
         public Run(ulong seed)
         {
             _random = new Prng(seed);
-            _bench = new GroupBench(new GroupTerms
+            _bench = new GroupBench(new GroupCoordinatorConfig
             {
                 Assignors = _random.Chance(1, 2) ? ["uniform"] : ["range"],
             });

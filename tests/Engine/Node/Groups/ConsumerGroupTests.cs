@@ -66,10 +66,10 @@ public sealed class ConsumerGroupTests
     public void Nothing_is_told_before_it_is_committed()
     {
         _bench.IsHeld = true;
-        var heard = new Heard<ConsumerAnswer>();
+        var heard = new Heard<HeartbeatResult>();
         _bench.Groups.ConsumerHeartbeat(
             GroupBench.Id,
-            new ConsumerWish { MemberId = "a", MemberEpoch = 0, Topics = ["t"], RebalanceTimeoutMs = 1 },
+            new HeartbeatCommand { MemberId = "a", MemberEpoch = 0, Topics = ["t"], RebalanceTimeoutMs = 1 },
             heard.Hear);
         Assert.Null(heard.Answer);
 

@@ -18,13 +18,13 @@ internal sealed class GroupBench : IGroupHost
     private readonly Queue<Action<ErrorCode>> _uncommitted = new();
     private ulong _lastId;
 
-    public GroupBench(GroupTerms? terms = null)
+    public GroupBench(GroupCoordinatorConfig? terms = null)
     {
-        Terms = terms ?? new GroupTerms { InitialDelayMs = 0 };
+        Terms = terms ?? new GroupCoordinatorConfig { InitialDelayMs = 0 };
         Groups = new GroupTable(Terms, this);
     }
 
-    public GroupTerms Terms { get; }
+    public GroupCoordinatorConfig Terms { get; }
 
     public GroupTable Groups { get; }
 
@@ -47,7 +47,7 @@ internal sealed class GroupBench : IGroupHost
     /// <summary>Times at which some group is to be looked at.</summary>
     public int DueCount => _due.Count;
 
-    public ConsumerTerms TermsOf(string groupId) => new(45_000, 5_000, 1_000);
+    public ConsumerGroupConfig ConfigOf(string groupId) => new(45_000, 5_000, 1_000);
 
     public Uuid NewId() => new(1, ++_lastId);
 
@@ -73,7 +73,7 @@ internal sealed class GroupBench : IGroupHost
     }
 
     /// <summary>Another node that coordinates the groups, as their log has them.</summary>
-    public GroupBench Next(GroupTerms? terms = null)
+    public GroupBench Next(GroupCoordinatorConfig? terms = null)
     {
         var next = new GroupBench(terms ?? Terms) { Topics = Topics };
         Records.ForEach(record => next.Groups.Replay.Add(record.Key, record.Value));
@@ -103,24 +103,24 @@ internal sealed class GroupBench : IGroupHost
     }
 
     /// <summary>Joins and hears the answer, now or later; as a client since version 4 does.</summary>
-    public Heard<JoinAnswer> Join(
+    public Heard<GroupJoinResult> Join(
         string memberId = "", string? instance = null, string says = "t", int rebalanceTimeoutMs = 30_000)
     {
-        var heard = new Heard<JoinAnswer>();
+        var heard = new Heard<GroupJoinResult>();
         var wish = Wish(memberId, instance, says) with { RebalanceTimeoutMs = rebalanceTimeoutMs };
         Groups.Classic.Join(Id, wish, heard.Hear);
         if (heard.Answer is { Error: ErrorCode.MemberIdRequired } told)
         {
-            heard = new Heard<JoinAnswer>();
+            heard = new Heard<GroupJoinResult>();
             Groups.Classic.Join(Id, wish with { MemberId = told.MemberId }, heard.Hear);
         }
         return heard;
     }
 
     /// <summary>Asks for the member's part; parts are given as member=part.</summary>
-    public Heard<SyncAnswer> Sync(JoinAnswer member, params string[] parts)
+    public Heard<GroupSyncResult> Sync(GroupJoinResult member, params string[] parts)
     {
-        var heard = new Heard<SyncAnswer>();
+        var heard = new Heard<GroupSyncResult>();
         var assignments = new SortedDictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
         foreach (var part in parts.Select(static part => part.Split('=')))
         {
@@ -128,7 +128,7 @@ internal sealed class GroupBench : IGroupHost
         }
         Groups.Classic.Sync(
             Id,
-            new SyncWish
+            new SyncCommand
             {
                 MemberId = member.MemberId,
                 Generation = member.Generation,
@@ -139,17 +139,17 @@ internal sealed class GroupBench : IGroupHost
     }
 
     /// <summary>A group of one that has its part.</summary>
-    public JoinAnswer Begin(string? instance = null)
+    public GroupJoinResult Begin(string? instance = null)
     {
         var member = Join(instance: instance).Answer!;
         Sync(member, $"{member.MemberId}=all");
         return member;
     }
 
-    public ErrorCode Heartbeat(JoinAnswer member) =>
+    public ErrorCode Heartbeat(GroupJoinResult member) =>
         Groups.Classic.Heartbeat(Id, member.MemberId, null, member.Generation);
 
-    public ErrorCode CommitOffset(JoinAnswer? member, long offset, string topic = "t")
+    public ErrorCode CommitOffset(GroupJoinResult? member, long offset, string topic = "t")
     {
         var error = CheckCommit(member?.MemberId ?? "", null, member?.Generation ?? -1);
         if (error == ErrorCode.None)
@@ -161,7 +161,7 @@ internal sealed class GroupBench : IGroupHost
     }
 
     public ErrorCode CheckCommit(string memberId, string? instance, int generation) =>
-        Groups.Offsets.CheckCommit(Id, new CommitWish
+        Groups.Offsets.CheckCommit(Id, new CommitCommand
         {
             MemberId = memberId,
             InstanceId = instance,
@@ -171,7 +171,7 @@ internal sealed class GroupBench : IGroupHost
     public long? Offset(string topic = "t") =>
         Groups.Find(Id)?.Offsets.Find(new TopicPartition(topic, 0))?.Offset;
 
-    private static JoinWish Wish(string memberId, string? instance, string topic) => new()
+    private static JoinCommand Wish(string memberId, string? instance, string topic) => new()
     {
         MemberId = memberId,
         InstanceId = instance,

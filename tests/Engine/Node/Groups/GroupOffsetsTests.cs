@@ -63,7 +63,7 @@ public sealed class GroupOffsetsTests
     public void A_member_of_a_group_that_is_not_there_hears_so_as_far_as_it_understands(
         bool knowsEpochs, ErrorCode expected)
     {
-        var wish = new CommitWish { MemberId = "was", Generation = 1, KnowsEpochs = knowsEpochs };
+        var wish = new CommitCommand { MemberId = "was", Generation = 1, KnowsEpochs = knowsEpochs };
         Assert.Equal(expected, _bench.Groups.Offsets.CheckCommit("none", wish));
     }
 
@@ -188,7 +188,7 @@ public sealed class GroupOffsetsTests
     /// <summary>Members come and go, commit and are silent, until all is calm.</summary>
     private static void Use(GroupBench bench, Prng random)
     {
-        var members = new List<Heard<JoinAnswer>>();
+        var members = new List<Heard<GroupJoinResult>>();
         for (var i = 0; i < 40; i++)
         {
             var known = members.Count == 0 ? null : members[random.Below(members.Count)].Answer;

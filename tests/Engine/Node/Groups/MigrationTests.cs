@@ -12,7 +12,7 @@ public sealed class MigrationTests
     [Fact]
     public void Members_read_on_while_their_group_changes_its_protocol_and_back()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
         var (classic, consumer) = (new BenchClassic(bench, ["t"]), new BenchConsumer(bench, "b"));
         Beat(bench, classic);
         Assert.Equal(("classic", 4), (TypeOf(bench), classic.Owned.Count));
@@ -35,7 +35,7 @@ public sealed class MigrationTests
     [Fact]
     public void The_next_coordinator_knows_that_those_who_are_left_are_to_share_anew()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
         var (classic, consumer) = (new BenchClassic(bench, ["t"]), new BenchConsumer(bench, "b"));
         consumer.Beat();
         Beat(bench, classic);
@@ -49,7 +49,7 @@ public sealed class MigrationTests
     [Fact]
     public void A_classic_member_that_the_group_has_left_behind_is_to_join_anew()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
         var classic = new BenchClassic(bench, ["t"]);
         Beat(bench, classic);
         var consumer = new BenchConsumer(bench, "b");
@@ -61,8 +61,8 @@ public sealed class MigrationTests
 
         new BenchConsumer(bench, "c").Beat();
         bench.PassMs(1_000);
-        var synced = new Heard<SyncAnswer>();
-        var wish = new SyncWish
+        var synced = new Heard<GroupSyncResult>();
+        var wish = new SyncCommand
         {
             MemberId = classic.Id,
             Generation = classic.Generation,
@@ -75,7 +75,8 @@ public sealed class MigrationTests
     [Fact]
     public void The_policy_decides_whether_a_group_may_change()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0, CanUpgrade = false, CanDowngrade = false });
+        var bench = Bench(
+            new GroupCoordinatorConfig { InitialDelayMs = 0, CanUpgrade = false, CanDowngrade = false });
         var classic = new BenchClassic(bench, ["t"]);
         Beat(bench, classic);
         Assert.Equal(ErrorCode.GroupIdNotFound, new BenchConsumer(bench, "b").Beat());
@@ -93,7 +94,7 @@ public sealed class MigrationTests
     [Fact]
     public void A_consumer_that_is_refused_changes_nothing()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0, ConsumersMax = 1 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0, ConsumersMax = 1 });
         var classic = new BenchClassic(bench, ["t"]);
         Beat(bench, classic);
         AssertRefused(ErrorCode.GroupMaxSizeReached, bench, classic);
@@ -103,7 +104,7 @@ public sealed class MigrationTests
     [Fact]
     public void Members_that_are_told_more_than_partitions_keep_their_assignor()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
         var streams = new BenchClassic(bench, ["t"]) { UserData = [1] };
         Beat(bench, streams);
         AssertRefused(ErrorCode.GroupIdNotFound, bench, streams);
@@ -117,7 +118,8 @@ public sealed class MigrationTests
     [Fact]
     public void An_instance_comes_back_to_its_place_by_the_other_protocol()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0, ConsumersMax = 1, CanDowngrade = false });
+        var bench =
+            Bench(new GroupCoordinatorConfig { InitialDelayMs = 0, ConsumersMax = 1, CanDowngrade = false });
         var classic = new BenchClassic(bench, ["t"], "i");
         Beat(bench, classic);
         var upgraded = new BenchConsumer(bench, "b", "i");
@@ -135,7 +137,7 @@ public sealed class MigrationTests
     [Fact]
     public void Generations_and_epochs_go_on_from_each_other()
     {
-        var bench = Bench(new GroupTerms { InitialDelayMs = 0 });
+        var bench = Bench(new GroupCoordinatorConfig { InitialDelayMs = 0 });
         var classic = new BenchClassic(bench, ["t"]);
         Beat(bench, classic);
         classic.Leave();
@@ -166,7 +168,7 @@ public sealed class MigrationTests
         Assert.Equal((ErrorCode.None, 4), (heard, member.Owned.Count));
     }
 
-    private static GroupBench Bench(GroupTerms terms)
+    private static GroupBench Bench(GroupCoordinatorConfig terms)
     {
         var bench = new GroupBench(terms);
         bench.Topics.Put("t", 4);

@@ -20,7 +20,7 @@ public sealed class NewcomerTests
 
     private readonly RaftCore _core = new(
         new ReplicaSettings("cluster", Self, new RaftTimeouts()),
-        QuorumState.Initial with { IsNewcomer = true },
+        ElectionState.Initial with { IsNewcomer = true },
         LogOutline.Empty,
         new VoterHistory(VoterSet.Of([new(Self), new(Other), new(Leader)])),
         new Prng(1),
@@ -115,7 +115,7 @@ public sealed class NewcomerTests
         _core.OnAnswer(
             _now,
             question,
-            new FetchAnswer(Epoch, Leader.Node, new Offset(committed)) { Batches = batches });
+            new QuorumFetchAnswer(Epoch, Leader.Node, new Offset(committed)) { Batches = batches });
         _core.OnFlushed(_now, new Offset(end));
     }
 }

@@ -19,7 +19,8 @@ public sealed class QuorumStateTextTests
          "currentVoters":[{"voterId":1},{"voterId":2}],"data_version":0}
         """)]
     public void A_state_of_Kafka_is_read(string text) => Assert.Equal(
-        new QuorumState(new LeaderEpoch(2), new NodeId(1), ReplicaKey.None), QuorumStateText.TryParse(text));
+        new ElectionState(new LeaderEpoch(2), new NodeId(1), ReplicaKey.None),
+        QuorumStateText.TryParse(text));
 
     [Theory]
     [InlineData(false)]
@@ -27,7 +28,7 @@ public sealed class QuorumStateTextTests
     public void A_state_comes_back_as_it_was_written(bool isNewcomer)
     {
         var candidate = new ReplicaKey(new NodeId(3), new Uuid(5, 6));
-        var state = QuorumState.Initial.InEpoch(new LeaderEpoch(7)).VotingFor(candidate) with
+        var state = ElectionState.Initial.InEpoch(new LeaderEpoch(7)).VotingFor(candidate) with
         {
             IsNewcomer = isNewcomer,
         };

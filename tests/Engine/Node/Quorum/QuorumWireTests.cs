@@ -38,8 +38,8 @@ public sealed class QuorumWireTests
         {
             LeaderAddress = new NetworkAddress("host", 9093),
         }),
-        (ApiKey.Fetch, new FetchAnswer(Epoch, One.Node, new Offset(70)) { Diverging = End }),
-        (ApiKey.Fetch, new FetchAnswer(Epoch, One.Node, new Offset(70)) { Snapshot = Snapshot }),
+        (ApiKey.Fetch, new QuorumFetchAnswer(Epoch, One.Node, new Offset(70)) { Diverging = End }),
+        (ApiKey.Fetch, new QuorumFetchAnswer(Epoch, One.Node, new Offset(70)) { Snapshot = Snapshot }),
         (ApiKey.FetchSnapshot,
             new FetchSnapshotAnswer(
                 Epoch, One.Node, Snapshot, SizeBytes: 9000, Position: 4096, new byte[] { 1, 2 })),

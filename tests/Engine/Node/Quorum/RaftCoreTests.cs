@@ -20,7 +20,7 @@ public sealed class RaftCoreTests
     [Fact]
     public void A_vote_is_on_the_disk_before_it_leaves()
     {
-        var core = Start(QuorumState.Initial);
+        var core = Start(ElectionState.Initial);
         core.OnCall(_now, Vote(epoch: 1, isPreVote: false), token: 5);
 
         var effects = core.TakeEffects();
@@ -33,24 +33,24 @@ public sealed class RaftCoreTests
     [Fact]
     public void A_pre_vote_changes_no_epoch_at_either_end()
     {
-        var core = Start(QuorumState.Initial);
+        var core = Start(ElectionState.Initial);
         core.OnCall(_now, Vote(epoch: 3, isPreVote: true), token: 5);
         Wait(core);
 
         Assert.Equal(RaftRole.Prospective, core.Role);
-        Assert.Equal(QuorumState.Initial, core.State);
+        Assert.Equal(ElectionState.Initial, core.State);
         Assert.Empty(core.TakeEffects().OfType<SaveState>());
     }
 
     [Fact]
     public void A_replica_that_hears_from_its_leader_refuses_pre_votes()
     {
-        var core = Start(QuorumState.Initial);
+        var core = Start(ElectionState.Initial);
         core.OnCall(_now, new BeginQuorumEpochCall("cluster", Key(3), Self, new LeaderEpoch(1)), 1);
         var fetch = core.TakeEffects().OfType<Ask>().Last().Call;
         Assert.True(HasPromise(core));
 
-        core.OnAnswer(_now, fetch, new FetchAnswer(new LeaderEpoch(1), new NodeId(3), Offset.Zero));
+        core.OnAnswer(_now, fetch, new QuorumFetchAnswer(new LeaderEpoch(1), new NodeId(3), Offset.Zero));
         Assert.False(HasPromise(core));
     }
 
@@ -89,7 +89,7 @@ public sealed class RaftCoreTests
 
         core.OnCall(_now, Fetch(core.State.Epoch, core.Log.End.Value), 1);
         Assert.Equal(core.Log.End, core.HighWatermark);
-        var reply = Assert.IsType<FetchAnswer>(core.TakeEffects().OfType<Answer>().Last().Reply);
+        var reply = Assert.IsType<QuorumFetchAnswer>(core.TakeEffects().OfType<Answer>().Last().Reply);
         Assert.Equal(core.Log.End, reply.HighWatermark);
     }
 
@@ -114,7 +114,7 @@ public sealed class RaftCoreTests
         Offset.Zero,
         MaxWaitMs: 500);
 
-    private RaftCore Start(QuorumState state) => new(
+    private RaftCore Start(ElectionState state) => new(
         new ReplicaSettings("cluster", Self, Timeouts),
         state,
         LogOutline.Empty,
@@ -125,7 +125,7 @@ public sealed class RaftCoreTests
     /// <summary>Elected with the votes of all.</summary>
     private RaftCore StartLeader()
     {
-        var core = Start(QuorumState.Initial);
+        var core = Start(ElectionState.Initial);
         while (core.Role != RaftRole.Leader)
         {
             var calls = core.TakeEffects().OfType<Ask>().Select(static ask => ask.Call);

@@ -24,7 +24,7 @@ public sealed class RaftRulesTests
     [Fact]
     public void An_epoch_has_one_vote_and_the_one_who_has_it_may_ask_again()
     {
-        var state = QuorumState.Initial.InEpoch(new LeaderEpoch(4));
+        var state = ElectionState.Initial.InEpoch(new LeaderEpoch(4));
         Assert.True(VoteRules.CanGrantVote(state, One, isUpToDate: true));
         Assert.False(VoteRules.CanGrantVote(state, One, isUpToDate: false));
 

@@ -45,7 +45,7 @@ public sealed class CompactedByAllTests
     public void It_falls_when_the_log_is_cut()
     {
         Hear(3);
-        _partition.OnCutting(new Offset(1));
+        _partition.OnTruncating(new Offset(1));
         Assert.Equal(1, _partition.AdvanceCompactedByAll().Value);
     }
 

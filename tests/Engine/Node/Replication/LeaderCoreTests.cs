@@ -11,7 +11,7 @@ public sealed class LeaderCoreTests
     private const long LagMaxMs = 1_000;
 
     private readonly SortedSet<int> _out = [];    // brokers that take no part
-    private LeaderTerms _terms = new(LagMaxMs, MinInSync: 1);
+    private LeaderSettings _terms = new(LagMaxMs, MinInSync: 1);
     private Instant _now = new Instant(0).PlusMs(5_000);
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class FrameAssemblerTests(ITestOutputHelper output)
             frame.Buffer.Release();
             assembler.ReleaseIfIdle();
         }
-        Assert.True(assembler.Room().Length <= 16 * 1024);
+        Assert.True(assembler.FreeSpace().Length <= 16 * 1024);
     }
 
     [Fact]
@@ -48,8 +48,9 @@ public sealed class FrameAssemblerTests(ITestOutputHelper output)
         var frame = Framed(100_000_000);
         foreach (var sent in (int[])[10, 100_000, 1_000_000])
         {
-            Assert.Empty(Receive(assembler, frame[assembler.BegunBytes..sent]));
-            Assert.InRange(assembler.BegunBytes + assembler.Room().Length, sent + 1, (8 * sent) + 16_384);
+            Assert.Empty(Receive(assembler, frame[assembler.PartialBytes..sent]));
+            Assert.InRange(
+                assembler.PartialBytes + assembler.FreeSpace().Length, sent + 1, (8 * sent) + 16_384);
         }
         assembler.Release();
         Assert.Equal(0, _pool.OutstandingCount);
@@ -64,7 +65,7 @@ public sealed class FrameAssemblerTests(ITestOutputHelper output)
             Receive(assembler, Framed(200_000))[0].Buffer.Release();
             assembler.ReleaseIfIdle();
         }
-        Assert.Equal(FrameAssembler.FreshMaxBytes, assembler.Room().Length);
+        Assert.Equal(FrameAssembler.FreshMaxBytes, assembler.FreeSpace().Length);
     }
 
     [Fact]
@@ -111,7 +112,7 @@ public sealed class FrameAssemblerTests(ITestOutputHelper output)
         var frames = new List<Frame>();
         for (var at = 0; at < bytes.Length;)
         {
-            var room = assembler.Room();
+            var room = assembler.FreeSpace();
             var count = Math.Min(room.Length, bytes.Length - at);
             count = random is null ? count : random.Next(1, count + 1);
             bytes.AsMemory(at, count).CopyTo(room);

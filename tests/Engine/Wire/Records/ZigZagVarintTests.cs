@@ -37,7 +37,7 @@ public sealed class ZigZagVarintTests
             Assert.Equal(value, read);
             for (var cut = 0; cut < size; cut++)
             {
-                Assert.Equal(ZigZagVarint.Cut, ZigZagVarint.Read(bytes.AsSpan(0, cut), out long _));
+                Assert.Equal(ZigZagVarint.Incomplete, ZigZagVarint.Read(bytes.AsSpan(0, cut), out long _));
             }
             if (value is >= int.MinValue and <= int.MaxValue)
             {

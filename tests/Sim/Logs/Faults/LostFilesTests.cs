@@ -119,7 +119,7 @@ public sealed class LostFilesTests
         for (var at = 0; at < changed.Length;)
         {
             var batch = StoredBatch.Read(changed.AsSpan(at));
-            StoredBatch.Place(changed.AsSpan(at), batch.BaseOffset, new LeaderEpoch(epoch));
+            StoredBatch.AssignOffset(changed.AsSpan(at), batch.BaseOffset, new LeaderEpoch(epoch));
             at += batch.SizeBytes;
         }
         return changed;

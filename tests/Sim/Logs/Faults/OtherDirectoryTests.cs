@@ -37,7 +37,7 @@ public sealed class OtherDirectoryTests
 
         Assert.Contains("data", _logs[0].OfflineReason);
         Assert.Equal(_logs[0].OfflineReason, _logs[1].OfflineReason);
-        Assert.Equal(_logs[0].OfflineReason, _logs[0].Place.OfflineReason);
+        Assert.Equal(_logs[0].OfflineReason, _logs[0].LogDir.OfflineReason);
         Assert.Null(_logs[2].OfflineReason);
         Assert.Equal(3, _logs[2].WrittenEnd.Value);
         Assert.False(Wait(_logs[0].Flush()));

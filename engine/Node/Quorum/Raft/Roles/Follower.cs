@@ -76,7 +76,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         _inFlight = null;
         switch (answer)
         {
-            case FetchAnswer fetched
+            case QuorumFetchAnswer fetched
                 when FetchRules.IsContinued(replica.Log.Last, fetched.Batches, replica.State.Epoch):
                 OnHeard();
                 OnFetched(fetched);
@@ -108,7 +108,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
             roles.BecomeUnattached(roles.ElectionTimeout());    // the leader resigned or restarted
             return;
         }
-        if (error == QuorumAnswer.NobodyThere.Error)
+        if (error == QuorumAnswer.ConnectionRefused.Error)
         {
             // A refused connection means that the leader's process has ended, so skip the fetch timeout. If
             // the leader is alive after all, the other voters reject the pre-vote and nothing changes.
@@ -119,7 +119,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         _askAt = replica.Now.PlusMs(replica.Timeouts.RetryBackoffMs);
     }
 
-    private void OnFetched(FetchAnswer answer)
+    private void OnFetched(QuorumFetchAnswer answer)
     {
         if (answer.Diverging is { } end)
         {

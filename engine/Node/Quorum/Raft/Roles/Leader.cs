@@ -221,7 +221,7 @@ internal sealed class Leader : Role
         }
     }
 
-    private FetchAnswer Reply() => new(_replica.State.Epoch, _replica.Key.Node, _replica.HighWatermark);
+    private QuorumFetchAnswer Reply() => new(_replica.State.Epoch, _replica.Key.Node, _replica.HighWatermark);
 }
 
 /// <summary>A fetch that waits for new data, at most until <paramref name="Until"/>.</summary>

@@ -41,20 +41,20 @@ public static class FetchRules
         {
             return logEnd == log.Beginning.AsEnd
                 ? FetchPosition.Following
-                : FetchPosition.Behind(log.Snapshot);
+                : FetchPosition.NeedsSnapshot(log.Snapshot);
         }
         var shared = log.Epochs.EndOffsetForEpoch(logEnd.Epoch, log.End);
         if (shared.Start > log.Start)
         {
             return shared.Epoch == logEnd.Epoch && shared.Start >= logEnd.Start
                 ? FetchPosition.Following
-                : FetchPosition.Parted(shared);
+                : FetchPosition.Diverged(shared);
         }
         // The replica's last epoch is older than all records in the leader's log. It may still be the epoch
         // that ends at the log start.
         return logEnd.Epoch >= log.Beginning.Epoch
-            ? FetchPosition.Parted(log.Beginning.AsEnd)
-            : FetchPosition.Behind(log.Snapshot);
+            ? FetchPosition.Diverged(log.Beginning.AsEnd)
+            : FetchPosition.NeedsSnapshot(log.Snapshot);
     }
 }
 
@@ -70,7 +70,7 @@ public readonly record struct FetchPosition(EpochStart? Diverging, SnapshotId? S
 
     public bool IsFollowing => Diverging is null && Snapshot is null;
 
-    public static FetchPosition Parted(EpochStart end) => new(end, null);
+    public static FetchPosition Diverged(EpochStart end) => new(end, null);
 
-    public static FetchPosition Behind(SnapshotId snapshot) => new(null, snapshot);
+    public static FetchPosition NeedsSnapshot(SnapshotId snapshot) => new(null, snapshot);
 }

@@ -56,7 +56,7 @@ public static class VoteRules
     /// vote again, because the response may have been lost. The replica must already be in the candidate's
     /// epoch.
     /// </summary>
-    public static bool CanGrantVote(QuorumState state, ReplicaKey candidate, bool isUpToDate) =>
+    public static bool CanGrantVote(ElectionState state, ReplicaKey candidate, bool isUpToDate) =>
         state.VotedFor.IsNone
             ? isUpToDate && state.Leader == NodeId.None
             : state.VotedFor == candidate;

@@ -15,7 +15,7 @@ public sealed class BrokerSessionsTests
         var now = new Instant(0).PlusMs(100_000);
         var sessions = new BrokerSessions(9_000);
         sessions.Put(Broker, new BrokerSession(now, Offset.None, Offset.Zero));
-        sessions.Doubt(Broker, now);
+        sessions.Shorten(Broker, now);
         Assert.True(sessions.IsAlive(Broker, now.PlusMs(2_999)));
         Assert.False(sessions.IsAlive(Broker, now.PlusMs(3_000)));
     }

@@ -119,7 +119,7 @@ public sealed class TopicCreationTests
         Assert.DoesNotContain(_bench.Image.AllConfigs, static row => row.Key.Name == "t");
     }
 
-    private TopicPlan Plan(params int[] replicas) =>
+    private TopicCreationPlan Plan(params int[] replicas) =>
         TopicCreation.Plan(_bench.Image, new TopicDefaults(1, 1), new CreateTopicsRequestCreatableTopic
         {
             Name = "t",

@@ -104,7 +104,7 @@ internal sealed class RaftCluster
     /// Lets a replica join the voters that is none, or takes it from them; first of all they must be named.
     /// </summary>
     public void ChangeVoters(RaftReplica leader, RaftReplica other) => leader.Do(core =>
-        _ = !core.Voters.IsDynamic ? core.NameVoters(Network.Now)
+        _ = !core.Voters.IsDynamic ? core.UpgradeToDynamic(Network.Now)
             : core.Voters.Has(other.Key)
             ? core.RemoveVoter(Network.Now, other.Key)
             : core.AddVoter(Network.Now, new Voter(other.Key)));

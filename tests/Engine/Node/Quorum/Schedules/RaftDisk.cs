@@ -15,7 +15,7 @@ internal sealed class RaftDisk(VoterSet bootstrap)
     private readonly List<StoredEntry> _entries = [];
     private int _flushedCount;
 
-    public QuorumState State { get; set; } = QuorumState.Initial;
+    public ElectionState State { get; set; } = ElectionState.Initial;
 
     /// <summary>The newest; null before the first.</summary>
     public StoredSnapshot? Snapshot { get; private set; }
@@ -89,7 +89,7 @@ internal sealed class RaftDisk(VoterSet bootstrap)
         Snapshot = null;
         Beginning = default;
         BeginningHash = StableHash.Seed;
-        State = QuorumState.Initial with { IsNewcomer = true };
+        State = ElectionState.Initial with { IsNewcomer = true };
     }
 
     public void Crash(Prng random)

@@ -27,7 +27,7 @@ internal sealed class RaftReplica
         Key = key;
         Disk = new RaftDisk(voters)
         {
-            State = QuorumState.Initial with { IsNewcomer = !isFormatted },
+            State = ElectionState.Initial with { IsNewcomer = !isFormatted },
         };
         _timeouts = timeouts;
         _network = cluster.Network;

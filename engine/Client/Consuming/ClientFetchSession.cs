@@ -1,0 +1,158 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Client;
+
+/// <summary>
+/// The client side of a fetch session (KIP-227). Tracks the partitions that the broker has cached, so that a
+/// request lists only changes. If the broker creates no session, every request is a full fetch.
+/// </summary>
+public sealed class ClientFetchSession
+{
+    private const int NewEpoch = 0;
+
+    private Dictionary<TopicPartition, PartitionFetchSpec> _cached = [];
+    private IReadOnlyList<PartitionFetchSpec> _inOrder = [];    // the same entries, in request order
+    private int _id;
+    private int _epoch = NewEpoch;
+
+    /// <summary>True if the broker omits unchanged partitions from its response.</summary>
+    public bool IsIncremental => _epoch != NewEpoch;
+
+    /// <summary>
+    /// Fills the request so that the session covers exactly these partitions. Passing the same list instance
+    /// again means that nothing has changed, so callers must create a new list for any change.
+    /// </summary>
+    public void Fill(FetchRequest request, IReadOnlyList<PartitionFetchSpec> fetches)
+    {
+        var isSame = ReferenceEquals(fetches, _inOrder);
+        if (!isSame && HasRecreatedTopic(fetches))
+        {
+            Restart();
+        }
+        request.SessionId = _id;
+        request.SessionEpoch = _epoch;
+        if (isSame)
+        {
+            return;
+        }
+        var cached = new Dictionary<TopicPartition, PartitionFetchSpec>(fetches.Count);
+        foreach (var fetch in fetches)
+        {
+            cached.Add(fetch.Id, fetch);
+            if (!_cached.TryGetValue(fetch.Id, out var last) || last != fetch)
+            {
+                Name(request, fetch);
+            }
+        }
+        foreach (var last in _inOrder)
+        {
+            if (!cached.ContainsKey(last.Id))
+            {
+                Forget(request, last);
+            }
+        }
+        _cached = cached;
+        _inOrder = fetches;
+    }
+
+    /// <summary>Advances or resets the session. Pass null if the last request got no response.</summary>
+    public void OnAnswered(FetchResponse? response)
+    {
+        var isKept = response is { ErrorCode: ErrorCode.None, SessionId: not 0 };
+        if (isKept)
+        {
+            _id = response!.SessionId;
+            _epoch = _epoch == int.MaxValue ? NewEpoch + 1 : _epoch + 1;
+            return;
+        }
+        if (response is { ErrorCode: ErrorCode.None or ErrorCode.FetchSessionIdNotFound })
+        {
+            _id = 0;
+        }
+        Restart();    // if the id was kept, the broker replaces the old session with the new one
+    }
+
+    /// <summary>True for session errors, after which the fetch is retried in a new session.</summary>
+    public static bool IsSessionError(ErrorCode error) => error is ErrorCode.FetchSessionIdNotFound
+        or ErrorCode.InvalidFetchSessionEpoch
+        or ErrorCode.FetchSessionTopicIdError;
+
+    /// <summary>
+    /// True if a topic id has changed. The session must then restart, because a broker that identifies topics
+    /// by name would mistake the recreated topic for the old one.
+    /// </summary>
+    private bool HasRecreatedTopic(IReadOnlyList<PartitionFetchSpec> fetches)
+    {
+        foreach (var fetch in fetches)
+        {
+            if (_cached.TryGetValue(fetch.Id, out var last) && last.TopicId != fetch.TopicId)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void Restart()
+    {
+        _epoch = NewEpoch;
+        _cached = [];
+        _inOrder = [];
+    }
+
+    private static void Name(FetchRequest request, in PartitionFetchSpec fetch)
+    {
+        var name = fetch.Id.Topic;
+        var topic = request.Topics.Find(other => other.Topic == name);
+        if (topic is null)
+        {
+            topic = new FetchRequestTopic { Topic = name, TopicId = fetch.TopicId };
+            request.Topics.Add(topic);
+        }
+        topic.Partitions.Add(new FetchRequestPartition
+        {
+            Partition = fetch.Id.Partition,
+            CurrentLeaderEpoch = fetch.LeaderEpoch.Value,
+            LastFetchedEpoch = fetch.LastFetchedEpoch.Value,
+            LogStartOffset = fetch.LogStart.Value,
+            FetchOffset = fetch.From.Value,
+            PartitionMaxBytes = fetch.BytesMax,
+            CompactedEnd = fetch.CompactedEnd.Value,
+        });
+    }
+
+    private static void Forget(FetchRequest request, in PartitionFetchSpec left)
+    {
+        var name = left.Id.Topic;
+        var topic = request.ForgottenTopicsData.Find(other => other.Topic == name);
+        if (topic is null)
+        {
+            topic = new FetchRequestForgottenTopic { Topic = name, TopicId = left.TopicId };
+            request.ForgottenTopicsData.Add(topic);
+        }
+        topic.Partitions.Add(left.Id.Partition);
+    }
+}
+
+/// <summary>
+/// The fetch parameters of one partition. The topic id is zero if the broker reports none. The leader uses
+/// the last fetched epoch to detect divergence (KIP-595). A follower also sends its log start offset and how
+/// far it has compacted its log.
+/// </summary>
+public readonly record struct PartitionFetchSpec(
+    TopicPartition Id,
+    Uuid TopicId,
+    Offset From,
+    LeaderEpoch LeaderEpoch,
+    LeaderEpoch LastFetchedEpoch,
+    Offset LogStart,
+    int BytesMax)
+{
+    /// <summary>
+    /// The offset below which the follower's log has only one record per key; None if not needed.
+    /// </summary>
+    public Offset CompactedEnd { get; init; } = Offset.None;
+}

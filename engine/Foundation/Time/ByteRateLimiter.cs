@@ -1,0 +1,54 @@
+using System;
+
+namespace Testbed.Foundation;
+
+/// <summary>
+/// Limits a byte rate, for log cleaning, log copying and replica fetching. The caller reports the bytes that
+/// it has transferred and then pauses. A rate of 0 means unlimited.
+/// </summary>
+public sealed class ByteRateLimiter(long bytesPerSecond, Instant now)
+{
+    private const int MsPerSecond = 1000;
+    private const long BurstMs = 1000;
+    private const long RestMs = 100;
+
+    private Instant _paidUntil = now;    // when the average falls back to the allowed rate
+    private long _unpaidBytes;           // remainder worth less than a millisecond
+
+    /// <summary>Records bytes that were read or written.</summary>
+    public void Spend(int bytes)
+    {
+        if (bytesPerSecond == 0)
+        {
+            return;
+        }
+        _unpaidBytes += bytes;
+        var ms = (long)((Int128)_unpaidBytes * MsPerSecond / bytesPerSecond);
+        _unpaidBytes -= (long)((Int128)ms * bytesPerSecond / MsPerSecond);
+        _paidUntil = _paidUntil.PlusMs(ms);
+    }
+
+    /// <summary>
+    /// Returns the milliseconds to wait before continuing. Idle time earns at most one second of credit.
+    /// </summary>
+    public long PauseMs(Instant now)
+    {
+        if (_paidUntil.PlusMs(BurstMs) < now)
+        {
+            _paidUntil = now;
+        }
+        return Math.Max(_paidUntil.MsSince(now), 0);
+    }
+
+    /// <summary>
+    /// Waits until the rate allows more bytes. Returns within 100 ms after <paramref name="isStopped"/>
+    /// becomes true.
+    /// </summary>
+    public async EngineTask Wait(IShard shard, Func<bool> isStopped)
+    {
+        while (!isStopped() && PauseMs(shard.Now) is > 0 and var pauseMs)
+        {
+            await shard.Delay(Math.Min(pauseMs, RestMs));
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+
+namespace Testbed.Node.Metadata;
+
+/// <summary>
+/// A file in each log directory that records the running broker's epoch, the machine's boot id, the mount id,
+/// and an id of the files. If these ids are known and unchanged after the broker is killed, the page cache
+/// has kept all its writes. The next incarnation then reports the previous epoch, as after a clean shutdown,
+/// and its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored backup changes
+/// an id and prevents that.
+/// </summary>
+internal static class IncarnationFile
+{
+    public const string FileName = "broker-life";
+
+    private const long NoEpoch = -1;
+
+    /// <summary>
+    /// Writes the file after registration. If the write fails, a later kill counts as unclean.
+    /// </summary>
+    public static async EngineTask Begin(IShard shard, IReadOnlyList<LogDirectory> directories, long epoch)
+    {
+        foreach (var directory in directories.Where(static directory => !directory.IsOffline))
+        {
+            var cache = await CacheOf(shard, directory.Disk);
+            var text = $"{epoch.ToString(CultureInfo.InvariantCulture)} {cache}";
+            await AtomicText.Write(directory.Disk, FileName, text);
+        }
+    }
+
+    /// <summary>
+    /// Whether the file exists, which means that a broker started and did not shut down cleanly.
+    /// </summary>
+    public static async EngineTask<bool> IsNoted(IDisk disk) =>
+        (await AtomicText.Read(disk, FileName)).Status == IoStatus.Ok;
+
+    /// <summary>
+    /// Deletes the file after a clean shutdown. It is also deleted after a directory failure, because the
+    /// page cache may then drop unwritten data.
+    /// </summary>
+    public static async EngineTask Delete(IDisk disk) => await disk.Delete(FileName);
+
+    /// <summary>
+    /// Returns the previous broker epoch if the page cache has kept all of that broker's writes; otherwise
+    /// -1. All directories must agree. They differ if the broker died while writing the files or an old
+    /// directory was restored.
+    /// </summary>
+    public static async EngineTask<long> Last(IShard shard, IReadOnlyList<LogDirectory> directories)
+    {
+        var last = NoEpoch;
+        foreach (var directory in directories)
+        {
+            var (_, text) = await AtomicText.Read(directory.Disk, FileName);
+            var epoch = await EpochIn(text ?? "", shard, directory.Disk);
+            if (epoch == NoEpoch || (last != NoEpoch && epoch != last))
+            {
+                return NoEpoch;
+            }
+            last = epoch;
+        }
+        return last;
+    }
+
+    private static async EngineTask<string> CacheOf(IShard shard, IDisk disk) =>
+        $"{shard.BootId} {disk.MountId} {await disk.FilesId()}";
+
+    /// <summary>
+    /// Returns the file's epoch if its ids still match; otherwise -1. Files from older releases have only the
+    /// boot id. They are trusted, so that replicas stay eligible across an upgrade.
+    /// </summary>
+    private static async EngineTask<long> EpochIn(string text, IShard shard, IDisk disk)
+    {
+        var space = text.IndexOf(' ', StringComparison.Ordinal);
+        if (space <= 0 || shard.BootId.Length == 0)
+        {
+            return NoEpoch;
+        }
+        var cache = text[(space + 1)..];
+        var isSame = cache == shard.BootId
+            || (disk.MountId.Length > 0 && cache == await CacheOf(shard, disk));
+        return isSame && long.TryParse(text.AsSpan(0, space), CultureInfo.InvariantCulture, out var epoch)
+            ? epoch
+            : NoEpoch;
+    }
+}

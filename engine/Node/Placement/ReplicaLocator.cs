@@ -1,0 +1,144 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Controller;
+using Testbed.Node.Requests;
+
+namespace Testbed.Node.Placement;
+
+/// <summary>Finds the log directory in which a replica exists or may be created.</summary>
+/// <remarks>
+/// An offline log is handled as follows:
+/// <code>
+///   its log directory has failed       stays offline until the next startup
+///   it is in no online log directory   is recreated empty if other replicas have the records
+///   it exists but is unusable          stays offline until the next startup
+/// </code>
+/// In all cases it is recreated empty if an operator accepts the loss with an unclean election.
+/// </remarks>
+internal sealed class ReplicaLocator(NodeContext node, IReadOnlyList<LogDirectory> directories)
+{
+    private readonly SortedSet<(Uuid Topic, int Index)> _unplaced = [];    // last search found no directory
+    private readonly SortedSet<(Uuid Topic, int Index)> _lost = [];        // known to the controller as lost
+
+    /// <summary>
+    /// Returns the replica's log directory; null if there is none. Other directories are searched too,
+    /// because the controller may not know of a completed move. They are not searched if the assigned
+    /// directory is offline, because a copy elsewhere may be stale.
+    /// </summary>
+    public async EngineTask<LogDirectory?> Find(TopicPartition name, Uuid topicId, PartitionImage image)
+    {
+        var logDir = Named(image);
+        var isReplaced = IsReplaced(image);
+        var isAnywhere = isReplaced || DirectoryOf(image) == DirectoryIds.Migrating;
+        _unplaced.Remove((topicId, image.Index));
+        if (image.IsLost(node.Settings.NodeId.Value))
+        {
+            logDir = await Holder(name, topicId);
+        }
+        else if (directories.Count > 1 && (isAnywhere || logDir is { IsOffline: false }))
+        {
+            foreach (var candidate in directories.OrderBy(candidate => candidate != logDir))
+            {
+                if (!candidate.IsOffline
+                    && await PartitionDirectory.TopicOf(candidate.Disk, name.ToString()) == topicId)
+                {
+                    return candidate;
+                }
+            }
+        }
+        logDir ??= isReplaced ? directories.MinBy(static directory => directory.LogCount)
+            : isAnywhere ? directories.First(static logDir => !logDir.IsOffline)
+            : null;
+        if (logDir is null)
+        {
+            _unplaced.Add((topicId, image.Index));
+        }
+        return logDir;
+    }
+
+    /// <summary>Whether this offline log may be replaced with an empty log.</summary>
+    public bool MayBeRecreated(Uuid topicId, PartitionImage image, PartitionLog log) =>
+        (IsReplaced(image) && _unplaced.Contains((topicId, image.Index)))
+        || IsLossAccepted(topicId, image, log);
+
+    /// <summary>
+    /// Tracks whether the controller considers this offline log lost. Returns true the first time that it
+    /// does, if the log exists in an online log directory.
+    /// </summary>
+    public bool IsNewlyLost(Uuid topicId, PartitionImage image, PartitionLog log)
+    {
+        var key = (topicId, image.Index);
+        if (Named(image) is { IsOffline: false } || DirectoryOf(image) == DirectoryIds.Migrating)
+        {
+            _lost.Remove(key);
+            return false;
+        }
+        return _lost.Add(key) && !log.LogDir.IsOffline && !_unplaced.Contains(key);
+    }
+
+    /// <summary>Renames all remains of a replica to "-stray" before the replica is recreated.</summary>
+    public async EngineTask Clear(TopicPartition name, Uuid topicId)
+    {
+        _lost.Remove((topicId, name.Partition));
+        while (await Holder(name, topicId) is { } logDir)
+        {
+            if (await PartitionDirectory.RenameToStray(
+                node.Shard, logDir.Disk, name.ToString()) != IoStatus.Ok)
+            {
+                logDir.Fail($"{logDir.Disk.Name}/{name} cannot be renamed");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns an online log directory that may have files of the replica; null if there is none.
+    /// </summary>
+    private async EngineTask<LogDirectory?> Holder(TopicPartition name, Uuid topicId)
+    {
+        foreach (var logDir in directories)
+        {
+            if (!logDir.IsOffline && await PartitionDirectory.MayBeOf(logDir.Disk, name.ToString(), topicId))
+            {
+                return logDir;
+            }
+        }
+        return null;
+    }
+
+    /// <summary>
+    /// True if the assigned directory no longer exists and other replicas have all committed records, so that
+    /// this replica can be copied again. The only complete copy is never replaced, because its disk may
+    /// return.
+    /// </summary>
+    private bool IsReplaced(PartitionImage image)
+    {
+        var holders = image.Isr.Concat(image.Elr).ToList();
+        return Named(image) is null
+            && DirectoryOf(image) != DirectoryIds.Migrating
+            && directories.All(static directory => !directory.IsOffline)
+            && holders.Count > 0
+            && !holders.Contains(node.Settings.NodeId.Value);
+    }
+
+    /// <summary>
+    /// True if an operator accepted the loss of this log. The log was in no online directory, and an unclean
+    /// election has made this replica the leader in an online directory.
+    /// </summary>
+    private bool IsLossAccepted(Uuid topicId, PartitionImage image, PartitionLog log) =>
+        image.IsRecovering
+        && image.Leader == node.Settings.NodeId
+        && Named(image) is { IsOffline: false }
+        && (log.LogDir.IsOffline
+            || _unplaced.Contains((topicId, image.Index))
+            || _lost.Contains((topicId, image.Index)));
+
+    private LogDirectory? Named(PartitionImage image)
+    {
+        var wanted = DirectoryOf(image);
+        return directories.FirstOrDefault(logDir => logDir.Id == wanted);
+    }
+
+    private Uuid DirectoryOf(PartitionImage image) => image.DirectoryOf(node.Settings.NodeId.Value);
+}

@@ -1,0 +1,100 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Metadata;
+using Testbed.Node.Quorum;
+
+namespace Testbed.Runner.Serving;
+
+/// <summary>
+/// Turns cluster changes into log lines: a new active controller, brokers that join or leave, and leader and
+/// ISR changes. Only the active controller reports broker and partition changes, because it decides them.
+/// </summary>
+internal sealed class ClusterChangeReporter
+{
+    private const int NamesMax = 3;
+
+    private readonly List<PartitionChanged> _changes = [];    // changes of the current controller decision
+    private NodeId _controller = NodeId.None;    // the last known active controller
+    private bool _isLost;                        // no controller is active
+
+    /// <summary>Returns the lines to print; empty if the event does not change the cluster.</summary>
+    public string[] LinesFor<T>(T happened)
+        where T : struct, ITraceEvent =>
+        happened switch
+        {
+            QuorumRoleChanged role => OfController(role),
+            BrokerChanged { IsOwn: true } => [],
+            BrokerChanged { IsActive: true } broker => [$"broker {broker.Broker} has joined"],
+            BrokerChanged broker =>
+            [
+                $"broker {broker.Broker} has left: it is stopping, has died, or cannot reach the controller",
+            ],
+            PartitionChanged change => OfPartitions(change),
+            _ => [],
+        };
+
+    /// <summary>
+    /// Reports changes of the active controller, except the first controller found after startup.
+    /// </summary>
+    private string[] OfController(QuorumRoleChanged role)
+    {
+        var (before, wasLost) = (_controller, _isLost);
+        _isLost = role.Leader == NodeId.None;
+        if (before == NodeId.None || _isLost)
+        {
+            _controller = _isLost ? before : role.Leader;
+            return before == NodeId.None || wasLost
+                ? []
+                : [$"no active controller: controller {before} is lost"];
+        }
+        _controller = role.Leader;
+        return role.Leader != before || wasLost
+            ? [$"controller {role.Leader} is active, in epoch {role.Epoch}"]
+            : [];
+    }
+
+    /// <summary>
+    /// Collects the partition changes of one controller decision and reports them together. Skips partitions
+    /// with one replica, because the line about their broker implies the change.
+    /// </summary>
+    private string[] OfPartitions(PartitionChanged change)
+    {
+        if (change.After.Replicas.Count > 1)
+        {
+            _changes.Add(change);
+        }
+        if (change.ToCome > 0)
+        {
+            return [];
+        }
+        var lines = _changes
+            .Where(static one => one.HasNewLeader)
+            .GroupBy(static one => one.After.Leader)
+            .Select(static moved => moved.Key == NodeId.None
+                ? $"no leader for {Names(moved)}: the replicas in sync are offline"
+                : $"broker {moved.Key} leads {Names(moved)}")
+            .Concat(OfIsr("left", static one => one.Before!.Isr.Except(one.After.Isr)))
+            .Concat(OfIsr("joined", static one => one.After.Isr.Except(one.Before!.Isr)))
+            .ToArray();
+        _changes.Clear();
+        return lines;
+    }
+
+    /// <param name="verb">Either "joined" or "left".</param>
+    /// <param name="brokersOf">Selects the brokers that joined or left the ISR of one partition.</param>
+    private IEnumerable<string> OfIsr(string verb, Func<PartitionChanged, IEnumerable<int>> brokersOf) =>
+        _changes
+            .Where(static one => one.Before is not null)
+            .SelectMany(one => brokersOf(one).Select(broker => (broker, one)))
+            .GroupBy(static one => one.broker, static one => one.one)
+            .Select(changed => $"broker {changed.Key} has {verb} the ISR of {Names(changed)}");
+
+    private static string Names(IEnumerable<PartitionChanged> changes)
+    {
+        var all = changes.Select(static one => $"{one.Partition}").ToList();
+        var named = string.Join(", ", all.Take(NamesMax));
+        return all.Count > NamesMax ? $"{named} and {all.Count - NamesMax} more" : named;
+    }
+}

@@ -1,0 +1,31 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Runner.Sim.Workers;
+
+/// <summary>
+/// Keeps a worker process available. Replaces the process after it dies or hangs, and after 300 plans, so
+/// that little state accumulates in it.
+/// </summary>
+/// <param name="program">The worker program to start.</param>
+/// <param name="timeout">The base timeout of a run. The plan's simulated duration is added to it.</param>
+internal sealed class WorkerSupervisor(WorkerProgram program, TimeSpan timeout) : IDisposable
+{
+    private const int RunsPerProcessMax = 300;
+
+    private WorkerProcess? _process;
+
+    public async Task<WorkerResponse> Run(Plan plan, CancellationToken stop)
+    {
+        if (_process is not { IsUsable: true, RunCount: < RunsPerProcessMax })
+        {
+            _process?.Dispose();
+            _process = new WorkerProcess(program);
+        }
+        return await _process.Run(plan, timeout + TimeSpan.FromMilliseconds(plan.DurationMs), stop);
+    }
+
+    public void Dispose() => _process?.Dispose();
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Guarantees about fetch responses and offset lookups.</summary>
+internal static class FetchPromiseRows
+{
+    public static ImmutableArray<PromiseRow> Rows { get; } =
+    [
+        PromiseRow.Oracle(
+            "F1",
+            "Consumers receive only committed records, within the offsets that the response reports.",
+            "ReadIsCommitted, ConsumerProgram"),
+        PromiseRow.Waits(
+            "F2",
+            "A read_committed fetch lists every aborted transaction in the returned records.",
+            "transactions"),
+        PromiseRow.Clients(
+            "F3",
+            "A consumer receives increasing offsets and skips no existing record.",
+            "int-poll-skip, poll-skip, nonmonotonic-poll"),
+        PromiseRow.Oracle(
+            "F4",
+            "A fetch with a wrong leader epoch, or for an earlier topic of the same name, is rejected.",
+            "StaleFetches"),
+        PromiseRow.Tests(
+            "F5",
+            "A fetch session returns the same data as full fetches.",
+            "FetchSessionsTests"),
+        PromiseRow.Oracle(
+            "F6",
+            "Stored records can be read; a fetch offset is rejected only if it is outside the log.",
+            "ConsumerProgram, KeyedReader"),
+        PromiseRow.Oracle(
+            "F7",
+            "Followers serve consumers a prefix of the committed records.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "F8",
+            "Lookups by timestamp match a full scan, and the latest offset covers only committed records.",
+            "EndIsCommitted, TimeLookups"),
+        PromiseRow.Tests(
+            "F9",
+            "A fetch returns at least one whole batch if one is available.",
+            "FetchSessionsTests"),
+    ];
+}

@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Guarantees about a partition's log, its compaction, its retention and its files.</summary>
+internal static class LogPromiseRows
+{
+    public static ImmutableArray<PromiseRow> Rows { get; } =
+    [
+        PromiseRow.Oracle(
+            "L1",
+            "A leader assigns consecutive offsets, starting at the log end.",
+            "OffsetsHaveNoGap"),
+        PromiseRow.Oracle(
+            "L2",
+            "Every stored batch has a valid checksum, and a corrupt batch is never served.",
+            "StoredIsSound, SentIsSound"),
+        PromiseRow.Oracle(
+            "L3",
+            "Leader epochs never decrease within a log.",
+            "EpochsNeverGoBack, StoredEpochsRise"),
+        PromiseRow.Oracle(
+            "L4",
+            "A leader epoch and an offset always identify the same batch on all nodes.",
+            "EpochNamesOneBatch"),
+        PromiseRow.Oracle("L5", "Replicas have the same batches once they are in sync.", "ReplicasAreAlike"),
+        PromiseRow.Oracle(
+            "L6",
+            "Log start offset <= last stable offset <= high watermark <= log end offset.",
+            "OffsetsInOrder"),
+        PromiseRow.Tests("L7", "An index lookup gives the same result as a full scan.", "LogModelTests"),
+        PromiseRow.Clients("L8", "A batch whose append failed is never seen.", "aborted-read"),
+        PromiseRow.Oracle(
+            "L9",
+            "A write's buffer does not change until the write completes.",
+            "WriteOperation"),
+        PromiseRow.Oracle("L10", "An in-sync replica never truncates committed records.", "PartitionSteps"),
+        PromiseRow.Oracle(
+            "P1",
+            "The newest record of each key survives compaction as it was sent.",
+            "KeyedValues"),
+        PromiseRow.Oracle(
+            "P2",
+            "Compaction does not change the offsets of the records that it keeps.",
+            "SurvivorsKeepPlaces"),
+        PromiseRow.Oracle(
+            "P3",
+            "Compaction skips the active segment and records newer than min.compaction.lag.ms.",
+            "CleaningLeavesActive, YoungStayWhole"),
+        PromiseRow.Oracle(
+            "P4",
+            "A tombstone is kept for delete.retention.ms after compaction first reaches it.",
+            "TombstonesStay"),
+        PromiseRow.Waits(
+            "P5",
+            "The marker of a transaction stays as long as any of its records.",
+            "transactions"),
+        PromiseRow.Tests(
+            "P6",
+            "A crash during compaction leaves either the old log or the new log.",
+            "CleaningSweepTests"),
+        PromiseRow.Oracle(
+            "P7",
+            "Compaction never advances beyond the written end of the log.",
+            "CleaningStaysInLog"),
+        PromiseRow.Waits(
+            "P8",
+            "Compaction drops aborted records and never lets one replace a committed one.",
+            "transactions"),
+        PromiseRow.Oracle(
+            "R1",
+            "Retention deletes only written, committed records that exceed the time or size limit.",
+            "DeletionStaysInLog, DeletedIsOld"),
+        PromiseRow.Oracle(
+            "R2",
+            "The log start offset never decreases, so deleted records do not reappear.",
+            "DeletedStaysDeleted, DeletedIsKept"),
+        PromiseRow.Tests(
+            "R3",
+            "A policy change deletes no record that both the old and the new policy would keep.",
+            "RetentionTests"),
+        PromiseRow.Oracle(
+            "R4",
+            "A prefix of the metadata log is deleted only if a snapshot covers it.",
+            "SnapshotBeforeLog"),
+        PromiseRow.Oracle(
+            "S1",
+            "Acknowledged records are stored as durably as their topic requires, and survive crashes.",
+            "AcknowledgedIsStored, SyncedIsKept"),
+        PromiseRow.Oracle(
+            "S2",
+            "Recovery truncates a torn tail, but never synced data that was corrupted.",
+            "DamageIsNotCut"),
+        PromiseRow.Oracle(
+            "S3",
+            "The clean shutdown marker exists only for cleanly closed logs, and is removed before "
+                + "the next start opens a log.",
+            "CleanMarker"),
+        PromiseRow.Oracle(
+            "S4",
+            "A failed log directory is not used until the next start or, after a failed sync, "
+                + "until the volume is remounted.",
+            "FailedDirectory"),
+        PromiseRow.Oracle(
+            "S5",
+            "Files that are replaced as a whole are synced, renamed, and their directory is synced.",
+            "ReplacedWhole"),
+        PromiseRow.Oracle(
+            "S6",
+            "All records below a recovery point are durable, and segments have no gaps between them.",
+            "RecoveryPoints, SegmentsFollow"),
+        PromiseRow.Tests(
+            "S7",
+            "Recovery gives the same result however often it is interrupted.",
+            "CrashSweepTests"),
+        PromiseRow.Oracle(
+            "S8",
+            "Truncated or lost records do not reappear.",
+            "CutStaysCut, StoredIsAppended"),
+        PromiseRow.Oracle(
+            "deleted-topic",
+            "A deleted topic stays deleted, and a new topic with its name is a different topic.",
+            "TopicLifeProgram"),
+        PromiseRow.Oracle(
+            "S10",
+            "Fewer records than flush.messages are acknowledged and unsynced, and none for much longer than "
+                + "flush.ms.",
+            "UnsyncedIsLimited"),
+        PromiseRow.Oracle(
+            "S11",
+            "The topic id in a partition's directory is durable before the log is used.",
+            "TopicBeforeRecords"),
+        PromiseRow.Oracle(
+            "S12",
+            "The leader epochs of records below a recovery point are durable before the point is.",
+            "EpochsBeforeRecovery"),
+        PromiseRow.Oracle(
+            "S13",
+            "A moved replica is complete and durable in its new log directory before the old copy "
+                + "is deleted.",
+            "MovedIsWhole"),
+        PromiseRow.Oracle(
+            "S14",
+            "Segments are deleted one at a time from either end of the log, and from the newer end "
+                + "only above the recovery point.",
+            "LogShrinksAtItsEnds"),
+        PromiseRow.Oracle("S9", "A write never lowers the written end offset.", "WrittenNeverGoesBack"),
+    ];
+}

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Guarantees about replicas, partition leaders and brokers.</summary>
+internal static class ReplicationPromiseRows
+{
+    public static ImmutableArray<PromiseRow> Rows { get; } =
+    [
+        PromiseRow.Oracle(
+            "I1",
+            "The leader has every committed record.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I2",
+            "Every replica that may become leader has every committed record.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I3",
+            "The leader waits for all replicas that the controller counts as in sync.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I4",
+            "Committed records stay committed, and no consumer sees the high watermark decrease.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I5",
+            "The high watermark covers only records that the whole ISR has fetched, and advances "
+                + "only if the ISR is large enough.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I6",
+            "A record acknowledged with acks=all is committed in the epoch in which it was appended.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I7",
+            "An ISR change applies only to the partition state on which the leader based it.",
+            "StaleLeaderProgram"),
+        PromiseRow.Oracle(
+            "I8",
+            "Only live replicas that have caught up in the current epoch join the ISR.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I9",
+            "The leader is in the ISR, and every ISR member is a replica.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I10",
+            "A broker that restarts after an unclean shutdown must catch up again.",
+            "LossesAreRemembered"),
+        PromiseRow.Clients("I11", "Every acknowledged record is on some replica.", "lost-write"),
+        PromiseRow.Oracle(
+            "I12",
+            "A follower truncates diverging records before it adopts the leader's high watermark.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I13",
+            "A replica that may lack committed records becomes leader only in an allowed unclean election.",
+            "PartitionSteps"),
+        PromiseRow.Oracle(
+            "I14",
+            "A reassignment adds no replica to the ISR before it has caught up.",
+            "PartitionSteps"),
+        PromiseRow.Oracle("C1", "A leader epoch of a partition has one leader.", "BrokersTakePart"),
+        PromiseRow.Oracle(
+            "C2",
+            "Leader, partition and controller epochs never decrease on any node.",
+            "BrokersTakePart"),
+        PromiseRow.Oracle(
+            "C3",
+            "A replica resets its state for a leader epoch only when the epoch changes.",
+            "EpochStateStays"),
+        PromiseRow.Oracle(
+            "C4",
+            "Each incarnation of a broker has a new epoch, and requests with an old epoch are rejected.",
+            "BrokersTakePart"),
+        PromiseRow.Oracle(
+            "C5",
+            "A fenced broker is neither a leader nor in the ISR of a partition that has a leader.",
+            "BrokersTakePart"),
+        PromiseRow.Oracle(
+            "C6",
+            "Each controller change builds on all earlier changes and becomes visible atomically.",
+            "WholeDecisions"),
+        PromiseRow.Oracle(
+            "C7",
+            "A broker's metadata matches the committed log up to the broker's offset.",
+            "MetadataImages"),
+        PromiseRow.Oracle("C8", "A replaced controller makes no visible changes.", "QuorumSteps"),
+        PromiseRow.Oracle(
+            "C9",
+            "A broker is unfenced only after it has applied its own registration.",
+            "BrokersTakePart"),
+        PromiseRow.Oracle(
+            "V1",
+            "After the last fault, every node restarts and opens its partitions.",
+            "BrokerMachine"),
+        PromiseRow.Oracle(
+            "V2",
+            "After the last fault, every client finishes its work in bounded time.",
+            "PlanRun, ProducerProgram"),
+        PromiseRow.Oracle("V3", "After the last fault, every replica catches up.", "PlanRun"),
+    ];
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>Guarantees about quotas, the simulator itself, and assertions and exceptions in nodes.</summary>
+internal static class RunPromiseRows
+{
+    public static ImmutableArray<PromiseRow> Rows { get; } =
+    [
+        PromiseRow.Waits(
+            "Q1",
+            "A client gets no more than its quota, and one without a quota is never slowed down.",
+            "quotas"),
+        PromiseRow.Waits(
+            "Q2",
+            "Replication and controllers are not slowed down by the quotas of clients.",
+            "quotas"),
+        PromiseRow.Waits("Q3", "Quotas affect only timing.", "quotas"),
+        PromiseRow.Tests("H1", "The same seed produces the same run, event by event.", "PlanRunTests"),
+        PromiseRow.Tests(
+            "H2",
+            "No run depends on real time, unseeded randomness, or hash table order.",
+            "EngineFenceTests, HashTableWalksTests"),
+        PromiseRow.Tests("H3", "Oracles report no violations for a correct engine.", "OracleSetTests"),
+        PromiseRow.Tests("H4", "Runs reach the important rare branches.", "PlanRunTests"),
+        PromiseRow.Oracle("assertion", "No assertion in the code fails.", "World"),
+        PromiseRow.Oracle("no-exception", "No exception escapes a unit of work.", "World"),
+        PromiseRow.Oracle(
+            "time-goes-on",
+            "No work item reposts itself endlessly without simulated time advancing.",
+            "World"),
+        PromiseRow.Tests(
+            "run-ends",
+            "A run neither crashes nor hangs the simulator's process.",
+            "SweepTests"),
+        PromiseRow.Tests("same-everywhere", "A plan produces the same run in every process.", "SweepTests"),
+    ];
+}

@@ -1,0 +1,74 @@
+using System;
+using System.Globalization;
+using System.Linq;
+using System.Text;
+using Testbed.Foundation;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>The simulated disk and the directory that contain a partition's log.</summary>
+internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
+{
+    /// <summary>
+    /// Parses a directory name such as topic-7. Returns null if it is not a partition name.
+    /// </summary>
+    public static TopicPartition? PartitionOf(string name)
+    {
+        var dash = name.LastIndexOf('-');
+        var digits = name.AsSpan(dash + 1);
+        var style = NumberStyles.None;
+        return dash > 0 && int.TryParse(digits, style, CultureInfo.InvariantCulture, out var index)
+            ? new TopicPartition(name[..dash], index)
+            : null;
+    }
+
+    /// <summary>Returns null if the node has no directory for the partition.</summary>
+    public static StoredLogLocation? Find(SimNode node, TopicPartition partition) =>
+        Find(node, partition.ToString());
+
+    /// <summary>
+    /// Finds a log by its directory name, which two disks may have for a short time. If the topic was
+    /// recreated while the node was down, the newer directory wins. If a move between disks was interrupted
+    /// after copying, the directory written last wins.
+    /// </summary>
+    public static StoredLogLocation? Find(SimNode node, string name)
+    {
+        StoredLogLocation? place = null;
+        foreach (var disk in node.Disks)
+        {
+            if (disk.Tree.Root.Live.TryGetValue(name, out var found) && found is DirectoryNode directory)
+            {
+                var other = new StoredLogLocation(disk, directory);
+                place = place is null || other.Replaces(place, name) ? other : place;
+            }
+        }
+        return place;
+    }
+
+    /// <summary>
+    /// Returns the topic_id line of partition.metadata, or an empty string if there is none.
+    /// </summary>
+    public static string TopicIdOf(SimNode node, TopicPartition partition) =>
+        Find(node, partition)?.TopicId(partition.ToString()) ?? "";
+
+    /// <summary>
+    /// Whether to prefer this directory. A disk with a failed sync loses, because the node no longer uses it.
+    /// </summary>
+    private bool Replaces(StoredLogLocation other, string name) =>
+        Disk.HasFailedSync != other.Disk.HasFailedSync ? other.Disk.HasFailedSync
+        : TopicId(name) == other.TopicId(name) ? WrittenMs() > other.WrittenMs()
+        : Directory.MadeAt > other.Directory.MadeAt;
+
+    /// <summary>Returns the latest modification time of any segment.</summary>
+    private long WrittenMs() => Directory.Live
+        .Where(static entry => entry.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))
+        .Max(static entry => (entry.Value as FileNode)?.ModifiedMs) ?? 0;
+
+    private string TopicId(string name)
+    {
+        const string Field = "topic_id: ";
+        var bytes = Disk.Contents($"{name}/partition.metadata") ?? [];
+        return Encoding.ASCII.GetString(bytes).Split('\n')
+            .FirstOrDefault(static line => line.StartsWith(Field, StringComparison.Ordinal)) ?? "";
+    }
+}

@@ -1,0 +1,219 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Coordinators;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// The expected state of a run, kept outside all nodes so that it survives crashes. It records each client's
+/// requests and results, and which clients have finished. A violation ends the run at once.
+/// </summary>
+public sealed class ExpectedState
+{
+    private const long HourMs = 3_600_000;
+
+    private readonly World _world;
+    private readonly Plan _plan;
+    private readonly SortedDictionary<string, ExpectedTopic> _topics = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, GroupHistory> _groups = new(StringComparer.Ordinal);
+
+    internal ExpectedState(World world, Plan plan, OracleSet oracles)
+    {
+        Oracles = oracles;
+        _world = world;
+        _plan = plan;
+        world.Trace.AddOracle(new RetentionOracle(this));
+        world.Trace.AddOracle(new TombstonesStay(this));
+        world.Trace.AddOracle(new CompactionLagOracle(this));
+        world.Trace.AddOracle(new OffsetExpiryWatcher(this));
+        foreach (var topic in plan.Topics)
+        {
+            _topics.Add(topic.Name, new ExpectedTopic(topic, History));
+        }
+    }
+
+    /// <summary>The oracles of the run. Clients report their responses to them.</summary>
+    public OracleSet Oracles { get; }
+
+    public ClientHistory History { get; } = new();
+
+    /// <summary>A counter that gives each producer incarnation a unique number.</summary>
+    public long ProducersStarted { get; set; }
+
+    /// <summary>The ids of the clients that have finished their workload.</summary>
+    public SortedSet<int> Done { get; } = [];
+
+    /// <summary>The clients that keep consuming until the run ends, by node id.</summary>
+    internal SortedDictionary<int, IConsumingClient> Consumers { get; } = [];
+
+    /// <summary>
+    /// True if disks were damaged beyond what replication tolerates. Records may then be lost and their
+    /// offsets reused, but clients must still never receive wrong data.
+    /// </summary>
+    public bool IsDamaged { get; set; }
+
+    public long AcknowledgedCount { get; private set; }
+
+    /// <summary>True during the plan's duration. Afterwards clients only finish pending operations.</summary>
+    internal bool IsWorkTime => _world.Now < new Instant(0).PlusMs(_plan.DurationMs);
+
+    /// <summary>
+    /// Whether there is no valid reason yet to evict a member of the group. Reasons are a fault, an admin
+    /// client that changes __consumer_offsets, static members, and mixed group protocols.
+    /// </summary>
+    internal bool IsUndisturbed(string group)
+    {
+        var members = _plan.Clients.OfType<GroupMemberPlan>().Where(one => one.Group == group).ToList();
+        return _plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > _world.Now)
+            && !_plan.Clients.Any(static one => one is OperatorPlan && one.Topic == GroupCoordinator.Topic)
+            && members.TrueForAll(one => one.Instance is null && one.Protocol == members[0].Protocol);
+    }
+
+    /// <summary>
+    /// Whether the topic always has just one replica, so that deleted records exist nowhere else.
+    /// </summary>
+    internal bool HasOneCopy(TopicPlan topic) => topic.Replicas == 1
+        && !_plan.Clients.Any(client => client is ReassignerPlan && client.Topic == topic.Name);
+
+    internal bool IsSingleNode => _plan.Nodes.Count == 1;
+
+    internal Instant Now => _world.Now;
+
+    internal ExpectedTopic Topic(string name) => _topics[name];
+
+    /// <summary>Starts an empty expected state for a topic that was deleted and recreated.</summary>
+    internal ExpectedTopic ResetTopic(string topic)
+    {
+        var earlier = _topics[topic];
+        _topics[topic] = new ExpectedTopic(earlier.Plan, History, earlier);
+        return _topics[topic];
+    }
+
+    /// <summary>
+    /// Gets or creates a group's history. All members must read this topic, and may read others.
+    /// </summary>
+    internal GroupHistory Group(string id, string topic)
+    {
+        if (!_groups.TryGetValue(id, out var group))
+        {
+            group = new GroupHistory(
+                id, topic, _topics[topic].Plan.Partitions, _plan.IsSynced(GroupCoordinator.Topic));
+            _groups.Add(id, group);
+        }
+        return group;
+    }
+
+    /// <summary>Returns null if no client of the plan has used the group.</summary>
+    internal GroupHistory? FindGroup(string id) => _groups.GetValueOrDefault(id);
+
+    /// <summary>Returns null for topics that the plan does not list.</summary>
+    internal ExpectedTopic? Find(string name) => _topics.GetValueOrDefault(name);
+
+    /// <summary>
+    /// Returns the offset below which records may be missing, because of DeleteRecords or retention. Includes
+    /// deletions that a broker has not reported yet.
+    /// </summary>
+    internal long StartOf(ExpectedTopic topic, int partition)
+    {
+        var start = topic.Histories[partition].OwedFrom;
+        foreach (var node in _world.Nodes)
+        {
+            start = long.Max(start, node.View?.Find(topic.Partition(partition))?.Start.Value ?? 0);
+        }
+        return start;
+    }
+
+    /// <summary>
+    /// Returns the highest high watermark of the running replicas. If there is no such replica, returns null
+    /// while a broker is down, and otherwise 0 because the topic was never created.
+    /// </summary>
+    internal Offset? ReadableEnd(TopicPartition partition)
+    {
+        var brokers = _plan.Nodes.Where(static node => node.IsBroker).ToList();
+        var views = brokers.ConvertAll(broker => _world.Node(new NodeId(broker.Id)).View);
+        var found = views.Select(view => view?.Find(partition)?.HighWatermark).Max();
+        return found ?? (views.Contains(null) ? null : Offset.Zero);
+    }
+
+    /// <summary>Whether a consumer has read every partition up to its high watermark.</summary>
+    /// <param name="topic">The topic to check.</param>
+    /// <param name="readEnd">Maps a partition to the offset below which all records were read.</param>
+    internal bool IsReadToEnd(ExpectedTopic topic, Func<int, long> readEnd)
+    {
+        for (var i = 0; i < topic.Plan.Partitions; i++)
+        {
+            if (!(ReadableEnd(topic.Partition(i)) <= new Offset(readEnd(i))))
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// <summary>
+    /// Whether all brokers are running and have applied the metadata log up to the same offset.
+    /// </summary>
+    internal bool IsAgreed => _plan.Nodes.Where(static node => node.IsBroker)
+        .Select(node => _world.Node(new NodeId(node.Id)).View?.MetadataEnd)
+        .Distinct().ToList() is [not null];
+
+    /// <inheritdoc cref="SimNetwork.HasHalfOpen"/>
+    internal bool HasHalfOpen(NodeId node) => _world.Network.HasHalfOpen(node);
+
+    /// <summary>Whether the topic is still in the metadata image of any running node.</summary>
+    internal bool IsKnown(Uuid topic) => _world.Nodes.Any(node => node.View?.Knows(topic) == true);
+
+    /// <summary>Returns the partition's leader or, if there is none, a node that has its files.</summary>
+    internal NodeId HolderOf(TopicPartition partition) =>
+        (_world.Nodes.FirstOrDefault(node => node.View?.Find(partition) is { Role: "leader" })
+            ?? _world.Nodes.First(node => StoredLogLocation.Find(node, partition) is not null)).Id;
+
+    /// <summary>
+    /// Whether the client's wall clock may have been so far ahead that a broker rejects its timestamps
+    /// (KIP-937).
+    /// </summary>
+    internal bool IsAheadOfBrokers(NodeId client)
+    {
+        var latestMs = _world.Node(client).WallMsMax;
+        return _plan.Nodes.Where(static node => node.IsBroker).Any(
+            broker => latestMs - _world.Node(new NodeId(broker.Id)).WallMsMin > AheadMaxMs(broker));
+    }
+
+    private static long AheadMaxMs(NodePlan broker) =>
+        broker.Settings.TryGetValue("log.message.timestamp.after.max.ms", out var told)
+            ? long.Parse(told, CultureInfo.InvariantCulture)
+            : HourMs;
+
+    internal void CountAcknowledged() => AcknowledgedCount++;
+
+    /// <summary>Fails the run unless <paramref name="broken"/> is null.</summary>
+    internal void Check(BrokenPromise? broken, NodeId node)
+    {
+        if (broken is not null)
+        {
+            _world.Fail(broken, node);
+        }
+    }
+
+    /// <summary>Checks the complete client history, after all topics were read back.</summary>
+    internal void Judge()
+    {
+        if (!IsDamaged && HistoryJudge.Judge(History).Broken is [var first, ..])
+        {
+            _world.Fail(first, NodeId.None);
+        }
+    }
+}
+
+/// <summary>A client that keeps consuming a topic until the run ends.</summary>
+internal interface IConsumingClient
+{
+    /// <summary>Whether the client has read every partition up to its high watermark.</summary>
+    bool HasCaughtUp { get; }
+}

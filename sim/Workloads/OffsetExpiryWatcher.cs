@@ -1,0 +1,42 @@
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// Removes expired committed offsets (KIP-211) and deleted groups from the expected state when the
+/// coordinator writes their tombstones. A group oracle checks separately that the expiry was allowed.
+/// </summary>
+internal sealed class OffsetExpiryWatcher(ExpectedState expected) : IOracle
+{
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is not GroupRecordsWritten written)
+        {
+            return;
+        }
+        foreach (var record in written.Records.Where(static one => one.Value is null))
+        {
+            var id = GroupRecord.GroupOf(record.Key) ?? "";
+            if (expected.FindGroup(id) is not { } group)
+            {
+                continue;
+            }
+            if (record.Key is OffsetCommitKey key)
+            {
+                if (key.Topic == group.Topic)
+                {
+                    group.OnForgotten(key.Partition);
+                    world.Trace.Mark(node, "offset-forgotten");
+                }
+            }
+            else if (written.Groups.Find(id) is null)
+            {
+                group.OnGroupDeleted();
+            }
+        }
+    }
+}

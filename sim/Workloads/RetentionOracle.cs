@@ -1,0 +1,91 @@
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Models.Histories;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// Checks promise R1: retention deletes no record that is younger than retention.ms by all brokers' clocks.
+/// Exceptions are records that a client deleted, and logs that still have retention.bytes afterwards. Also
+/// removes deleted records from the expected state.
+/// </summary>
+internal sealed class RetentionOracle(ExpectedState expected) : IOracle
+{
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (expected.IsDamaged)
+        {
+            return;
+        }
+        switch (happened)
+        {
+            case SegmentsDeleted deleted when UncompactedTopicOf(deleted.Partition) is { } topic:
+                OnDeleted(world, node, topic, deleted);
+                break;
+            case LogOpened opened when UncompactedTopicOf(opened.Partition) is { } topic:
+                OnOpened(world, node, topic, opened);
+                break;
+            default:
+                break;
+        }
+    }
+
+    private ExpectedTopic? UncompactedTopicOf(TopicPartition partition) =>
+        expected.Find(partition.Topic) is { Histories.Count: > 0 } topic ? topic : null;
+
+    private void OnDeleted(World world, NodeId node, ExpectedTopic topic, in SegmentsDeleted deleted)
+    {
+        var partition = deleted.Partition;
+        var dateMs = BrokerWallClocks.LatestMs(world);
+        if (FirstYoung(topic, partition.Partition, deleted.StartOffset.Value, dateMs) is { } young
+            && !IsTooMuch(topic.Plan, world.Node(node), deleted))
+        {
+            var words = $"{partition}: retention deleted a record too early: offset "
+                + $"{young.Offset}, {dateMs - young.TimestampMs} ms old";
+            world.Fail(new BrokenPromise("R1", words), node);
+        }
+        world.Trace.Mark(node, "retention-deleted");
+        topic.Histories[partition.Partition].OnDeletedBelow(deleted.StartOffset.Value);
+        if (expected.HasOneCopy(topic.Plan))
+        {
+            topic.OnDeleted(partition.Partition, deleted.StartOffset);    // no other replica has the records
+        }
+    }
+
+    /// <summary>
+    /// Accounts for segments that a node deleted just before a crash, without a trace event.
+    /// </summary>
+    private void OnOpened(World world, NodeId node, ExpectedTopic topic, in LogOpened opened)
+    {
+        var (index, start) = (opened.Partition.Partition, opened.StartOffset.Value);
+        if (topic.Plan.Number("retention.bytes") is >= 0
+            || FirstYoung(topic, index, start, BrokerWallClocks.LatestMs(world)) is null)
+        {
+            topic.Histories[index].OnDeletedBelow(start);
+        }
+    }
+
+    /// <summary>
+    /// Whether retention.bytes justifies the deletion, because the log still has that size. The size is not
+    /// checked if several segments were deleted, because the later ones may have expired by age.
+    /// </summary>
+    private static bool IsTooMuch(TopicPlan topic, SimNode node, in SegmentsDeleted deleted) =>
+        topic.Number("retention.bytes") is { } bytes and >= 0
+        && (deleted.Count > 1
+            || SegmentNames.SizeOf(StoredLogLocation.Find(node, deleted.Partition)) >= bytes);
+
+    private StoredTime? FirstYoung(ExpectedTopic topic, int index, long end, long dateMs)
+    {
+        var retentionMs = topic.Plan.Number("retention.ms") is { } told and >= 0 ? told : long.MaxValue;
+        foreach (var stored in topic.Times[index].Between(topic.Histories[index].OwedFrom, end))
+        {
+            if (dateMs - stored.TimestampMs <= retentionMs)
+            {
+                return stored;
+            }
+        }
+        return null;
+    }
+}
