@@ -199,12 +199,13 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         {
             partition = partition with { Partition = _partitioner.Choose(topic, record) };
         }
-        rejection = Rejection(record, partition);
-        return rejection.IsStored;
+        var found = Rejection(record, partition);
+        rejection = found.GetValueOrDefault();
+        return found is null;
     }
 
-    /// <summary>Checks whether the record can be buffered. Here the status Stored means "accepted".</summary>
-    private ProduceResult Rejection(in ProducerRecord record, TopicPartition partition)
+    /// <summary>Returns why the record cannot be buffered, or null if it can.</summary>
+    private ProduceResult? Rejection(in ProducerRecord record, TopicPartition partition)
     {
         if (_isClosed || _cluster.IsClosed)
         {
@@ -224,7 +225,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
             error = ErrorCode.MessageTooLarge;
         }
         return error == ErrorCode.None
-            ? new ProduceResult(ProduceStatus.Stored, partition)
+            ? null
             : new ProduceResult(ProduceStatus.Refused, partition) { Error = error };
     }
 

@@ -99,7 +99,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// this node is not the active controller.
     /// </summary>
     public async EngineTask<bool> BalanceLeaders() =>
-        await Decide(static (_, draft) => LeaderBalancing.Step(draft) ? "more" : "") is "more";
+        await Decide(static (_, draft) => new BalanceStep(LeaderBalancing.Step(draft))) is { HasMore: true };
 
     /// <summary>
     /// Activates or deactivates the controller when the quorum leader changes, and updates the connections
@@ -255,6 +255,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         return "";
     }
+
+    private sealed record BalanceStep(bool HasMore);
 }
 
 /// <summary>
