@@ -33,8 +33,10 @@ public sealed record OwnProgram(string File, IReadOnlyList<string> Arguments)
     {
         var library = typeof(Program).Assembly.GetName().Name!;
         var host = Environment.ProcessPath;
-        return Path.GetFileNameWithoutExtension(host) == library
+        var dll = Path.Combine(AppContext.BaseDirectory, $"{library}.dll");
+        // The single-file program has no DLL beside it, and may have any name.
+        return Path.GetFileNameWithoutExtension(host) == library || !System.IO.File.Exists(dll)
             ? new OwnProgram(host!, [])
-            : new OwnProgram("dotnet", [Path.Combine(AppContext.BaseDirectory, $"{library}.dll")]);
+            : new OwnProgram("dotnet", [dll]);
     }
 }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Xml.Linq;
@@ -9,27 +8,18 @@ using Testbed.Sim.Faults;
 namespace Testbed.Runner.Sim;
 
 /// <summary>
-/// Provides descriptions of the fault kinds and their parameters. Reads the fault types' doc comments from
-/// the XML file that the compiler writes next to the assembly.
+/// Describes each kind of fault and its parameters. The texts are the doc comments of the fault types, which
+/// the build embeds in the program.
 /// </summary>
 public sealed class FaultDescriptions
 {
     private readonly Dictionary<string, XElement> _types;    // keyed by "T:" and the full type name
 
-    /// <exception cref="CommandException">The XML documentation file is missing.</exception>
     public FaultDescriptions()
     {
-        var path = Path.Combine(AppContext.BaseDirectory, $"{typeof(Fault).Assembly.GetName().Name}.xml");
-        try
-        {
-            _types = XDocument.Load(path).Descendants("member")
-                .ToDictionary(static member => member.Attribute("name")!.Value, StringComparer.Ordinal);
-        }
-        catch (IOException)
-        {
-            throw new CommandException(
-                $"'{path}' with the fault descriptions is missing: install it next to testbed.");
-        }
+        using var comments = typeof(FaultDescriptions).Assembly.GetManifestResourceStream("Testbed.Sim.xml")!;
+        _types = XDocument.Load(comments).Descendants("member")
+            .ToDictionary(static member => member.Attribute("name")!.Value, StringComparer.Ordinal);
     }
 
     public string WhatItDoes(FaultKind kind) => Text(Of(kind)?.Element("summary"));

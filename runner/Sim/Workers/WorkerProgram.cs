@@ -15,9 +15,10 @@ public sealed record WorkerProgram(
     public const string Command = "worker";
 
     /// <summary>
-    /// Turns off tiered compilation. Workers that run many short plans then take two thirds of the time.
+    /// Runtime settings for a process that runs many plans. Code that is compiled once with all optimizations
+    /// needs about two thirds of the time of tiered or precompiled code.
     /// </summary>
-    public const string Fast = "DOTNET_TieredCompilation=0";
+    public static IReadOnlyList<string> Fast { get; } = ["DOTNET_TieredCompilation=0", "DOTNET_ReadyToRun=0"];
 
     /// <summary>Returns a worker that is another instance of this program.</summary>
     public static WorkerProgram Own(params IReadOnlyList<string> settings)
