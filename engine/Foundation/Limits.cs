@@ -20,14 +20,14 @@ public static class Limits
 
     /// <summary>
     /// The maximum size of decompressed records held in memory at once. Larger batches are decompressed
-    /// incrementally.
+    /// incrementally, except by the log cleaner and the log tools.
     /// </summary>
     public const int UncompressedMaxBytes = 64 * 1024 * 1024;
 
     /// <summary>
-    /// The maximum decompressed size of a batch. Large batches are decompressed incrementally, so this limits
-    /// time rather than memory. One request must not keep a node so busy that it misses heartbeats. Kafka has
-    /// no such limit.
+    /// The maximum decompressed size of a batch. One request must not keep a node so busy that it misses
+    /// heartbeats. The limit also bounds the memory of the log cleaner, which decompresses one whole batch at
+    /// a time. Kafka has no such limit.
     /// </summary>
     public const int StreamedMaxBytes = 1024 * 1024 * 1024;
 

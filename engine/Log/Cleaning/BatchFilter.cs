@@ -40,7 +40,7 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
         {
             return WithoutRecords(batch, keeping.KeepsHeader);
         }
-        var status = RecordBody.Open(batch, _unpacked, Limits.UncompressedMaxBytes, out var records);
+        var status = RecordBody.Open(batch, _unpacked, Limits.StreamedMaxBytes, out var records);
         if (status != DecompressStatus.Ok)
         {
             return FilteredBatch.Unreadable(RecordProblem.FailureOf(status));

@@ -49,7 +49,7 @@ internal sealed class KeyMapper(
 
     private CleanFailure? Map(RecordBatch batch)
     {
-        var status = RecordBody.Open(batch, _unpacked, Limits.UncompressedMaxBytes, out var records);
+        var status = RecordBody.Open(batch, _unpacked, Limits.StreamedMaxBytes, out var records);
         if (status != DecompressStatus.Ok)
         {
             return RecordProblem.FailureOf(status);

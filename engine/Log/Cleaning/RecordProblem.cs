@@ -18,7 +18,7 @@ internal static class RecordProblem
     {
         DecompressStatus.Corrupt => "has compressed records that are damaged",
         DecompressStatus.TooLarge =>
-            $"has records that decompress to more than {Limits.UncompressedMaxBytes} bytes",
+            $"has records that decompress to more than {Limits.StreamedMaxBytes} bytes",
         DecompressStatus.Unavailable => "has an unknown compression codec",
         _ => throw new InvariantException($"{status} is no problem"),
     };

@@ -18,7 +18,7 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
     /// The largest window that the caller is asked for. A batch that does not fit is reported as invalid,
     /// because no broker is expected to accept batches of that size.
     /// </summary>
-    public const int WindowMaxBytes = 64 * 1024 * 1024;
+    public const int WindowMaxBytes = Limits.StreamedMaxBytes;
 
     private const int MagicPosition = 16;
     private const int BatchMaxBytes = WindowMaxBytes - StoredBatch.HeaderBytes;

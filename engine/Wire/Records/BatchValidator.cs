@@ -44,7 +44,7 @@ public static class BatchValidator
         {
             return new BatchVerdict(badHeader);
         }
-        var atOnceMaxBytes = Math.Min(rules.UnpackedAtOnceMaxBytes, rules.UnpackedMaxBytes);
+        var atOnceMaxBytes = Math.Min(rules.UnpackedAtOnceMaxBytes, rules.UncompressedMaxBytes);
         var status = RecordBody.Open(batch, scratch, atOnceMaxBytes, out var body);
         if (status == DecompressStatus.TooLarge)
         {
@@ -66,7 +66,7 @@ public static class BatchValidator
         RecordBatch batch, ProduceRules rules, long nowMs, ByteBuffer window)
     {
         var reader = new StreamedRecordReader(
-            batch, window, rules.UnpackedMaxBytes, rules.UnpackedAtOnceMaxBytes / LargeRecordPart);
+            batch, window, rules.UncompressedMaxBytes, rules.UnpackedAtOnceMaxBytes / LargeRecordPart);
         try
         {
             var verdict = CheckRecords(batch, ref reader, rules, nowMs);
@@ -92,7 +92,7 @@ public static class BatchValidator
                 ErrorCode.CorruptMessage, "The compressed records are damaged"),
             DecompressStatus.TooLarge => BatchRefusal.OfContent(
                 ErrorCode.MessageTooLarge,
-                $"The records decompress to more than {rules.UnpackedMaxBytes} bytes"),
+                $"The records decompress to more than {rules.UncompressedMaxBytes} bytes"),
             DecompressStatus.Unavailable => BatchRefusal.OfContent(
                 ErrorCode.UnsupportedCompressionType,
                 $"Codec {batch.Attributes.CodecId} is not supported here"),

@@ -36,14 +36,6 @@ public sealed record ProduceRules
     public int UncompressedMaxBytes { get; init; } = Limits.StreamedMaxBytes;
 
     /// <summary>
-    /// The effective maximum decompressed size. It is lower for compacted topics, because the log cleaner
-    /// decompresses a whole batch into memory and could never compact a log with a larger batch.
-    /// </summary>
-    internal int UnpackedMaxBytes => IsCompacted
-        ? Math.Min(UncompressedMaxBytes, Limits.UncompressedMaxBytes)
-        : UncompressedMaxBytes;
-
-    /// <summary>
     /// The maximum decompressed bytes kept in memory. Larger batches are validated with streaming
     /// decompression.
     /// </summary>

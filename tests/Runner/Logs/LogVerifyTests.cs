@@ -5,7 +5,10 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Threading.Tasks;
+using Testbed.Compression;
+using Testbed.Foundation;
 using Testbed.Runner;
+using Testbed.Wire.Records;
 using Xunit;
 
 namespace Testbed.Tests.Runner.Logs;
@@ -31,6 +34,23 @@ public sealed class LogVerifyTests(GoldenDirectories golden) : IClassFixture<Gol
         Assert.Equal("ok: " + verdict, run.Lines[^1]);
         Assert.Equal(ExitCode.Ok, run.ExitCode);
         Assert.All(run.Lines[..^1], static line => Assert.StartsWith("note ", line));
+    }
+
+    [Theory]
+    [InlineData(CompressionCodec.None)]
+    [InlineData(CompressionCodec.Zstd)]
+    public async Task A_record_of_70_MiB_is_no_damage(CompressionCodec codec)
+    {
+        using var folder = new TemporaryFolder();
+        var partition = Directory.CreateDirectory(Path.Combine(folder.Path, "large-0")).FullName;
+        var builder = new RecordBatchBuilder(new BufferPool(retainedBytesMax: 0, poison: false));
+        builder.Begin(RecordBatchOptions.Default with { Codec = codec, PartitionLeaderEpoch = 0 });
+        builder.Append(1, OptionalBytes.Null, new byte[70 * 1024 * 1024]);
+        await File.WriteAllBytesAsync(Path.Combine(partition, $"{0:D20}.log"), builder.Build().Memory);
+
+        var run = await Invocation.Run("log", "verify", partition);
+
+        Assert.StartsWith("ok: 1 partition, 1 segment, 1 batch", run.Lines[^1]);
     }
 
     /// <summary>The damage is that of the case's own list, and what followed from it.</summary>

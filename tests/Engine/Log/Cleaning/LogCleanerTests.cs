@@ -175,19 +175,18 @@ public sealed class LogCleanerTests
     }
 
     [Fact]
-    public void A_batch_that_unpacks_to_more_than_the_limit_cannot_be_cleaned()
+    public void A_batch_that_unpacks_to_more_than_64_MiB_is_cleaned()
     {
         var value = new string('x', Limits.UncompressedMaxBytes);
         var gzip = RecordBatchOptions.Default with { Codec = CompressionCodec.Gzip };
-        var content = Batches.Of(gzip, new SampleRecord(0, "k", value));
+        var content = Batches.Of(gzip, new SampleRecord(0, "k", "old"), new SampleRecord(0, "k", value));
         _bench.Add(0, content, []);
-        _bench.Add(1, [], []);
+        _bench.Add(2, [], []);
 
-        var outcome = _bench.Clean(0, 1, Now);
+        var outcome = _bench.Clean(0, 2, Now);
 
-        Assert.Equal(CleanStatus.Uncleanable, outcome.Status);
-        Assert.Contains("decompress to more than", outcome.Reason);
-        AssertUntouched(content);
+        Assert.Equal(CleanStatus.Cleaned, outcome.Status);
+        Assert.Equal(1, outcome.Totals.RemovedRecords);
     }
 
     [Fact]

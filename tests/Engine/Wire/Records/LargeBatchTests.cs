@@ -23,9 +23,7 @@ public sealed class LargeBatchTests
         Assert.True(Judging.Of(batch, rules).IsOk);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 8 * 1024 * 1024);
         Assert.True(Judging.Of(batch).IsOk);
-        // The cleaner could never clean a partition with this batch.
-        Assert.Equal(
-            ErrorCode.MessageTooLarge, Judging.Of(batch, new ProduceRules { IsCompacted = true }).Error);
+        Assert.True(Judging.Of(batch, new ProduceRules { IsCompacted = true }).IsOk);
     }
 
     [Theory]
