@@ -38,6 +38,10 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             {
                 Keep(definition, value);
             }
+            else if (ProtectiveSettings.Problem(name, value.Trim()) is { } problem)
+            {
+                errors.Add(problem);
+            }
             else
             {
                 Ignore(name);

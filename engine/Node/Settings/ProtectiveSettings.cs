@@ -16,10 +16,13 @@ public static class ProtectiveSettings
     /// <param name="name">The setting's name.</param>
     /// <param name="value">The trimmed value.</param>
     public static string? Problem(string name, string value) =>
-        Consequence(name, value) is { } consequence
+        Consequence(WithoutListener(name), value) is { } consequence
             ? $"{name}={value}: Testbed does not have this yet, so {consequence}; "
                 + "take the setting out if that is acceptable"
             : null;
+
+    private static string WithoutListener(string name) =>
+        name.Split('.', 4) is ["listener", "name", _, var setting] ? setting : name;
 
     private static string? Consequence(string name, string value) => name switch
     {
@@ -32,7 +35,8 @@ public static class ProtectiveSettings
             "clients would not be identified by this class",
         "security.inter.broker.protocol" when value != "PLAINTEXT" =>
             "brokers would talk to each other without encryption or passwords",
-        "max.connections.per.ip" when value == "0" => "clients of all addresses could connect",
+        "max.connections" or "max.connections.per.ip" when value == "0" =>
+            "clients of all addresses could connect",
         "max.connections.per.ip.overrides" when value.Split(',').Any(IsForbidden) =>
             "clients of these addresses could connect",
         _ => null,

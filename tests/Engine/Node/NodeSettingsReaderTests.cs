@@ -82,6 +82,9 @@ public sealed class NodeSettingsReaderTests
     [InlineData("client.quota.callback.class=com.example.Quotas")]
     [InlineData("principal.builder.class=com.example.Principals")]
     [InlineData("security.inter.broker.protocol=SSL")]
+    [InlineData("listener.name.plaintext.principal.builder.class=com.example.Principals")]
+    [InlineData("listener.name.plaintext.max.connections=0")]
+    [InlineData("max.connections=0")]
     [InlineData("max.connections.per.ip=0")]
     [InlineData("max.connections.per.ip.overrides=10.0.0.1:5,10.0.0.2:0")]
     public void A_setting_that_protects_something_and_does_nothing_here_is_an_error(string line)
@@ -266,7 +269,7 @@ public sealed class NodeSettingsReaderTests
     private static string Harmless(string line) => line switch
     {
         "security.inter.broker.protocol=SSL" => "PLAINTEXT",
-        "max.connections.per.ip=0" => "10",
+        "max.connections=0" or "max.connections.per.ip=0" => "10",
         _ => "",
     };
 
