@@ -25,12 +25,26 @@ internal sealed class CommandChecks
         {
             return [.. parsed.Errors.Select(static error => error.Message)];    // empty for --help
         }
+        if (command.Children.Select(EmptyPath).OfType<string>().ToList() is { Count: > 0 } empty)
+        {
+            return [.. empty.Select(static name => $"{name} is empty; give a path.")];
+        }
         foreach (var check in _checks[command.Command])
         {
             check(command);
         }
         return [.. command.Errors.Select(static error => error.Message)];
     }
+
+    /// <summary>Returns the name of a path that is empty, as from an unset shell variable, or null.</summary>
+    private static string? EmptyPath(SymbolResult given) => given switch
+    {
+        _ when given.Tokens.All(static token => token.Value.Length > 0) => null,
+        OptionResult { Option: { HelpName: "file" or "dir" } flag } => flag.Name,
+        ArgumentResult { Argument: { Name: "plan" or "path" or "directory" or "files" } argument } =>
+            $"<{argument.Name}>",
+        _ => null,
+    };
 
     private void TakeFrom(Command command)
     {

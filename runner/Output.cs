@@ -48,7 +48,10 @@ public sealed class Output : IDisposable
 
     /// <summary>The streams that the process was started with.</summary>
     public static Output Standard() =>
-        new(Console.OpenStandardInput(), StandardOutput.Open(), new StandardErrorWriter(Console.Error))
+        new(
+            StandardOutput.WasClosed(0) ? Stream.Null : Console.OpenStandardInput(),
+            StandardOutput.Open(),
+            StandardOutput.WasClosed(2) ? TextWriter.Null : new StandardErrorWriter(Console.Error))
         {
             OwnsProcess = true,
             IsErrorTerminal = !Console.IsErrorRedirected,

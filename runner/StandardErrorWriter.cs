@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Text;
 
@@ -22,7 +23,7 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
         {
             inner.Write(value);
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The failure cannot be reported anywhere else.
         }
@@ -34,7 +35,7 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
         {
             inner.Flush();
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The failure cannot be reported anywhere else.
         }

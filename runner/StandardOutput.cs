@@ -11,12 +11,14 @@ namespace Testbed.Runner;
 /// </summary>
 internal sealed class StandardOutput : Stream
 {
-    private const int Descriptor = 1;
+    private const int GetFlags = 1;        // F_GETFD
     private const int Interrupted = 4;     // EINTR
     private const int BrokenPipe = 32;     // EPIPE
 
     /// <summary>EAGAIN: another process made the descriptor non-blocking.</summary>
     private static readonly int TryAgain = OperatingSystem.IsLinux() ? 11 : 35;
+
+    private readonly int _descriptor = WasClosed(1) ? -1 : 1;    // writes to -1 fail with EBADF
 
     public override bool CanRead => false;
 
@@ -38,11 +40,18 @@ internal sealed class StandardOutput : Stream
     public static Stream Open() =>
         OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
 
+    /// <summary>
+    /// Whether the process was started with this standard descriptor closed. The runtime then reuses the
+    /// number for a pipe of its own, with a close-on-exec flag that no inherited descriptor has.
+    /// </summary>
+    public static bool WasClosed(int descriptor) =>
+        !OperatingSystem.IsWindows() && fcntl(descriptor, GetFlags) != 0;
+
     public override void Write(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)
         {
-            var count = write(Descriptor, ref MemoryMarshal.GetReference(bytes), bytes.Length);
+            var count = write(_descriptor, ref MemoryMarshal.GetReference(bytes), bytes.Length);
             if (count < 0)
             {
                 OnError(Marshal.GetLastPInvokeError());
@@ -84,6 +93,9 @@ internal sealed class StandardOutput : Stream
 
     [DllImport("libc", SetLastError = true)]
     private static extern nint write(int descriptor, ref byte bytes, nint count);
+
+    [DllImport("libc")]
+    private static extern int fcntl(int descriptor, int command);
 }
 
 /// <summary>The reader of standard output has closed the pipe. The command ends with exit code 0.</summary>

@@ -30,7 +30,7 @@ internal sealed class ProduceCommand
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
         _output = output;
-        _input = parsed.GetValue(flags.Json) ? new Utf8Stream(output.In) : output.In;
+        _input = new Utf8Stream(output.In) { NeedsMark = !parsed.GetValue(flags.Json) };
         _bootstrap = flags.Client.Bootstrap(parsed);
         _format = flags.Format(parsed);
         _options = flags.Producer(parsed);

@@ -75,7 +75,9 @@ internal sealed class StartCommand
         }
         await using (node)
         {
-            Announce(settings, node);
+            // A full pipe blocks the announcement, and a signal must still stop the node.
+            var announcing = Task.Run(() => Announce(settings, node), CancellationToken.None);
+            await Task.WhenAny(announcing, node.Failure, Task.Delay(Timeout.Infinite, stop));
             return await Serve(node, stop);
         }
     }

@@ -6,7 +6,7 @@ namespace Testbed.Runner;
 
 /// <summary>
 /// A forward-only stream that converts UTF-8, UTF-16 or UTF-32 input to UTF-8 without a byte-order mark.
-/// Input in another encoding passes through unchanged, and the line parser rejects it.
+/// Input in another encoding passes through unchanged.
 /// </summary>
 public sealed class Utf8Stream(Stream input) : Stream
 {
@@ -18,6 +18,9 @@ public sealed class Utf8Stream(Stream input) : Stream
     private bool _isBegun;
     private Decoder? _wide;    // null for UTF-8
     private ReadOnlyMemory<byte> _converted;    // converted bytes not returned yet
+
+    /// <summary>Converts only after a byte-order mark, because other input may be binary.</summary>
+    public bool NeedsMark { get; init; }
 
     public override bool CanRead => true;
 
@@ -78,7 +81,8 @@ public sealed class Utf8Stream(Stream input) : Stream
         }
         while (read > 0 && length < Needed(start[0]));
         var known = start.AsSpan(0, length);
-        _wide = TextFile.Wide(known)?.GetDecoder();
+        var hasMark = known is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..];
+        _wide = hasMark || !NeedsMark ? TextFile.Wide(known)?.GetDecoder() : null;
         _converted = _wide is not null
             ? Convert(known)
             : start.AsMemory(0, length)[(known is [0xEF, 0xBB, 0xBF, ..] ? MarkBytes : 0)..];

@@ -28,6 +28,11 @@ public sealed class FlagValueTests
     [InlineData("produce --topic t --key-separator", "missing for option: '--key-separator'")]
     [InlineData("configs --describe --topic a --topic b", "'--topic' expects a single argument but 2")]
     [InlineData("configs --alter --entity-type x --add-config a=b", "Argument 'x' not recognized")]
+    [InlineData("cluster --data ", "--data is empty")]
+    [InlineData("groups --reset-offsets --group g --from-file ", "--from-file is empty")]
+    [InlineData("sim plan --seed 1 -o ", "--output is empty")]
+    [InlineData("sim sweep --seeds 1 --failures ", "--failures is empty")]
+    [InlineData("sim merge ", "<files> is empty")]
     [InlineData("frobnicate --help", "testbed: there is no command 'frobnicate'.")]
     [InlineData("log frobnicate --help", "testbed log: there is no command 'frobnicate'.")]
     public async Task A_flag_that_cannot_be_read_is_named_and_the_exit_code_is_2(string line, string expected)
