@@ -55,7 +55,7 @@ internal static class PlanMistake
         var location = new StringBuilder();
         foreach (var step in steps)
         {
-            var isPosition = char.IsAsciiDigit(step[0]);
+            var isPosition = step is [>= '0' and <= '9', ..];
             location.Append(isPosition ? $"[{step}]" : location.Length == 0 ? step : $".{step}");
         }
         return location.Length == 0 ? "the plan" : location.ToString();

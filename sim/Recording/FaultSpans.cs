@@ -17,7 +17,7 @@ internal sealed class FaultSpans
     public IReadOnlyList<FaultSpan> All => _all;
 
     private static ImmutableArray<string> NodeFields { get; } =
-        ["node", "from", "to", "one", "other", "side"];
+        ["node", "from", "to", "one", "other", "side", "brokers"];
 
     private static ImmutableArray<string> LengthFields { get; } = ["forMs", "downMs", "repairMs", "holdMs"];
 

@@ -11,6 +11,7 @@ internal static class LogFacts
     {
         BatchAppended fact => fact.Partition,
         LogWritten fact => fact.Partition,
+        LogSynced fact => fact.Partition,
         LogOpened fact => fact.Partition,
         LogTruncating fact => fact.Partition,
         LogTruncated fact => fact.Partition,

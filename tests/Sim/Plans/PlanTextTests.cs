@@ -101,6 +101,7 @@ public sealed class PlanTextTests
 
     [Theory]
     [InlineData("'lingerMs'", "'linger'", "line 16: clients[0].linger is unknown; there are id, ")]
+    [InlineData("'lingerMs'", "''", " is unknown; there are id, ")]
     [InlineData("'lz4'", "'lz5'", "codec is 'lz5', which is none of none, gzip, snappy, lz4, zstd.")]
     [InlineData("'edge'", "'edgy'", "line 4: mode is 'edgy', which is none of fixed, swarm, edge, damage.")]
     [InlineData("'fetch'", "'fetsch'", "line 21: faults[0].api is 'fetsch', which is none of produce, ")]
