@@ -80,10 +80,11 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         Read(PathOf(id, Extension), position, maxBytes);
 
     /// <summary>
-    /// Reads bootstrap.checkpoint, the initial metadata written by `kafka-storage.sh format`; null if the
-    /// file is missing or unreadable.
+    /// Reads bootstrap.checkpoint, the initial metadata written by `kafka-storage.sh format`. Returns null if
+    /// the file is missing, and no bytes if it cannot be read.
     /// </summary>
-    public async EngineTask<byte[]?> ReadBootstrap() => (await Read(Founding, 0, int.MaxValue))?.Bytes;
+    public async EngineTask<byte[]?> ReadBootstrap() =>
+        (await Read(Founding, 0, int.MaxValue, ifUnreadable: ([], 0)))?.Bytes;
 
     /// <summary>Reads the whole `.part` file of a fetched snapshot.</summary>
     public async EngineTask<byte[]?> ReadPart(SnapshotId id) =>
@@ -103,12 +104,13 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         }
     }
 
-    private async EngineTask<(byte[] Bytes, long SizeBytes)?> Read(string path, long position, int maxBytes)
+    private async EngineTask<(byte[] Bytes, long SizeBytes)?> Read(
+        string path, long position, int maxBytes, (byte[], long)? ifUnreadable = null)
     {
         var opened = await disk.Open(path, OpenMode.Existing);
         if (opened.File is not { } file)
         {
-            return null;
+            return opened.Status == IoStatus.NotFound ? null : ifUnreadable;
         }
         var size = file.Length;
         var bytes = new byte[Math.Clamp(size - position, 0, maxBytes)];
@@ -118,7 +120,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
             read = await disk.Read(file, position, bytes);
         }
         disk.Close(file);
-        return read.IsOk && read.Count == bytes.Length ? (bytes, size) : null;
+        return read.IsOk && read.Count == bytes.Length ? (bytes, size) : ifUnreadable;
     }
 
     private string PathOf(SnapshotId id, string extension) => $"{directory}/{id}{extension}";
