@@ -279,6 +279,7 @@ internal static class PlantedBugs
         ]),
 
         .. PlantedDirectoryBugs.All,
+        .. PlantedOrderBugs.All,
     ];
 
     public static PlantedBug Find(string name) =>
