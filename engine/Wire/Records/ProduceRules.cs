@@ -1,4 +1,3 @@
-using System;
 using Testbed.Compression;
 using Testbed.Foundation;
 

@@ -13,6 +13,7 @@ internal static class LengthRules
     private const int MethodMax = 70;
     private const int FrontPageMax = 200;
     private const int RoomPageMax = 60;
+    private const int DocsPageMax = 150;
 
     /// <summary>Files that may pass the usual length. The list only ever gets shorter.</summary>
     private static readonly string[] LongFiles = [];
@@ -35,6 +36,7 @@ internal static class LengthRules
         var max = file.Path switch
         {
             "README.md" => FrontPageMax,
+            var path when path.StartsWith("docs/") => DocsPageMax,
             var path when path.EndsWith("/README.md") => RoomPageMax,
             _ => int.MaxValue,
         };

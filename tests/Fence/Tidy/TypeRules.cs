@@ -36,6 +36,15 @@ internal static class TypeRules
             .Select(type => file.At(type, $"declares {NameOf(type)} too: give it its own file"));
     }
 
+    /// <summary>No two product types share a name, except for generic forms in one namespace.</summary>
+    public static IEnumerable<string> UniqueNames(IEnumerable<TidyFile> files) => files
+        .Where(file => !file.Path.StartsWith("tests/"))
+        .SelectMany(file => TopLevel(file).Select(type => (File: file, Type: type)))
+        .DistinctBy(one => ($"{(one.Type.Parent as BaseNamespaceDeclarationSyntax)?.Name}", NameOf(one.Type)))
+        .GroupBy(one => NameOf(one.Type))
+        .SelectMany(same => same.Skip(1).Select(
+            one => one.File.At(one.Type, $"declares {same.Key}, as {same.First().File.Path} does")));
+
     public static IEnumerable<string> NotPartial(TidyFile file) => Types(file)
         .Where(type => type.Modifiers.Any(SyntaxKind.PartialKeyword) && !NeedsParts(type))
         .Select(type => file.At(type, $"declares a part of {NameOf(type)}: find the second type in it"));

@@ -43,4 +43,12 @@ public class TypeRulesTests
     public void A_region_is_found() =>
         Assert.Single(
             TypeRules.NoRegions(new TidyFile("net/A.cs", "class A\n{\n#region Fields\n#endregion\n}\n")));
+
+    [Fact]
+    public void Type_names_are_unique_among_the_product_projects()
+    {
+        Findings.AreNone(TypeRules.UniqueNames(TidyFile.All));
+        var second = new TidyFile("net/Offset.cs", "namespace Testbed.Net; class Offset;");
+        Assert.Single(TypeRules.UniqueNames([.. TidyFile.All, second]));
+    }
 }

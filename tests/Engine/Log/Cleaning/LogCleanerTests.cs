@@ -186,7 +186,7 @@ public sealed class LogCleanerTests
         var outcome = _bench.Clean(0, 2, Now);
 
         Assert.Equal(CleanStatus.Cleaned, outcome.Status);
-        Assert.Equal(1, outcome.Totals.RemovedRecords);
+        Assert.Equal(1, outcome.RecordsRemoved);
     }
 
     [Fact]

@@ -112,8 +112,10 @@ internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topic
         _syncing = new Heard<GroupSyncResult>();
         bench.Groups.Classic.Sync(
             GroupBench.Id,
-            new SyncCommand { MemberId = Id, Generation = place.Generation, Assignments =
-                Deal(place.Members) },
+            new SyncCommand
+            {
+                MemberId = Id, Generation = place.Generation, Assignments = Deal(place.Members),
+            },
             _syncing.Hear);
     }
 
