@@ -78,7 +78,7 @@ public sealed class HistoryJudge
     {
         if (record.Sender is not { } sender || record.SentTo != partition)
         {
-            return ("unsent-read", "where nobody sent it, or not with these bytes");
+            return ("unsent-read", "where no producer sent it, or not with these bytes");
         }
         if (record.IsFailed)
         {

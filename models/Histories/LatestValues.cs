@@ -44,7 +44,7 @@ public sealed class LatestValues(string name)
     {
         if (!_sent.TryGetValue(key, out var values) || !values.ContainsKey(number))
         {
-            return Broken("unsent-read", $"value {number} of key {key} was read, which nobody sent");
+            return Broken("unsent-read", $"value {number} of key {key} was read, which no producer sent");
         }
         if (_read.TryGetValue(key, out var before) && before >= number)
         {

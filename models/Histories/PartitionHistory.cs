@@ -61,7 +61,7 @@ public sealed class PartitionHistory(string name)
     {
         if (!_sent.TryGetValue((record.Producer, record.Sequence), out var content))
         {
-            return Broken("unsent-read", $"{record} was read at offset {offset}, but nobody sent it");
+            return Broken("unsent-read", $"{record} was read at offset {offset}, but no producer sent it");
         }
         if (content != record.Content)
         {

@@ -44,7 +44,7 @@ public sealed class QuorumTrace
         var node = Node(id);
         return _epochs.ContainsKey(epoch)
             ? Enter(node, epoch)
-            : Judge("K3", node, $"is in epoch {epoch}, in which nobody has stood for election");
+            : Judge("K3", node, $"is in epoch {epoch}, in which no voter has stood for election");
     }
 
     /// <summary>

@@ -63,7 +63,7 @@ public static class ReplicationPromises
         return bounds.Crashes is not null
             && crashes < bounds.MinInSync
             && partition.Isr.Union(partition.Eligible).Count == 0
-            ? $"nobody can lead after {crashes} crashes"
+            ? $"no replica can lead after {crashes} crashes"
             : null;
     }
 }

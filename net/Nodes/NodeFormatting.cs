@@ -9,7 +9,7 @@ namespace Testbed.Net;
 public static class NodeFormatting
 {
     /// <returns>Null on success; otherwise an error message that names the problem and the fix.</returns>
-    public static async Task<string?> Run(NodeSettings settings, NodeFormatOptions wishes)
+    public static async Task<string?> Run(NodeSettings settings, NodeFormatOptions options)
     {
         var preflight = new DirectoryPreflight(settings);
         var claims = new DirectoryClaims();
@@ -34,6 +34,6 @@ public static class NodeFormatting
             : $"formatting failed: {error.Message}";
 
         async EngineTask Format(IShard shard) =>
-            done.SetResult(await NodeFormat.Run(shard, settings, wishes));
+            done.SetResult(await NodeFormat.Run(shard, settings, options));
     }
 }

@@ -19,7 +19,7 @@ internal sealed class ProduceCommand
     private const long FlushTimeoutMs = 2 * ProduceLimits.DeliveryTimeoutMs;
 
     private readonly Output _output;
-    private readonly Stream _input;
+    private readonly bool _isJson;
     private readonly IReadOnlyList<NetworkAddress> _bootstrap;
     private readonly IRecordFormat _format;
     private readonly ProducerOptions _options;
@@ -30,7 +30,7 @@ internal sealed class ProduceCommand
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
         _output = output;
-        _input = new Utf8Stream(output.In) { NeedsMark = !parsed.GetValue(flags.Json) };
+        _isJson = parsed.GetValue(flags.Json);
         _bootstrap = flags.Client.Bootstrap(parsed);
         _format = flags.Format(parsed);
         _options = flags.Producer(parsed);
@@ -99,7 +99,8 @@ internal sealed class ProduceCommand
     /// </summary>
     private async Task<bool> SendAll(ClientSession session, Producer producer, CancellationToken cancel)
     {
-        var reader = new LineReader(_input, ProduceLimits.RecordBytesMax);
+        var input = new Utf8Stream(_output.In) { NeedsMark = !_isJson };
+        var reader = new LineReader(input, ProduceLimits.RecordBytesMax);
         var cancelled = Task.Delay(Timeout.Infinite, cancel);
         while (!cancel.IsCancellationRequested)
         {

@@ -14,13 +14,13 @@ internal static class PlantedGroupBugs
         new("old-member-commits", ["G4", "G5", "G10"], [
             new(
                 ClassicMembers,
-                "var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);",
+                "var error = Group.Check(commit.MemberId, commit.InstanceId, commit.Generation);",
                 """
-                if (Group.Find(wish.MemberId) is null || wish.Generation < Group.Generation)
+                if (Group.Find(commit.MemberId) is null || commit.Generation < Group.Generation)
                         {
                             return ErrorCode.None;
                         }
-                        var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
+                        var error = Group.Check(commit.MemberId, commit.InstanceId, commit.Generation);
                 """),
         ]),
 
@@ -119,8 +119,8 @@ internal static class PlantedGroupBugs
                 ": ErrorCode.None;"),
             new(
                 ClassicMembers,
-                "Group.Find(wish.MemberId)!.Renew(_host.Now);",
-                "Group.Find(wish.MemberId)?.Renew(_host.Now);"),
+                "Group.Find(commit.MemberId)!.Renew(_host.Now);",
+                "Group.Find(commit.MemberId)?.Renew(_host.Now);"),
             new(
                 ClassicMembers,
                 "Group.Find(memberId)!.Renew(_host.Now);",

@@ -91,8 +91,8 @@ internal static class PlantedQuorumBugs
         new("stale-change-accepted", ["I7"], [
             new(
                 "engine/Node/Controller/Partitions/PartitionAlteration.cs",
-                "if (wish.PartitionEpoch < partition.PartitionEpoch)",
-                "if (wish.PartitionEpoch < 0)"),
+                "if (proposal.PartitionEpoch < partition.PartitionEpoch)",
+                "if (proposal.PartitionEpoch < 0)"),
         ]),
 
         // A fenced broker goes on leading its partitions.

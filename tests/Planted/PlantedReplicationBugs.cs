@@ -63,7 +63,7 @@ internal static class PlantedReplicationBugs
         // The machine runs on, so a killed broker seems to have lost nothing, whatever became of its volume.
         new("detached-volume-trusted", ["I10", "I1", "I2", "lost-write"], [
             new(
-                "engine/Node/Metadata/BrokerLife.cs",
+                "engine/Node/Metadata/IncarnationFile.cs",
                 "var isSame = cache == shard.BootId",
                 "var isSame = cache.StartsWith(shard.BootId, StringComparison.Ordinal)"),
         ]) { Replicas = Most },
@@ -72,7 +72,7 @@ internal static class PlantedReplicationBugs
         // an older copy of its log directory there.
         new("restored-copy-trusted", ["I10", "I1", "I2", "lost-write"], [
             new(
-                "engine/Node/Metadata/BrokerLife.cs",
+                "engine/Node/Metadata/IncarnationFile.cs",
                 "{await disk.FilesId()}",
                 "{(await disk.FilesId()).Length}"),
         ]) { Replicas = Most },
@@ -90,8 +90,8 @@ internal static class PlantedReplicationBugs
         new("isr-change-with-newer-epochs", ["I1", "I2", "I5", "lost-write"], [
             new(
                 "engine/Node/Followers/IsrReports.cs",
-                ".. wish.Isr.Select(static one =>",
-                ".. wish.Isr.Select(one =>"),
+                ".. proposal.Isr.Select(static one =>",
+                ".. proposal.Isr.Select(one =>"),
             new(
                 "engine/Node/Followers/IsrReports.cs",
                 "BrokerEpoch = one.Epoch,",
@@ -142,8 +142,8 @@ internal static class PlantedReplicationBugs
         new("producers-left-behind", ["duplicate"], [
             new(
                 FollowedPartition,
-                "BeginAnewAt(leader.Start, leader.Producers)",
-                "BeginAnewAt(leader.Start, new ProducerStates())"),
+                "ResetLogTo(leader.Start, leader.Producers)",
+                "ResetLogTo(leader.Start, new ProducerStates())"),
         ]) { Replicas = Most },
 
         // A log agrees with the leader's when that has as many records, of whatever epochs (KIP-279).

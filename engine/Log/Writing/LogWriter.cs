@@ -85,11 +85,11 @@ internal sealed class LogWriter(
         {
             return opened.Status;
         }
-        var synced = await store.Disk.SyncDirectory(store.Directory);
-        if (!synced.IsOk)
+        var named = await store.Disk.SyncDirectory(store.Directory);
+        if (!named.IsOk)
         {
             store.Disk.Close(opened.File);
-            return synced.Status;
+            return named.Status;
         }
         var segment = new Segment(baseOffset, baseOffset, 0);
         var indexes = new SegmentIndexes(baseOffset, settings.IndexIntervalBytes);

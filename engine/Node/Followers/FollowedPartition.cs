@@ -113,7 +113,7 @@ internal sealed class FollowedPartition(
         }
         var records = MemoryMarshal.AsMemory(answer.Records.Memory);
         if (BeginsEarlier(records.Span) is { } first
-            && !await BeginAnewAt(first, Log.Producers.Below(first, node.Shard.Now)))
+            && !await ResetLogTo(first, Log.Producers.Below(first, node.Shard.Now)))
         {
             return false;
         }
@@ -167,7 +167,7 @@ internal sealed class FollowedPartition(
         node.Shard.Trace.Mark("replica-out-of-range");
         if (Log.EndOffset < leader.Start)
         {
-            return await BeginAnewAt(leader.Start, leader.Producers);
+            return await ResetLogTo(leader.Start, leader.Producers);
         }
         return Log.EndOffset <= leader.End || await Truncate(leader.End);
     }
@@ -186,7 +186,7 @@ internal sealed class FollowedPartition(
     /// <summary>
     /// Empties the log and restarts it at <paramref name="start"/>. Returns false on a disk error.
     /// </summary>
-    private async EngineTask<bool> BeginAnewAt(Offset start, ProducerStates producers)
+    private async EngineTask<bool> ResetLogTo(Offset start, ProducerStates producers)
     {
         LockForTruncation(Offset.Zero);    // no existing record may be read any more
         var status = await Log.TruncateFully(start, producers);

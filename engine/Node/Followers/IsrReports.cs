@@ -133,14 +133,14 @@ public sealed class IsrReports(NodeContext node, ControllerLink controller)
         return request;
     }
 
-    private AlterPartitionRequestPartitionData Write(IsrProposal wish) => new()
+    private AlterPartitionRequestPartitionData Write(IsrProposal proposal) => new()
     {
-        PartitionIndex = wish.Partition.Name.Partition,
-        LeaderEpoch = wish.From.LeaderEpoch.Value,
-        PartitionEpoch = wish.From.PartitionEpoch,
+        PartitionIndex = proposal.Partition.Name.Partition,
+        LeaderEpoch = proposal.From.LeaderEpoch.Value,
+        PartitionEpoch = proposal.From.PartitionEpoch,
         NewIsrWithEpochs =
         [
-            .. wish.Isr.Select(static one => new AlterPartitionRequestBrokerState
+            .. proposal.Isr.Select(static one => new AlterPartitionRequestBrokerState
             {
                 BrokerId = one.Broker,
                 BrokerEpoch = one.Epoch,

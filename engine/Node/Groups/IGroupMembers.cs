@@ -50,9 +50,9 @@ public interface IGroupMembers
     /// <summary>Called by the group's timer to handle expired deadlines.</summary>
     void OnTime();
 
-    void Join(JoinCommand wish, Action<GroupJoinResult> reply);
+    void Join(JoinCommand commit, Action<GroupJoinResult> reply);
 
-    void Sync(SyncCommand wish, Action<GroupSyncResult> reply);
+    void Sync(SyncCommand commit, Action<GroupSyncResult> reply);
 
     ErrorCode Heartbeat(string memberId, string? instanceId, int generation);
 
@@ -63,7 +63,7 @@ public interface IGroupMembers
     /// Validates the sender of an OffsetCommit request. A member needs a valid generation or epoch. A client
     /// that is not a member may commit only if the group is empty.
     /// </summary>
-    ErrorCode CheckCommit(CommitCommand wish);
+    ErrorCode CheckCommit(CommitCommand commit);
 
     /// <summary>
     /// Validates the sender of an OffsetFetch request. A member that identifies itself must send its current

@@ -1,12 +1,11 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Requests.Fetching;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
-using FetchSession = Testbed.Client.ClientFetchSession;
-using FetchWish = Testbed.Client.PartitionFetchSpec;
 
 namespace Testbed.Tests.Engine.Client;
 

@@ -53,7 +53,11 @@ public sealed class CoyoteTests(ITestOutputHelper output)
             "test", typeof(CoyoteTests).Assembly.Location, "--logger", "console;verbosity=detailed",
             "--filter", nameof(A_saved_trace_breaks_no_promise_any_more),
         ];
-        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         start.Environment["COYOTE_TRACE"] = path;
         using var other = Process.Start(start)!;
         Assert.Contains($"hash={run.Report!.Hash:x16}", await other.StandardOutput.ReadToEndAsync());

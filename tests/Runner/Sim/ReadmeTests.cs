@@ -7,17 +7,21 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
 
-/// <summary>The README shows a failure to whoever has none: its commands do what it says.</summary>
+/// <summary>Runs the commands that the README shows for a failing plan.</summary>
 public sealed class ReadmeTests
 {
-    private const string Example = "runner/Sim/rotten-disk.json";
+    private const string Example = "plan.json";
     private const string Small = "small.json";
 
     [Fact]
     public async Task The_failing_plan_fails_and_can_be_replayed_shrunk_and_shown()
     {
         using var folder = new TemporaryFolder();
-        var commands = File.ReadLines(Path.Combine(RepositoryFolder.Root, "README.md"))
+        var readme = await File.ReadAllLinesAsync(Path.Combine(RepositoryFolder.Root, "README.md"));
+        var plan = readme.SkipWhile(static line => !line.StartsWith($"cat > {Example}")).Skip(1)
+            .TakeWhile(static line => line != "END");
+        await File.WriteAllLinesAsync(folder.PathOf(Example), plan);
+        var commands = readme
             .Where(static line => line.StartsWith("testbed sim ") && line.Contains(".json"))
             .Select(static line => line["testbed ".Length..].Split('#')[0].Trim()).ToList();
         var verbs = commands.Select(static line => line.Split(' ')[1]);
@@ -28,8 +32,7 @@ public sealed class ReadmeTests
         {
             runs[index] = await Invocation.Run([.. commands[index].Split(' ').Select(word => word switch
             {
-                Example => Path.Combine(RepositoryFolder.Root, Example),
-                Small => folder.PathOf(Small),
+                Example or Small => folder.PathOf(word),
                 _ => word,
             })]);
         }
@@ -40,5 +43,12 @@ public sealed class ReadmeTests
         Assert.StartsWith("node 1 at 2.500000 s: up", runs[1].Lines[0]);
         Assert.StartsWith("broken promise ", runs[3].Lines[0]);
         Assert.True(File.Exists(folder.PathOf("small.html")));
+    }
+
+    [Fact]
+    public async Task The_example_plan_of_the_first_release_still_fails()
+    {
+        var plan = Path.Combine(RepositoryFolder.Root, "runner/Sim/rotten-disk.json");
+        Assert.StartsWith("broken promise ", (await Invocation.Run("sim", "replay", plan)).Lines[0]);
     }
 }

@@ -29,7 +29,8 @@ public static class PartitionAlteration
                 TopicId = topic.TopicId,
                 Partitions =
                 [
-                    .. topic.Partitions.Select(wish => Answer(draft, request.BrokerId, topic.TopicId, wish)),
+                    .. topic.Partitions.Select(
+                        proposal => Answer(draft, request.BrokerId, topic.TopicId, proposal)),
                 ],
             });
         }
@@ -38,14 +39,16 @@ public static class PartitionAlteration
 
     /// <summary>Validates an ISR change in the same order as Kafka. Returns None if it is allowed.</summary>
     public static ErrorCode Refusal(
-        MetadataImage image, PartitionImage partition, int sender, AlterPartitionRequestPartitionData wish)
+        MetadataImage image, PartitionImage partition, int sender,
+        AlterPartitionRequestPartitionData proposal)
     {
         // The sender has newer metadata, so this node is probably no longer the active controller.
-        if (wish.LeaderEpoch > partition.LeaderEpoch.Value || wish.PartitionEpoch > partition.PartitionEpoch)
+        if (proposal.LeaderEpoch > partition.LeaderEpoch.Value
+            || proposal.PartitionEpoch > partition.PartitionEpoch)
         {
             return ErrorCode.NotController;
         }
-        if (wish.LeaderEpoch < partition.LeaderEpoch.Value)
+        if (proposal.LeaderEpoch < partition.LeaderEpoch.Value)
         {
             return ErrorCode.FencedLeaderEpoch;
         }
@@ -53,32 +56,32 @@ public static class PartitionAlteration
         {
             return ErrorCode.InvalidRequest;
         }
-        if (wish.PartitionEpoch < partition.PartitionEpoch)
+        if (proposal.PartitionEpoch < partition.PartitionEpoch)
         {
             return ErrorCode.InvalidUpdateVersion;
         }
-        return IsMeaningful(partition, wish) switch
+        return IsMeaningful(partition, proposal) switch
         {
             false => ErrorCode.InvalidRequest,
-            true => Members(wish).All(member => IsEligible(image, partition, member))
+            true => Members(proposal).All(member => IsEligible(image, partition, member))
                 ? ErrorCode.None
                 : ErrorCode.IneligibleReplica,
         };
     }
 
     private static AlterPartitionResponsePartitionData Answer(
-        MetadataDraft draft, int sender, Uuid topicId, AlterPartitionRequestPartitionData wish)
+        MetadataDraft draft, int sender, Uuid topicId, AlterPartitionRequestPartitionData proposal)
     {
         if (draft.Image.Topic(topicId) is not { } topic)
         {
-            return Refused(wish, ErrorCode.UnknownTopicId);
+            return Refused(proposal, ErrorCode.UnknownTopicId);
         }
-        if (!topic.Has(wish.PartitionIndex))
+        if (!topic.Has(proposal.PartitionIndex))
         {
-            return Refused(wish, ErrorCode.UnknownTopicOrPartition);
+            return Refused(proposal, ErrorCode.UnknownTopicOrPartition);
         }
-        var partition = topic.Partitions[wish.PartitionIndex];
-        var refusal = Refusal(draft.Image, partition, sender, wish);
+        var partition = topic.Partitions[proposal.PartitionIndex];
+        var refusal = Refusal(draft.Image, partition, sender, proposal);
         if (refusal == ErrorCode.IneligibleReplica)
         {
             // After this error the leader commits without waiting for that replica. Bump the partition epoch,
@@ -87,12 +90,12 @@ public static class PartitionAlteration
         }
         if (refusal != ErrorCode.None)
         {
-            return Refused(wish, refusal);
+            return Refused(proposal, refusal);
         }
         var wanted = partition with
         {
-            Isr = [.. Members(wish).Select(static member => member.BrokerId)],
-            IsRecovering = wish.LeaderRecoveryState > 0,
+            Isr = [.. Members(proposal).Select(static member => member.BrokerId)],
+            IsRecovering = proposal.LeaderRecoveryState > 0,
         };
         var rules = PartitionChanges.Rules(draft, topic, partition);
 
@@ -102,17 +105,17 @@ public static class PartitionAlteration
         // The ISR change may have completed a reassignment that removes the leader.
         return after.Leader.Value == sender
             ? Altered(after)
-            : Refused(wish, ErrorCode.NewLeaderElected);
+            : Refused(proposal, ErrorCode.NewLeaderElected);
     }
 
     /// <summary>
     /// Checks that the ISR consists of distinct assigned replicas and includes the leader. A recovering
     /// leader must be the only member, and only an election can start a recovery (KIP-704).
     /// </summary>
-    private static bool IsMeaningful(PartitionImage partition, AlterPartitionRequestPartitionData wish)
+    private static bool IsMeaningful(PartitionImage partition, AlterPartitionRequestPartitionData proposal)
     {
-        var isr = Members(wish).Select(static member => member.BrokerId).ToList();
-        var isRecovering = wish.LeaderRecoveryState > 0;
+        var isr = Members(proposal).Select(static member => member.BrokerId).ToList();
+        var isRecovering = proposal.LeaderRecoveryState > 0;
         return isr.Distinct().Count() == isr.Count
             && isr.All(partition.Replicas.Contains)
             && isr.Contains(partition.Leader.Value)
@@ -128,10 +131,10 @@ public static class PartitionAlteration
 
     /// <summary>Returns the proposed ISR. Request version 2 has no broker epochs.</summary>
     private static IEnumerable<AlterPartitionRequestBrokerState> Members(
-        AlterPartitionRequestPartitionData wish) =>
-        wish.NewIsrWithEpochs.Count > 0
-            ? wish.NewIsrWithEpochs
-            : wish.NewIsr.Select(static id => new AlterPartitionRequestBrokerState { BrokerId = id });
+        AlterPartitionRequestPartitionData proposal) =>
+        proposal.NewIsrWithEpochs.Count > 0
+            ? proposal.NewIsrWithEpochs
+            : proposal.NewIsr.Select(static id => new AlterPartitionRequestBrokerState { BrokerId = id });
 
     private static AlterPartitionResponsePartitionData Altered(PartitionImage partition) => new()
     {
@@ -144,6 +147,6 @@ public static class PartitionAlteration
     };
 
     private static AlterPartitionResponsePartitionData Refused(
-        AlterPartitionRequestPartitionData wish, ErrorCode error) =>
-        new() { PartitionIndex = wish.PartitionIndex, ErrorCode = error };
+        AlterPartitionRequestPartitionData proposal, ErrorCode error) =>
+        new() { PartitionIndex = proposal.PartitionIndex, ErrorCode = error };
 }

@@ -88,12 +88,12 @@ public sealed class ClassicMembers : IGroupMembers
         }
     }
 
-    public void Join(JoinCommand wish, Action<GroupJoinResult> reply) => _joins.Join(wish, reply);
+    public void Join(JoinCommand request, Action<GroupJoinResult> reply) => _joins.Join(request, reply);
 
-    public void Sync(SyncCommand wish, Action<GroupSyncResult> reply)
+    public void Sync(SyncCommand request, Action<GroupSyncResult> reply)
     {
-        var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
-        if (error == ErrorCode.None && !HasProtocol(wish))
+        var error = Group.Check(request.MemberId, request.InstanceId, request.Generation);
+        if (error == ErrorCode.None && !HasProtocol(request))
         {
             error = ErrorCode.InconsistentGroupProtocol;
         }
@@ -111,7 +111,7 @@ public sealed class ClassicMembers : IGroupMembers
             reply(new GroupSyncResult(error));
             return;
         }
-        var member = Group.Find(wish.MemberId)!;
+        var member = Group.Find(request.MemberId)!;
         _rebalance.OnSynced(member);
         if (Group.State == ClassicState.Stable)
         {
@@ -125,7 +125,7 @@ public sealed class ClassicMembers : IGroupMembers
         member.Syncing = reply;
         if (member.Id == Group.Leader)
         {
-            Assign(wish.Assignments);
+            Assign(request.Assignments);
         }
     }
 
@@ -180,18 +180,18 @@ public sealed class ClassicMembers : IGroupMembers
         return errors;
     }
 
-    public ErrorCode CheckCommit(CommitCommand wish)
+    public ErrorCode CheckCommit(CommitCommand commit)
     {
-        if (wish.Generation < 0 && IsEmpty)
+        if (commit.Generation < 0 && IsEmpty)
         {
             return ErrorCode.None;    // a consumer with manual assignment, which may have an instance id
         }
-        var error = Group.Check(wish.MemberId, wish.InstanceId, wish.Generation);
+        var error = Group.Check(commit.MemberId, commit.InstanceId, commit.Generation);
         if (error != ErrorCode.None)
         {
             return error;
         }
-        Group.Find(wish.MemberId)!.Renew(_host.Now);
+        Group.Find(commit.MemberId)!.Renew(_host.Now);
         return Group.State == ClassicState.CompletingRebalance
             ? ErrorCode.RebalanceInProgress
             : ErrorCode.None;
@@ -213,9 +213,9 @@ public sealed class ClassicMembers : IGroupMembers
 
     public IReadOnlyList<GroupRecord> Delete() => [ClassicRecords.Delete(Group.Id)];
 
-    private bool HasProtocol(SyncCommand wish) =>
-        (wish.ProtocolType ?? Group.ProtocolType) == Group.ProtocolType
-        && (wish.Protocol ?? Group.Protocol) == Group.Protocol;
+    private bool HasProtocol(SyncCommand request) =>
+        (request.ProtocolType ?? Group.ProtocolType) == Group.ProtocolType
+        && (request.Protocol ?? Group.Protocol) == Group.Protocol;
 
     /// <summary>
     /// Writes the leader's assignment and completes the pending SyncGroup requests once the record is

@@ -66,10 +66,10 @@ public sealed class ConsumerMembers : IGroupMembers
     public IReadOnlySet<string> Subscribed() => _subscriptions.AllNames();
 
     /// <summary>Validates a heartbeat. Returns the error response, or null if it is valid.</summary>
-    public HeartbeatResult? Refusal(HeartbeatCommand wish) => _heartbeats.Refusal(wish);
+    public HeartbeatResult? Refusal(HeartbeatCommand request) => _heartbeats.Refusal(request);
 
-    public void Heartbeat(HeartbeatCommand wish, Action<HeartbeatResult> reply) =>
-        _heartbeats.Heartbeat(wish, reply);
+    public void Heartbeat(HeartbeatCommand request, Action<HeartbeatResult> reply) =>
+        _heartbeats.Heartbeat(request, reply);
 
     public void OnLoaded()
     {
@@ -83,9 +83,9 @@ public sealed class ConsumerMembers : IGroupMembers
 
     public void OnTime() => Change(changes => _progress.Remove(_progress.Sessions.Late(_host.Now), changes));
 
-    public void Join(JoinCommand wish, Action<GroupJoinResult> reply) => _classics.Join(wish, reply);
+    public void Join(JoinCommand request, Action<GroupJoinResult> reply) => _classics.Join(request, reply);
 
-    public void Sync(SyncCommand wish, Action<GroupSyncResult> reply) => _classics.Sync(wish, reply);
+    public void Sync(SyncCommand request, Action<GroupSyncResult> reply) => _classics.Sync(request, reply);
 
     public ErrorCode Heartbeat(string memberId, string? instanceId, int generation) =>
         _classics.Heartbeat(memberId, instanceId, generation);
@@ -115,25 +115,25 @@ public sealed class ConsumerMembers : IGroupMembers
     /// Accepts a commit with the current member epoch. Also accepts an older epoch if the member has owned
     /// all partitions of the commit since that epoch (KIP-1251).
     /// </summary>
-    public ErrorCode CheckCommit(CommitCommand wish)
+    public ErrorCode CheckCommit(CommitCommand commit)
     {
-        if (wish.Generation < 0 && IsEmpty)
+        if (commit.Generation < 0 && IsEmpty)
         {
             return ErrorCode.None;
         }
-        if (Group.Find(wish.MemberId) is not { } member)
+        if (Group.Find(commit.MemberId) is not { } member)
         {
             return ErrorCode.UnknownMemberId;
         }
         var assignment = Group.AssignmentOf(member.Id);
-        if (member.Classic is null && !wish.KnowsEpochs)
+        if (member.Classic is null && !commit.KnowsEpochs)
         {
             return ErrorCode.UnsupportedVersion;
         }
-        return wish.Generation == assignment.Epoch
-            || (wish.Generation < assignment.Epoch && wish.Partitions.All(one =>
+        return commit.Generation == assignment.Epoch
+            || (commit.Generation < assignment.Epoch && commit.Partitions.All(one =>
                 (assignment.Assigned.TryGetValue(one, out var since)
-                    || assignment.Revoking.TryGetValue(one, out since)) && since <= wish.Generation))
+                    || assignment.Revoking.TryGetValue(one, out since)) && since <= commit.Generation))
             ? ErrorCode.None
             : OtherEpoch(member);
     }
