@@ -50,9 +50,9 @@ public interface IGroupMembers
     /// <summary>Called by the group's timer to handle expired deadlines.</summary>
     void OnTime();
 
-    void Join(JoinCommand commit, Action<GroupJoinResult> reply);
+    void Join(JoinCommand request, Action<GroupJoinResult> reply);
 
-    void Sync(SyncCommand commit, Action<GroupSyncResult> reply);
+    void Sync(SyncCommand request, Action<GroupSyncResult> reply);
 
     ErrorCode Heartbeat(string memberId, string? instanceId, int generation);
 

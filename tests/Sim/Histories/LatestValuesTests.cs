@@ -59,7 +59,7 @@ public sealed class LatestValuesTests
 
     [Fact]
     public void A_value_that_nobody_sent_is_told() =>
-        AssertBroken("unsent-read", "nobody sent", _values.OnRead(Key, 9));
+        AssertBroken("unsent-read", "no producer sent", _values.OnRead(Key, 9));
 
     [Fact]
     public void Values_of_a_key_come_in_order()

@@ -60,7 +60,7 @@ public sealed class PartitionHistoryTests
 
     [Fact]
     public void A_record_that_nobody_sent_is_told() =>
-        AssertBroken("unsent-read", "nobody sent it", _history.OnRead(0, new RecordIdentity(9, 9, 9)));
+        AssertBroken("unsent-read", "no producer sent it", _history.OnRead(0, new RecordIdentity(9, 9, 9)));
 
     [Fact]
     public void A_record_with_other_bytes_is_told() =>
