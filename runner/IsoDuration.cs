@@ -6,7 +6,7 @@ namespace Testbed.Runner;
 
 /// <summary>
 /// Parses the subset of ISO 8601 durations that java.time.Duration accepts, such as P1DT2H3M4S. Years, months
-/// and weeks are not supported because their lengths vary, so P1M is invalid.
+/// and weeks are not in that subset, so P1M is invalid.
 /// </summary>
 public static class IsoDuration
 {

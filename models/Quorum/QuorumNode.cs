@@ -14,7 +14,8 @@ public sealed record QuorumNode
     public NodeId Vote { get; init; } = NodeId.None;
 
     /// <summary>
-    /// The vote that the node really cast. It differs from <see cref="Vote"/> only if a bug is enabled.
+    /// The vote that the node really cast. It differs from <see cref="Vote"/> only if a test enables a bug in
+    /// <see cref="QuorumRules"/>.
     /// </summary>
     public NodeId VoteGiven { get; init; } = NodeId.None;
 

@@ -63,7 +63,8 @@ public static class QuorumPromises
             : null;
 
     /// <summary>
-    /// A node may win an old epoch late. It need not have the entries that later epochs committed.
+    /// Checks that a new leader has all committed entries. Delayed votes can elect a node after a later epoch
+    /// has committed entries, and such a leader is exempt.
     /// </summary>
     private static string? JudgeElected(QuorumState before, QuorumNode leader, NodeId id) =>
         leader.Epoch > before.CommittedIn ? JudgeLeader(before.Committed, leader, id) : null;

@@ -43,8 +43,8 @@ public sealed record ReplicationLeader(int Decision, ReplicaSet Isr, ImmutableAr
     public ReplicaSet Proposed { get; init; }
 
     /// <summary>
-    /// The ISR in the AlterPartition request in flight. Unless a bug is enabled, it equals
-    /// <see cref="Proposed"/> as long as the request can succeed.
+    /// The ISR in the AlterPartition request in flight. Unless a test enables a bug in
+    /// <see cref="ReplicationRules"/>, it equals <see cref="Proposed"/> as long as the request can succeed.
     /// </summary>
     public ReplicaSet Asked { get; init; }
 

@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Replication;
 
-/// <summary>The batches of a log in offset order, as reported by events. Compaction may leave gaps.</summary>
+/// <summary>
+/// The batches of a log in offset order, as reported by trace events. Compaction may leave gaps.
+/// </summary>
 internal sealed class TracedLog
 {
     private readonly List<TracedBatch> _batches = [];

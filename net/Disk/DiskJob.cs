@@ -6,8 +6,9 @@ namespace Testbed.Net;
 
 /// <summary>
 /// An operation that runs on the disk thread and completes on the shard. <c>execute</c> runs on the disk
-/// thread and must return I/O errors as results. If it throws, the job had no effect and can be retried.
-/// <c>finish</c> runs on the shard just before the operation completes.
+/// thread and must return I/O errors as results. It may throw for lack of file descriptors, but only before
+/// it has any effect, because the job is then retried. Any other exception stops the shard. <c>finish</c>
+/// runs on the shard just before the operation completes.
 /// </summary>
 internal sealed class DiskJob<T>(ShardHost shard, EngineOp<T> op, Func<T> execute, Action<T>? finish)
     : IDiskJob, IWork

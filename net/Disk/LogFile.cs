@@ -196,8 +196,9 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         }
 
         /// <summary>
-        /// Syncs the contents and length, but not the timestamps, with fdatasync(2). Portable mode uses
-        /// .NET's FlushToDisk instead.
+        /// Syncs the contents and length, but not the timestamps, with fdatasync(2). If
+        /// <see cref="ShardOptions.Portable"/> turns off Linux-specific calls, uses .NET's FlushToDisk
+        /// instead.
         /// </summary>
         public IoResult Sync()
         {

@@ -209,8 +209,9 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
     }
 
     /// <summary>
-    /// Opens a directory for fsync. Returns null in portable mode, because .NET cannot open a directory.
-    /// Durability then depends on the file system's journal.
+    /// Opens a directory for fsync. Returns null if <see cref="ShardOptions.Portable"/> turns off
+    /// Linux-specific calls, because .NET cannot open a directory. Durability then depends on the file
+    /// system's journal.
     /// </summary>
     private SafeFileHandle? OpenToSync(string path)
     {

@@ -136,7 +136,9 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
         }
     }
 
-    /// <summary>Returns "directory/file", the form in which findings name a file.</summary>
+    /// <summary>
+    /// Returns "directory/file", the form in which reported problems and notes name a file.
+    /// </summary>
     private static string Shown(string path)
     {
         var full = Path.GetFullPath(path);

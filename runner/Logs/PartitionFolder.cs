@@ -35,7 +35,7 @@ internal sealed class PartitionFolder : ISnapshotSource
     /// <summary>The directory's path, as the caller gave it.</summary>
     public string Folder { get; }
 
-    /// <summary>The directory's name, which prefixes file names in findings.</summary>
+    /// <summary>The directory's name, which prefixes file names in reported problems and notes.</summary>
     public string Name { get; }
 
     /// <summary>All files in ordinal name order, which is also offset order.</summary>
@@ -54,7 +54,8 @@ internal sealed class PartitionFolder : ISnapshotSource
 
     /// <summary>
     /// Returns the offset up to which this replica, or the replica it was copied from, has compacted the log.
-    /// Gaps below that offset are expected. Returns null if the log directory's checkpoints cannot tell.
+    /// Gaps below that offset are expected. Returns null for a deleted, stray or future replica, if a .swap
+    /// file exists, or if the parent directory has no meta.properties.
     /// </summary>
     public Offset? GapsEnd()
     {
@@ -102,7 +103,9 @@ internal sealed class PartitionFolder : ISnapshotSource
 
     public string PathOf(string file) => Path.Combine(Folder, file);
 
-    /// <summary>Returns "directory/file", the form in which findings name a file.</summary>
+    /// <summary>
+    /// Returns "directory/file", the form in which reported problems and notes name a file.
+    /// </summary>
     public string Shown(string file) => $"{Name}/{file}";
 
     /// <summary>Reads a whole file. Returns null if the file does not exist.</summary>

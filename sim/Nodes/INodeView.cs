@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim;
 
-/// <summary>A read-only view of a running node's state, for oracles and recordings.</summary>
+/// <summary>
+/// A read-only view of a running node's state, for oracles and the viewer of simulated runs.
+/// </summary>
 public interface INodeView
 {
     /// <summary>The node's roles as display text: broker, controller or both.</summary>

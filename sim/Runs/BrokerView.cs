@@ -6,7 +6,9 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Sim.Runs;
 
-/// <summary>A read-only view of a running node's replicas and metadata, for oracles and recordings.</summary>
+/// <summary>
+/// A read-only view of a running node's replicas and metadata, for oracles and the viewer of simulated runs.
+/// </summary>
 internal sealed class BrokerView(Testbed.Node.Node node, NodePlan plan) : INodeView
 {
     public string Role { get; } = string.Join(" and ", plan.Roles);

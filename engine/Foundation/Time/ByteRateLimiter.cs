@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Limits a byte rate, for log cleaning, log copying and replica fetching. The caller reports the bytes that
-/// it has transferred and then pauses. A rate of 0 means unlimited.
+/// Limits a byte rate, for log cleaning, copying logs between log directories, and replica fetching. The
+/// caller reports the bytes that it has transferred and then pauses. A rate of 0 means unlimited.
 /// </summary>
 public sealed class ByteRateLimiter(long bytesPerSecond, Instant now)
 {
@@ -29,7 +29,8 @@ public sealed class ByteRateLimiter(long bytesPerSecond, Instant now)
     }
 
     /// <summary>
-    /// Returns the milliseconds to wait before continuing. Idle time earns at most one second of credit.
+    /// Returns the milliseconds to wait before continuing. The caller may make up for at most one second of
+    /// unused rate. If more has accumulated, all of it is discarded.
     /// </summary>
     public long PauseMs(Instant now)
     {

@@ -16,8 +16,8 @@ namespace Testbed.Log;
 /// leader epochs         the checkpoint file matches the epoch of each batch
 /// </code>
 /// The replay is incomplete after an offset gap or a corrupt batch, or if the start of the log was deleted
-/// without a snapshot. Only contradictions are reported then. See <see cref="SnapshotCheck"/> and
-/// <see cref="AbortedCheck"/>.
+/// without a snapshot. Snapshots and transaction indexes may then have entries that the replay lacks, and
+/// those entries are not reported. See <see cref="SnapshotCheck"/> and <see cref="AbortedCheck"/>.
 /// </summary>
 public sealed class PartitionCheck
 {

@@ -4,7 +4,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>The name, size and indexes of a segment to inspect.</summary>
-/// <param name="Name">The file name without suffix, as it appears in findings.</param>
+/// <param name="Name">The file name without suffix, as it appears in reported problems and notes.</param>
 /// <param name="BaseOffset">The base offset from the file name.</param>
 /// <param name="SizeBytes">The size of the `.log` file, measured after the indexes were read.</param>
 /// <param name="IsLast">Whether no other segment follows.</param>

@@ -129,7 +129,7 @@ public interface ISnapshotSource
     /// <summary>The offsets of the snapshots, ascending.</summary>
     IReadOnlyList<Offset> Offsets { get; }
 
-    /// <summary>Returns a snapshot's file name for use in findings.</summary>
+    /// <summary>Returns a snapshot's file name for use in reported problems and notes.</summary>
     string NameOf(Offset offset);
 
     /// <summary>Returns a snapshot's content, or null if the file was deleted since it was listed.</summary>

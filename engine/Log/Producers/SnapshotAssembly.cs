@@ -30,8 +30,9 @@ internal sealed class SnapshotAssembly
     public bool IsConsistent { get; }
 
     /// <summary>
-    /// Adds a batch from the extension. Returns false if the producer is unknown or already has five batches.
-    /// Also returns false unless the batch is above the previous one and below the snapshot's offset.
+    /// Adds a batch from the rows that Testbed appends to Kafka's snapshot format. Returns false if the
+    /// producer is unknown or already has five batches. Also returns false unless the batch is above the
+    /// previous one and below the snapshot's offset.
     /// </summary>
     public bool TryAdd(in SnapshotBatchRow row)
     {

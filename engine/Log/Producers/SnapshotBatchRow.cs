@@ -5,7 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// One recent batch in the extension that follows the Kafka format in a <see cref="ProducerSnapshot"/>.
+/// One of a producer's last five batches in a <see cref="ProducerSnapshot"/>, kept to detect duplicates.
+/// Kafka's format stores only the last batch, so Testbed appends these rows after Kafka's data.
 /// <code>
 /// 40 bytes, big-endian
 ///   0  8  producer id

@@ -5,7 +5,8 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Scans segments during recovery. Validates each batch and updates the indexes, leader epochs and producer
-/// state. A batch's leader epoch must be between that of the previous batch and the newest known epoch.
+/// state. A batch's leader epoch must be between that of the previous batch and
+/// <see cref="LogOpening.NewestEpoch"/>, normally the partition's leader epoch in the cluster metadata.
 /// </summary>
 internal sealed class SegmentScan(
     IShard shard, LogStore store, LogState state, LogOpening opening, bool mayHaveGaps, Offset producersFrom)
@@ -85,8 +86,9 @@ internal sealed class SegmentScan(
     }
 
     /// <summary>
-    /// Detects offsets that go backwards in a log that may have gaps. Such a log accepts any higher base
-    /// offset, so a corrupt one shows only when a lower one follows. A torn write cannot cause this.
+    /// Detects offsets that go backwards in a log where compaction may have left gaps. The CRC does not cover
+    /// the base offset, so a base offset that corruption has raised looks like a gap. Only the lower offset
+    /// of the next batch reveals the corruption. A torn write cannot cause this.
     /// </summary>
     private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
         mayHaveGaps && BatchCheck.IsValidAbove(bytes, segment.BaseOffset - 1)

@@ -27,8 +27,8 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     private readonly WireWriter _scratch;
     private bool _isClosed;
 
-    // Set while timers and topic changes are skipped, during loading or while writes are blocked. All groups
-    // must then catch up before the next write.
+    // Set while timers and topic changes are skipped, during loading or while writes are blocked. Before the
+    // next write, all groups must then restart their timeouts and apply the topic changes.
     private bool _needsCatchUp = true;
 
     public GroupPartition(NodeContext node, Partition partition, GroupCoordinatorConfig terms)
@@ -61,8 +61,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
 
     /// <summary>
     /// Returns false while too few replicas are in sync. A record could not be committed then, and would
-    /// delay every later response for this partition. When writes resume, the groups catch up as after a
-    /// load, because members could not renew their sessions and topics may have changed.
+    /// delay every later response for this partition. When writes resume, the groups restart their timeouts,
+    /// because members could not renew their sessions. The groups also apply the topic changes that they
+    /// missed.
     /// </summary>
     public bool MayChange()
     {
@@ -109,7 +110,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
 
-        // Start the groups' timers through MayChange. If a group has the empty id, nothing is due in it.
+        // OnDeadline starts all groups' timers, and retries while too few replicas are in sync. The empty
+        // group id is a placeholder. A real group with that id is unaffected, because its timeouts have only
+        // just started.
         OnDeadline("");
     }
 

@@ -3,8 +3,9 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// The lines of a schema file above the fields, which are the input of CatalogueCode. Compared
-/// by value, so that the catalogue is regenerated only when a heading changes.
+/// The lines of a schema file above the fields. The ApiKey enum and the lookup tables of all messages are
+/// generated from these headings. Headings are compared by value, so that this code is regenerated only when
+/// a heading changes.
 /// </summary>
 internal sealed class MessageHeading : IEquatable<MessageHeading>
 {

@@ -28,7 +28,10 @@ public sealed record RecordBatchOptions
 
     public TimestampType TimestampType { get; init; }
 
-    /// <summary>Overrides the max timestamp with the log append time or that of removed records.</summary>
+    /// <summary>
+    /// Overrides the max timestamp. Compaction sets it to keep the original value if a batch uses
+    /// LogAppendTime or loses all of its records.
+    /// </summary>
     public long? MaxTimestampMs { get; init; }
 
     /// <summary>The delete horizon, stored in the base timestamp field (KIP-534).</summary>

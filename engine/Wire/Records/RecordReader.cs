@@ -80,7 +80,7 @@ public ref struct RecordReader(ReadOnlySpan<byte> records, int recordsCount) : I
 
 /// <summary>
 /// Reads the records of one batch in order. Used only as a generic constraint, so that the validator's loop
-/// supports two readers without virtual calls.
+/// supports <see cref="RecordReader"/> and <see cref="StreamedRecordReader"/> without virtual calls.
 /// </summary>
 internal interface IRecordSource
 {

@@ -15,8 +15,9 @@ namespace Testbed.Sim.Faults;
 /// </summary>
 /// <param name="Node">The sender of the request.</param>
 /// <param name="Api">
-/// The API of the request. Requests to the controller count as envelope, except for alter-partition and
-/// broker-registration.
+/// The API of the request. Brokers wrap requests to the active controller in Envelope requests (KIP-590).
+/// AlterPartition and BrokerRegistration match the wrapped request, and Envelope matches all other wrapped
+/// requests.
 /// </param>
 /// <param name="Skip">The number of matching requests that pass first.</param>
 /// <param name="HoldMs">How long the request is delayed.</param>
