@@ -6,8 +6,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// What a log remembers of each batch, in memory alone: its place, the indexes, the producer. The log with
-/// its disk is measured by <see cref="LogMeasurement"/>.
+/// Measures a log's in-memory bookkeeping per batch: position, indexes and producer state.
+/// <see cref="LogMeasurement"/> measures the log with its disk.
 /// </summary>
 [MemoryDiagnoser]
 [ShortRunJob]

@@ -5,9 +5,9 @@ using BenchmarkDotNet.Running;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// `dotnet run -c Release --project tests/Benchmarks -- --filter '*'` runs the benchmarks; `-- log [DIR]`
-/// measures a partition's log on the disk of DIR, else of the folder for temporary files; `-- groups
-/// HOST:PORT [MEMBERS] [PARTITIONS]` how long groups take to share partitions anew.
+/// `dotnet run -c Release --project tests/Benchmarks -- --filter '*'` runs the benchmarks.
+/// `-- log [DIR]` measures a partition's log on the disk of DIR (default: the temporary folder).
+/// `-- groups HOST:PORT [MEMBERS] [PARTITIONS]` measures how long groups take to rebalance.
 /// </summary>
 public static class Program
 {

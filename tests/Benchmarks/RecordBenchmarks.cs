@@ -7,8 +7,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// What the leader does to a produced batch before it is written: all checks, then offset and epoch. The
-/// batches have no codec and create times: the common path.
+/// Measures how the leader validates a produced batch and sets its offset and epoch. The batches are
+/// uncompressed and use CreateTime, which is the common case.
 /// </summary>
 [MemoryDiagnoser]
 public class RecordBenchmarks

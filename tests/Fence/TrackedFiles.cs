@@ -8,8 +8,8 @@ using System.Linq;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// The files that belong to the project: what git tracks or would track. Where there is no git, or no
-/// repository, every file outside the folders that builds and tools write to.
+/// The files that git tracks or would track. Without git or a repository, these are all files outside the
+/// output folders of builds and tools.
 /// </summary>
 internal static class TrackedFiles
 {

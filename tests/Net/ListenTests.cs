@@ -22,7 +22,7 @@ public sealed class ListenTests
     }
 
     [Theory]
-    [InlineData("192.0.2.1")]               // TEST-NET-1, RFC 5737: nobody's address
+    [InlineData("192.0.2.1")]               // TEST-NET-1, RFC 5737: assigned to no host
     [InlineData("no-such-host.invalid")]    // RFC 2606
     public async Task An_address_of_another_machine_is_a_value(string host)
     {

@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Testbed.Tests.Net;
 
-/// <summary>What a log on real files allocates: so much a batch, however many records are in it.</summary>
+/// <summary>
+/// Tests that a log on real files allocates a fixed amount per batch, regardless of the record count.
+/// </summary>
 public sealed class LogAllocationTests : IDisposable
 {
     private const int Batches = 400;

@@ -9,8 +9,8 @@ using Xunit;
 namespace Testbed.Tests.Net;
 
 /// <summary>
-/// A name is there for good once its directory is synced. Linux tells who watches a directory that somebody
-/// opens and closes it: nobody does here but to sync it.
+/// A file name is durable once its directory is synced. These tests detect a sync by Linux's open and close
+/// notifications, because the directory is opened here only to sync it.
 /// </summary>
 public sealed class NameSyncTests : IDisposable
 {

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Net;
 
-/// <summary>What one request costs the shard's thread when everything is warm.</summary>
+/// <summary>Tests the cost of one request on the shard's thread after warm-up.</summary>
 public sealed class SteadyStateTests(ITestOutputHelper output) : IDisposable
 {
     private const int FrameBytes = 1024;

@@ -5,10 +5,10 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>A bug that somebody has had, or could have, as changes to a copy of the sources.</summary>
+/// <summary>A historical or plausible bug, expressed as edits to a copy of the sources.</summary>
 /// <param name="Name">In kebab-case; its witness plan has the same name.</param>
 /// <param name="Promises">Ids of the promises that it breaks first.</param>
-/// <param name="Edits">What makes the bug.</param>
+/// <param name="Edits">The source edits that introduce the bug.</param>
 internal sealed record PlantedBug(
     string Name, IReadOnlyList<string> Promises, IReadOnlyList<SourceEdit> Edits)
 {

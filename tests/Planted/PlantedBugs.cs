@@ -6,8 +6,8 @@ using Xunit;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// The bugs that a simulator must find in a single broker. Each has stood in some product, or stands for a
-/// family of such.
+/// The bugs that the simulator must find in a single broker. Each occurred in a real product or represents a
+/// family of such bugs.
 /// </summary>
 internal static class PlantedBugs
 {
@@ -25,12 +25,12 @@ internal static class PlantedBugs
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =
     [
-        // Acknowledged as synced, and only in the page cache.
+        // The broker acknowledges records as synced while they are only in the page cache.
         new("sync-removed", ["S1", "F1"], [
             new(LogWriter, "var synced = await store.Disk.Sync(file);", "var synced = written;"),
         ]),
 
-        // flush.messages is accepted, described and not followed.
+        // The broker accepts and describes flush.messages, but does not apply it.
         new("flush-messages-ignored", ["S1", "F1", "S10"], [
             new(TopicSettings, "FlushMessages = Number(\"flush.messages\"),", ""),
             new(TopicSettings, "|| Number(\"flush.messages\") == 1", ""),
@@ -41,7 +41,7 @@ internal static class PlantedBugs
             new(LogWriter, ">= _settings.FlushMessages", "> _settings.FlushMessages"),
         ]),
 
-        // A timer for flush.ms rings, and nothing is synced before the next segment begins.
+        // The flush.ms timer fires, but the log is not synced until the next segment roll.
         new("flush-time-forgotten", ["S10"], [
             new("engine/Log/Writing/FlushTimer.cs", "log.SyncWritten();", "_ = token;"),
         ]),
@@ -54,7 +54,7 @@ internal static class PlantedBugs
                 "_ = epochs;\n        return status;"),
         ]),
 
-        // Segments are deleted in any order: a power cut leaves a hole in the log.
+        // Retention deletes segments out of order, so a power cut leaves a gap in the log.
         new("segments-deleted-out-of-order", ["S14"], [
             new(
                 "engine/Log/Deleting/LogRetention.cs",
@@ -62,7 +62,7 @@ internal static class PlantedBugs
                 "var baseOffset = _store.Segments[1].BaseOffset;\n        _store.RemoveRange(1, 1);"),
         ]),
 
-        // A sync that failed is tried again, and the kernel says that all is well (fsyncgate, KAFKA-10778).
+        // The log retries a failed sync, and the kernel falsely reports success (fsyncgate, KAFKA-10778).
         new("failed-sync-retried", ["S4", "S1"], [
             new(
                 LogWriter,
@@ -70,7 +70,7 @@ internal static class PlantedBugs
                 "return synced.IsOk ? synced.Status : (await store.Disk.Sync(file)).Status;"),
         ]),
 
-        // Recovery believes what a batch says of its own length, whatever its checksum says.
+        // Recovery trusts the length of a batch and ignores its checksum.
         new("torn-tail-accepted", ["L2", "F6"], [
             new(
                 "engine/Log/Batches/BatchCheck.cs",
@@ -78,7 +78,7 @@ internal static class PlantedBugs
                 "if (size > bytes.Length)"),
         ]),
 
-        // A snapshot taken when a segment is rolled has the batch that comes behind it (KAFKA-6683).
+        // The producer snapshot of a segment roll includes the first batch after the roll (KAFKA-6683).
         new("producer-state-before-append", ["T2", "duplicate"], [
             new(
                 "engine/Log/PartitionLog.cs",
@@ -92,7 +92,7 @@ internal static class PlantedBugs
                 "        EndOffset ="),
         ]),
 
-        // An index entry is taken for the place of a batch without a look at what stands there.
+        // The log trusts the position in an index entry without checking the batch there.
         new("index-trusted", ["F3"], [
             new(
                 "engine/Log/Reading/LogReader.cs",
@@ -106,12 +106,13 @@ internal static class PlantedBugs
                 "if (batch is not { } found)"),
         ]),
 
-        // An index entry is taken for the end of a batch: part of one is read, or taken for damage.
+        // The reader trusts an index entry as the end of a batch, so it returns a partial batch or reports
+        // corruption.
         new("index-trusted-for-ends", ["V2"], [
             new("engine/Log/Reading/LogReader.cs", "if (end == written ||", "if (end > 0 ||"),
         ]),
 
-        // Producers are told that their batch is stored when it is on its way to the disk.
+        // The broker acknowledges a batch before its write has completed.
         new("early-acknowledgement", ["S1", "I6"], [
             new(
                 "engine/Node/Replication/PartitionWaits.cs",
@@ -119,7 +120,7 @@ internal static class PlantedBugs
                 "if (partition.Log.EndOffset < end)"),
         ]),
 
-        // Consumers are given what is in the file and not synced yet.
+        // Consumers receive records that are written but not yet synced.
         new("read-above-bound", ["F1"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
@@ -138,7 +139,7 @@ internal static class PlantedBugs
             new(LogWriter, "store.Active.OnWritten(batch.Span);\n            if", "if"),
         ]),
 
-        // How far a consumer may read is asked again after what it is told of it (KAFKA-9807).
+        // A fetch recomputes its upper bound after it has set the response's high watermark (KAFKA-9807).
         new("bound-read-twice", ["F1"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
@@ -148,7 +149,8 @@ internal static class PlantedBugs
                     + "            var slice = await part.Partition!.Log.Read(from, bound, limit, "),
         ]),
 
-        // The new epochs have their name only until the power is cut (KAFKA-3968, KAFKA-16541).
+        // The rename of the leader epoch checkpoint is not synced, so a power cut undoes it (KAFKA-3968,
+        // KAFKA-16541).
         new("epochs-without-directory-sync", ["S5"], [
             new(
                 "sim/Disk/RenameOperation.cs",
@@ -156,7 +158,7 @@ internal static class PlantedBugs
                 "if (status == IoStatus.Ok && !to.EndsWith(\"leader-epoch-checkpoint\"))"),
         ]),
 
-        // Readers get what the disk has, rotten or not.
+        // The broker serves batches without checking them for corruption.
         new("rot-served", ["L2"], [
             new(
                 "engine/Log/Reading/SliceCheck.cs",
@@ -164,7 +166,7 @@ internal static class PlantedBugs
                 "if (bytes.IsEmpty)"),
         ]) { Mode = SearchMode.Damage },
 
-        // The new start of a log is in memory only when a client hears that older records are deleted.
+        // The broker responds to DeleteRecords while the new log start offset is only in memory.
         new("deletion-not-kept", ["R2"], [
             new(
                 "engine/Node/Requests/Admin/DeleteRecordsHandler.cs",
@@ -172,12 +174,12 @@ internal static class PlantedBugs
                 "partitions is null"),
         ]),
 
-        // A tombstone goes with the first cleaning that finds its horizon, not when that is over.
+        // Compaction removes a tombstone as soon as it has a delete horizon, before the horizon has passed.
         new("tombstones-early", ["P4", "compacted-value"], [
             new("engine/Log/Cleaning/RemovalRule.cs", "horizonMs <= NowMs", "horizonMs > 0"),
         ]),
 
-        // The latest offset is that of what was appended, not of what is committed.
+        // ListOffsets returns the log end offset as the latest offset, instead of the high watermark.
         new("latest-uncommitted", ["F8"], [
             new(
                 "engine/Node/Requests/Reading/ListOffsetsHandler.cs",
@@ -185,7 +187,7 @@ internal static class PlantedBugs
                 "partition!.Log.EndOffset;"),
         ]),
 
-        // A segment goes as soon as the log with it has retention.bytes, not the log without it.
+        // Retention deletes a segment even if the remaining log is then smaller than retention.bytes.
         new("retention-of-one-segment-more", ["R1"], [
             new(
                 "engine/Log/Deleting/Retention.cs",
@@ -193,7 +195,7 @@ internal static class PlantedBugs
                 "remainingBytes >= rule.RetentionBytes"),
         ]),
 
-        // Whoever looks for a point of time finds records that were deleted, too.
+        // A lookup by timestamp also finds records below the log start offset.
         new("deleted-found-by-time", ["F8"], [
             new(
                 "engine/Log/PartitionLog.cs",
@@ -201,7 +203,7 @@ internal static class PlantedBugs
                 ".First(timestampMs, _store.Segments[0].BaseOffset, bound);"),
         ]),
 
-        // A batch that is larger than a consumer asks for is never sent, and nothing behind it (KIP-74).
+        // A batch above the consumer's fetch size is never sent, and blocks all later batches (KIP-74).
         new("large-batch-withheld", ["V2"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
@@ -209,7 +211,7 @@ internal static class PlantedBugs
                 "atLeastOne: false"),
         ]),
 
-        // A fetch session loses another partition than the one its client has no more use for.
+        // A fetch session removes a different partition from the one that the client asked it to forget.
         new("session-loses-partition", ["V2"], [
             new(
                 "engine/Node/Requests/Fetching/FetchSessions.cs",
@@ -217,7 +219,7 @@ internal static class PlantedBugs
                 "node.Value.IsForgotten = true;\n                _order.RemoveFirst();"),
         ]),
 
-        // Whoever asks with an epoch that is not the leader's is answered all the same (KAFKA-7395).
+        // The broker serves requests that have the wrong leader epoch (KAFKA-7395).
         new("epoch-not-fenced", ["F4"], [
             new(
                 "engine/Node/Replication/PartitionTable.cs",
@@ -225,7 +227,7 @@ internal static class PlantedBugs
                 "clientEpoch <= int.MaxValue"),
         ]),
 
-        // A node does not know its own directory again.
+        // A node rejects its own log directory as that of another node.
         new("directory-disowned", ["V1"], [
             new(
                 "engine/Node/Boot/DirectoryIdentity.cs",
@@ -233,7 +235,7 @@ internal static class PlantedBugs
                 "meta.NodeId == settings.NodeId"),
         ]),
 
-        // Whoever deletes a topic hears that it is gone, and it stays.
+        // DeleteTopics reports success, but the topic remains.
         new("topic-not-deleted", ["deleted-topic"], [
             new(
                 "engine/Node/Requests/Admin/TopicsDeleted.cs",
@@ -241,7 +243,7 @@ internal static class PlantedBugs
                 "topic = topic!;"),
         ]),
 
-        // Compaction keeps the newest record of each key, and gives it another timestamp.
+        // Compaction keeps the newest record of each key, but changes its timestamp.
         new("time-lost-by-compaction", ["P1"], [
             new(
                 "engine/Log/Cleaning/BatchFilter.cs",
@@ -249,7 +251,7 @@ internal static class PlantedBugs
                 "record.OffsetDelta, batch.TimestampOf(record) + 1, record)"),
         ]),
 
-        // Compaction takes records at once, whatever min.compaction.lag.ms says.
+        // Compaction ignores min.compaction.lag.ms.
         new("young-records-cleaned", ["P3"], [
             new(
                 "engine/Log/Cleaning/LogCompaction.cs",
@@ -257,7 +259,7 @@ internal static class PlantedBugs
                 "MinLagMs = 0,"),
         ]),
 
-        // One rotten bit, and all that was synced behind it is cut off like a torn write (NATS #7549).
+        // Recovery treats a flipped bit as a torn write and truncates all synced data after it (NATS #7549).
         new("damage-cut-off", ["S2"], [
             new(
                 "engine/Log/Recovery/LogTail.cs",
@@ -265,7 +267,7 @@ internal static class PlantedBugs
                 "case (TailVerdict)(-1):"),
         ]) { Mode = SearchMode.Damage },
 
-        // Whoever waits for records hears of them when his time is over, not when they come.
+        // A waiting fetch completes at its timeout, not when records arrive.
         new("waiting-fetch-forgotten", ["V2"], [
             new(
                 "engine/Node/Replication/PartitionWaits.cs",
@@ -273,7 +275,7 @@ internal static class PlantedBugs
                 "        _ = addedBytes;\n"),
         ]),
 
-        // A producer may have five batches on their way, and the broker knows the last four again.
+        // A producer may have five batches in flight, but the broker deduplicates only the last four.
         new("four-known-batches", ["T1"], [
             new("engine/Log/Producers/ProducerState.cs", "WindowBatches = 5;", "WindowBatches = 4;"),
         ]),

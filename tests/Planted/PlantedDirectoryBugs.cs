@@ -3,8 +3,7 @@ using System.Collections.Generic;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// The bugs that a simulator must find in what a node remembers of its log directories from one start to the
-/// next.
+/// The bugs that the simulator must find in the log directory state that a node keeps across restarts.
 /// </summary>
 internal static class PlantedDirectoryBugs
 {
@@ -12,7 +11,7 @@ internal static class PlantedDirectoryBugs
 
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
-        // After a failed sync the node is restarted, and serves what only the page cache has.
+        // A node that restarts after a failed sync serves data that is only in the page cache.
         new("failed-sync-forgotten", ["S4", "S1"], [
             new(
                 "engine/Node/Boot/FailedDirectories.cs",
@@ -20,7 +19,7 @@ internal static class PlantedDirectoryBugs
                 "if (isRecorded && isAccepted)"),
         ]),
 
-        // A stop counts as clean when all is written, though logs are not closed.
+        // A shutdown counts as clean once all writes have completed, although the logs are not closed.
         new("marker-of-open-logs", ["S3"], [
             new(
                 LogManager,
@@ -28,7 +27,7 @@ internal static class PlantedDirectoryBugs
                 "await partition.Log.Finish();\n            if (partition.Log.IsOffline)"),
         ]),
 
-        // A clean stop leaves its marker everywhere, also where a directory has failed.
+        // The node writes the clean-shutdown marker to failed directories too.
         new("marker-in-failed-directory", ["S3"], [
             new(
                 LogManager,
@@ -36,7 +35,7 @@ internal static class PlantedDirectoryBugs
                 "static _ => true"),
         ]),
 
-        // A start that fails puts markers back, also where the last stop was not clean.
+        // A failed start writes clean-shutdown markers even where the last shutdown was unclean.
         new("marker-put-back", ["S3"], [
             new(
                 "engine/Node/Boot/NodeStorage.cs",

@@ -2,7 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>The bugs that a simulator must find in the coordinators of consumer groups.</summary>
+/// <summary>The bugs that the simulator must find in group coordinators.</summary>
 internal static class PlantedGroupBugs
 {
     private const string ClassicMembers = "engine/Node/Groups/Classic/ClassicMembers.cs";
@@ -10,7 +10,7 @@ internal static class PlantedGroupBugs
 
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
-        // A member that is out of the group still commits: records are read twice, or not at all.
+        // The coordinator accepts commits from former members, so records are read twice or skipped.
         new("old-member-commits", ["G4", "G5", "G10"], [
             new(
                 ClassicMembers,
@@ -24,7 +24,7 @@ internal static class PlantedGroupBugs
                 """),
         ]),
 
-        // A consumer that the group has given up commits as if it had never been in it.
+        // A consumer that was removed from its group commits as if it had never been a member.
         new("lost-member-commits", ["G4"], [
             new(
                 "engine/Client/Groups/GroupMembership.cs",
@@ -32,7 +32,7 @@ internal static class PlantedGroupBugs
                 "TakesPart || !TakesPart"),
         ]),
 
-        // Groups are served as soon as the first part of the log is read (KAFKA-5600).
+        // The coordinator serves groups after loading only part of its log (KAFKA-5600).
         new("group-partly-loaded", ["G5", "G6", "G7", "G4"], [
             new(
                 "engine/Node/Coordinators/GroupPartition.cs",
@@ -40,7 +40,7 @@ internal static class PlantedGroupBugs
                 "IsLoaded = true;\n        var problem = await new CoordinatorReader("),
         ]),
 
-        // A coordinator that has yet to read the log says that nothing is committed.
+        // A coordinator that has not loaded its log reports that no offsets are committed.
         new("offsets-before-loading", ["G5", "G7", "G4"], [
             new(
                 Coordinator,
@@ -49,7 +49,7 @@ internal static class PlantedGroupBugs
             new(Coordinator, "return found.IsLoaded ? found : null;", "return found;"),
         ]),
 
-        // A partition is another's as soon as its member is to give it up (KIP-848).
+        // The coordinator reassigns a partition before its owner has revoked it (KIP-848).
         new("assigned-before-revoked", ["G2"], [
             new(
                 "engine/Node/Groups/Consumer/ConsumerGroup.cs",
@@ -57,7 +57,7 @@ internal static class PlantedGroupBugs
                 "assignment.Assigned.Keys"),
         ]),
 
-        // Offsets grow old though members read on from them (KIP-211).
+        // Committed offsets expire although members still subscribe to their topics (KIP-211).
         new("read-offsets-expire", ["G8"], [
             new(
                 "engine/Node/Groups/Consumer/ConsumerMembers.cs",
@@ -65,7 +65,7 @@ internal static class PlantedGroupBugs
                 "new SortedSet<string>();"),
         ]),
 
-        // Offsets of a group expire while its members join again.
+        // Committed offsets expire during a rebalance.
         new("offsets-expire-in-rebalance", ["G8"], [
             new(
                 "engine/Node/Groups/Group.cs",
@@ -74,7 +74,8 @@ internal static class PlantedGroupBugs
                     + ": Members.Subscribed()"),
         ]),
 
-        // A heartbeat that does not list partitions counts as giving them up: a busy member still reads them.
+        // A heartbeat without a partition list confirms a revocation, although a busy member still reads the
+        // partitions.
         new("silence-acknowledges", ["G2"], [
             new(
                 "engine/Node/Groups/Consumer/Reconciliation.cs",
@@ -82,7 +83,7 @@ internal static class PlantedGroupBugs
                 "Owned is not null && Owned.Contains(one)"),
         ]),
 
-        // Members have the short time of a first generation to join again, not their own (KIP-134).
+        // Members must rejoin within the initial rebalance delay, not their rebalance timeout (KIP-134).
         new("busy-members-dropped", ["G11"], [
             new(
                 "engine/Node/Groups/Classic/Rebalance.cs",
@@ -90,7 +91,7 @@ internal static class PlantedGroupBugs
                 "_joinBy = FirstJoinBy();"),
         ]),
 
-        // A member that has given partitions up in time is still waited for, and loses its place.
+        // The revocation timeout removes a member that revoked its partitions in time.
         new("revocation-still-awaited", ["G11"], [
             new(
                 "engine/Node/Groups/Consumer/MemberProgress.cs",
@@ -98,7 +99,7 @@ internal static class PlantedGroupBugs
                 "if (isNew && group.AssignmentOf(memberId).State == MemberState.UnrevokedPartitions)"),
         ]),
 
-        // That a member has left is not in the log: the next coordinator waits for it.
+        // The coordinator does not log that a member left, so the next coordinator waits for that member.
         new("departure-not-logged", ["G6"], [
             new(
                 "engine/Node/Groups/Consumer/GroupChanges.cs",
@@ -111,7 +112,7 @@ internal static class PlantedGroupBugs
                 """),
         ]),
 
-        // Two processes are the same instance, and both are heard (KAFKA-8500).
+        // The coordinator accepts two processes with the same group instance id (KAFKA-8500).
         new("replaced-instance-not-fenced", ["G4", "G5"], [
             new(
                 "engine/Node/Groups/Classic/ClassicGroup.cs",
@@ -127,7 +128,7 @@ internal static class PlantedGroupBugs
                 "Group.Find(memberId)?.Renew(_host.Now);"),
         ]),
 
-        // Groups go on while their log is being closed: the next start does not take it.
+        // The coordinator keeps writing while its log is being closed, so the next start rejects the log.
         new("coordinator-not-stopped", ["S3", "V1"], [
             new("engine/Node/BrokerServer.cs", "            _coordinator!.Stop();\n", ""),
         ]) { Replicas = 3 },

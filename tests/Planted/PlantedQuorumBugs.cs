@@ -3,14 +3,14 @@ using System.Collections.Generic;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// The bugs that a simulator must find in controllers: where Raft has been got wrong before, and what fenced
-/// brokers must not do.
+/// The bugs that the simulator must find in controllers: known mistakes in Raft and in fencing brokers.
 /// </summary>
 internal static class PlantedQuorumBugs
 {
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
-        // A snapshot of the metadata gets its name before it is on the disk: the log behind it may go.
+        // A metadata snapshot gets its final name before it is synced, so the log that it covers may be
+        // deleted too early.
         new("snapshot-named-first", ["S5"], [
             new(
                 "engine/Node/Quorum/Storage/SnapshotStore.cs",
@@ -18,7 +18,7 @@ internal static class PlantedQuorumBugs
                 "var done = await disk.Write(file, 0, []);"),
         ]),
 
-        // A vote leaves before it is on the disk: after a crash the same voter votes again.
+        // A voter sends its vote without saving it, so it can vote again after a crash.
         new("vote-not-durable", ["K2", "K3"], [
             new(
                 "engine/Node/Quorum/EffectRunner.cs",
@@ -26,7 +26,7 @@ internal static class PlantedQuorumBugs
                 "if (log.Problem is null)"),
         ]),
 
-        // A vote is told while it is being written.
+        // A voter sends its vote before the write of that vote has completed.
         new("vote-told-first", ["K2"], [
             new(
                 "engine/Node/Quorum/EffectRunner.cs",
@@ -44,7 +44,7 @@ internal static class PlantedQuorumBugs
                     + "            || !log.Check(await store.Finish(id)))"),
         ]),
 
-        // Who has lost an election forgets whom it has voted for, and votes once more in the same epoch.
+        // A candidate that loses an election forgets its vote and votes again in the same epoch.
         new("vote-erased", ["K1", "K2"], [
             new(
                 "engine/Node/Quorum/Raft/Roles/Roles.cs",
@@ -53,7 +53,7 @@ internal static class PlantedQuorumBugs
                     + "BecomeUnattached(_replica.After(0, _replica.Timeouts.ElectionBackoffMaxMs));"),
         ]),
 
-        // A leader counts what it has appended and not synced yet.
+        // A leader counts its own unsynced records towards the majority.
         new("leader-counts-unsynced", ["K4"], [
             new(
                 "engine/Node/Quorum/Raft/Roles/Leader.cs",
@@ -62,7 +62,7 @@ internal static class PlantedQuorumBugs
             new("engine/Node/Quorum/Raft/Replica.cs", "Invariant.Assert(end <= Log.FlushedEnd);", ""),
         ]),
 
-        // A leader commits records of an earlier epoch by counting them (Raft, figure 8).
+        // A leader commits records of an earlier epoch by counting their replicas (Raft, figure 8).
         new("earlier-epoch-committed", ["K4"], [
             new(
                 "engine/Node/Quorum/Raft/Rules/CommitRules.cs",
@@ -70,8 +70,8 @@ internal static class PlantedQuorumBugs
                 "return reached > highWatermark ?"),
         ]),
 
-        // A snapshot is put upon the metadata there is: what was deleted meanwhile would stay (KAFKA-14894),
-        // but the replay asserts already that a topic is made once.
+        // A node applies a snapshot on top of its metadata image, so deleted entries would remain
+        // (KAFKA-14894). The replay fails earlier, on the assertion that a topic is created only once.
         new("snapshot-over-image", ["assertion"], [
             new(
                 "engine/Node/Metadata/ClusterMetadata.cs",
@@ -79,7 +79,7 @@ internal static class PlantedQuorumBugs
                 "        Apply"),
         ]),
 
-        // Controllers listen to those of other clusters.
+        // Controllers accept quorum requests from other clusters.
         new("stranger-heard", ["K13", "K2", "K3"], [
             new(
                 "engine/Node/Quorum/Raft/Rules/CallRules.cs",
@@ -87,7 +87,7 @@ internal static class PlantedQuorumBugs
                 "if (call.ClusterId.Length == 0)"),
         ]),
 
-        // A leader's change counts although the partition has changed since it looked.
+        // The controller accepts an AlterPartition request with a stale partition epoch.
         new("stale-change-accepted", ["I7"], [
             new(
                 "engine/Node/Controller/Partitions/PartitionAlteration.cs",
@@ -95,7 +95,7 @@ internal static class PlantedQuorumBugs
                 "if (proposal.PartitionEpoch < 0)"),
         ]),
 
-        // A fenced broker goes on leading its partitions.
+        // A fenced broker remains the leader of its partitions.
         new("fenced-broker-leads", ["C5"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerStanding.cs",

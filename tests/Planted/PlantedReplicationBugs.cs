@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// The bugs that a simulator must find where partitions have replicas: what Kafka and others have got wrong,
-/// by the KIP or the issue that mended it.
+/// The bugs that the simulator must find in replication. Mistakes of Kafka and other systems name the KIP or
+/// issue that fixed them.
 /// </summary>
 internal static class PlantedReplicationBugs
 {
@@ -14,7 +14,7 @@ internal static class PlantedReplicationBugs
 
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
-        // A registration that arrives twice begins another broker epoch (KAFKA-16952).
+        // A duplicate registration starts a new broker epoch (KAFKA-16952).
         new("late-registration-counts", ["C4"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerRegistration.cs",
@@ -22,12 +22,12 @@ internal static class PlantedReplicationBugs
                 "if (known is not null && known.Epoch < 0)"),
         ]) { Replicas = Most },
 
-        // What the leader has counts as committed, whatever its followers have.
+        // The leader advances the high watermark without waiting for its followers.
         new("followers-not-waited-for", ["I2", "I5"], [
             new(LeaderCore, "committed = Offset.Min(committed, follower.End);", "_ = follower;"),
         ]) { Replicas = Most },
 
-        // A follower cuts back to what it knows to be committed, not to where the logs part (KIP-101).
+        // A follower truncates to its high watermark, not to the offset where the logs diverge (KIP-101).
         new("cut-to-high-watermark", ["I1", "I2", "I3", "I5", "lost-write"], [
             new(
                 "engine/Log/Epochs/LeaderEpochs.cs",
@@ -35,8 +35,8 @@ internal static class PlantedReplicationBugs
                 "if (highWatermark >= Offset.Zero)"),
         ]) { Replicas = Most },
 
-        // The leader waits for those that the controllers have in the ISR, not for those that it has asked
-        // for (KIP-497).
+        // The leader waits only for the committed ISR, not for replicas that it has proposed to add
+        // (KIP-497).
         new("proposed-not-waited-for", ["I2", "I5"], [
             new(
                 LeaderCore,
@@ -48,7 +48,7 @@ internal static class PlantedReplicationBugs
                 ")"),
         ]) { Replicas = Most },
 
-        // A broker that has lost what was not synced leads again for being the last one in sync (KIP-966).
+        // A broker that lost unsynced records leads again because it was the last ISR member (KIP-966).
         new("unclean-stop-forgotten", ["I10", "I1", "I2", "lost-write", "T1"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerRegistration.cs",
@@ -60,7 +60,8 @@ internal static class PlantedReplicationBugs
                 "request.PreviousBrokerEpoch >= -1"),
         ]) { Replicas = Most },
 
-        // The machine runs on, so a killed broker seems to have lost nothing, whatever became of its volume.
+        // A killed broker assumes that it lost no data because the machine did not reboot, although its
+        // volume was detached.
         new("detached-volume-trusted", ["I10", "I1", "I2", "lost-write"], [
             new(
                 "engine/Node/Metadata/IncarnationFile.cs",
@@ -68,8 +69,8 @@ internal static class PlantedReplicationBugs
                 "var isSame = cache.StartsWith(shard.BootId, StringComparison.Ordinal)"),
         ]) { Replicas = Most },
 
-        // The volume is still mounted, so a killed broker seems to have lost nothing, though somebody has put
-        // an older copy of its log directory there.
+        // A killed broker assumes that it lost no data because its volume stayed mounted, although its log
+        // directory was replaced with an older copy.
         new("restored-copy-trusted", ["I10", "I1", "I2", "lost-write"], [
             new(
                 "engine/Node/Metadata/IncarnationFile.cs",
@@ -77,7 +78,8 @@ internal static class PlantedReplicationBugs
                 "{(await disk.FilesId()).Length}"),
         ]) { Replicas = Most },
 
-        // A log that ends before its last process had written is believed, for all else is as it was.
+        // The broker trusts a log that ends below the offset that the previous process had written, because
+        // nothing else has changed.
         new("shorter-log-trusted", ["I1", "I2", "lost-write"], [
             new(
                 "engine/Node/Replication/Partition.cs",
@@ -85,8 +87,8 @@ internal static class PlantedReplicationBugs
                 "LacksRecords = _end.Before < -1;"),
         ]) { Replicas = Most },
 
-        // An ISR change that is asked for again names a follower in the life that it has now, not in the one
-        // that the leader saw catch up (KIP-903).
+        // A retried ISR change carries the follower's current broker epoch, not the epoch in which the
+        // follower caught up (KIP-903).
         new("isr-change-with-newer-epochs", ["I1", "I2", "I5", "lost-write"], [
             new(
                 "engine/Node/Followers/IsrReports.cs",
@@ -98,7 +100,8 @@ internal static class PlantedReplicationBugs
                 "BrokerEpoch = EpochOf(one.Broker),"),
         ]) { Replicas = Most },
 
-        // A replica that is to be taken away is in sync, and begins anew when it is wanted again.
+        // A replica that is about to be removed counts as in sync, but starts empty when it is assigned
+        // again.
         new("leaving-replica-counted", ["I2", "I14", "lost-write"], [
             new(
                 "engine/Node/Placement/PartitionLifecycle.cs",
@@ -106,8 +109,7 @@ internal static class PlantedReplicationBugs
                 "partition.Log.IsOffline"),
         ]) { Replicas = Most },
 
-        // A follower believes what is committed before it has cut what the leader does not have
-        // (KAFKA-14704).
+        // A follower adopts the leader's high watermark before truncating diverging records (KAFKA-14704).
         new("committed-before-cut", ["I12"], [
             new(
                 FollowedPartition,
@@ -116,7 +118,7 @@ internal static class PlantedReplicationBugs
                     + "        if (answer.DivergingEpoch.EndOffset >= 0)"),
         ]) { Replicas = Most },
 
-        // A log is cut below its recovery point before that is lowered (KAFKA-10101).
+        // A log is truncated below its recovery point before the recovery point is lowered (KAFKA-10101).
         new("recovery-point-above-cut", ["S14"], [
             new(
                 "engine/Log/Deleting/LogTruncation.cs",
@@ -124,7 +126,7 @@ internal static class PlantedReplicationBugs
                 "if (points.Of(log.Partition) <= target || target > Offset.Zero)"),
         ]) { Replicas = Most },
 
-        // Who waits for an acknowledgement gets it when the lead is lost (Redpanda #3003).
+        // A leader that loses its leadership acknowledges its pending produce requests (Redpanda #3003).
         new("acknowledged-when-deposed", ["lost-write", "S1", "T1", "inconsistent-offsets"], [
             new(
                 "engine/Node/Replication/PartitionWaits.cs",
@@ -132,13 +134,13 @@ internal static class PlantedReplicationBugs
                 "_committed.Fail(error == ErrorCode.NotLeaderOrFollower ? ErrorCode.None : error);"),
         ]) { Replicas = Most },
 
-        // Each broker deletes tombstones in its own time, whatever others still have.
+        // Each broker removes tombstones without waiting for the other replicas to compact.
         new("tombstones-without-others", ["compacted-value", "P4", "deleted-key"], [
             new(LeaderCore, "own = Offset.Min(own, follower.CompactedEnd);", "_ = follower;"),
         ]) { Replicas = Most },
 
-        // A replica that begins behind deleted records does not learn who has sent them, and appends what is
-        // repeated when it leads. Kafka's does that.
+        // A replica that starts above deleted records does not get their producer state. As leader it then
+        // appends retried batches again. Kafka behaves this way.
         new("producers-left-behind", ["duplicate"], [
             new(
                 FollowedPartition,
@@ -146,7 +148,7 @@ internal static class PlantedReplicationBugs
                 "ResetLogTo(leader.Start, new ProducerStates())"),
         ]) { Replicas = Most },
 
-        // A log agrees with the leader's when that has as many records, of whatever epochs (KIP-279).
+        // The leader's divergence check compares only offsets and ignores leader epochs (KIP-279).
         new("end-without-epoch", ["I5", "L5", "I1", "V3"], [
             new(
                 "engine/Node/Requests/Fetching/FetchReading.cs",
@@ -154,7 +156,7 @@ internal static class PlantedReplicationBugs
                 "if (end.Start.Value < part.Spec.FetchOffset)"),
         ]) { Replicas = Most },
 
-        // Who caught up, and has lost that with its power since, comes into the ISR all the same (KIP-903).
+        // A follower that caught up and then lost those records in a power cut still joins the ISR (KIP-903).
         new("earlier-life-in-sync", ["I2", "lost-write"], [
             new(
                 "engine/Node/Controller/Partitions/PartitionAlteration.cs",
@@ -162,7 +164,7 @@ internal static class PlantedReplicationBugs
                 "member.BrokerEpoch <= broker.Epoch);"),
         ]) { Replicas = Most },
 
-        // Retention deletes what is not committed yet (KAFKA-5634).
+        // Retention deletes records above the high watermark (KAFKA-5634).
         new("retention-above-committed", ["L6", "R1", "I2", "L9"], [
             new(
                 "engine/Log/Deleting/LogRetention.cs",

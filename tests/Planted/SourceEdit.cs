@@ -5,6 +5,6 @@ namespace Testbed.Tests.Planted;
 /// <paramref name="After"/>.
 /// </summary>
 /// <param name="File">Its path in the repository.</param>
-/// <param name="Before">What stands there.</param>
-/// <param name="After">What stands there in the copy.</param>
+/// <param name="Before">The original text.</param>
+/// <param name="After">The text that replaces it in the copy.</param>
 internal sealed record SourceEdit(string File, string Before, string After);

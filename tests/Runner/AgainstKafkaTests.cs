@@ -88,7 +88,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         [
             "--compression-codec none", "--compression-codec gzip", "--compression-codec snappy",
             "--compression-codec lz4", "--compression-codec zstd", "--acks 1", "--sync",
-            "--acks 0",    // the last: what comes after it might overtake what nobody waits for
+            "--acks 0",    // last, because later records could overtake unacknowledged ones
         ];
         foreach (var flag in flags)
         {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Testbed.Tests.Runner;
 
-/// <summary>`testbed format`: what it writes, and what it refuses to touch.</summary>
+/// <summary>Tests which files `testbed format` writes and which it refuses to touch.</summary>
 public sealed class FormatCommandTests : System.IDisposable
 {
     private const string ClusterId = "abcdefghijklmnopqrstuw";

@@ -111,7 +111,9 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         File.Delete(file);
     }
 
-    /// <summary>What was printed last of the old one could not be committed any more.</summary>
+    /// <summary>
+    /// The consumer can no longer commit the last record that it printed from the old topic.
+    /// </summary>
     [Fact]
     public async Task A_topic_that_is_made_anew_is_read_from_its_beginning()
     {

@@ -31,7 +31,7 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
     public Task A_broker_stops_cleanly_on_SIGINT() => StopBroker(PosixSignal.SIGINT);
 
     /// <summary>
-    /// A broker whose output nobody reads, or whose disk is full, says what it can and serves.
+    /// A broker keeps serving if its output is closed or on a full disk, and logs where it still can.
     /// </summary>
     [Theory]
     [InlineData("No space left on device", "^warning: standard output cannot be written: No space left on")]

@@ -8,8 +8,8 @@ namespace Testbed.Tests.Shared;
 internal static class BrokenPlans
 {
     /// <summary>
-    /// A disk no longer syncs, and a power cut follows: what was synced is not there after the start, if no
-    /// oracle has noticed before.
+    /// A disk only pretends to sync, and a power cut follows. Synced data is missing after the restart,
+    /// unless an oracle fails the run earlier.
     /// </summary>
     public static Plan LyingSync(long brokenAtMs) => new()
     {

@@ -195,7 +195,7 @@ public class CrashTests
             }
         }
         var grownBytes = LiveMemory.Bytes() - afterWarmUp;
-        // An incarnation has more than a thousand bytes; what tests have left behind comes and goes.
+        // A leaked incarnation takes over 1,000 bytes. The limit allows for memory left by other tests.
         Assert.True(grownBytes < 1_000_000, $"grew by {grownBytes} bytes in 4000 crashes");
         Assert.True(world.PendingEventCount < 200, $"{world.PendingEventCount} events wait");
         Assert.True(world.DroppedEventCount > 5_000);

@@ -356,7 +356,7 @@ public class PowerCutTests
     }
 
     /// <summary>
-    /// What is in the file after a power cut, over many seeds; "" when it is empty or missing.
+    /// Returns the file's contents after a power cut, over many seeds; "" if it is empty or missing.
     /// </summary>
     private static SortedSet<string> Outcomes(Action<Bench> prepare, string path = "a")
     {

@@ -12,8 +12,8 @@ using Testbed.Wire;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// How long a group takes to share its partitions anew, against any broker: when all members come at once,
-/// when one more comes, and when one leaves. Settings are the defaults, so heartbeats are most of it.
+/// Measures the rebalance time of a group on any broker: when all members join at once, when one more joins,
+/// and when one leaves. With the default settings, most of that time is spent waiting for heartbeats.
 /// </summary>
 internal sealed class GroupMeasurement : IAsyncDisposable
 {
@@ -113,7 +113,7 @@ internal sealed class GroupMeasurement : IAsyncDisposable
         await last.Leave();
     }
 
-    /// <summary>Each partition has one reader, and nobody has two more than another.</summary>
+    /// <summary>Whether each partition has one owner and assignment sizes differ by at most one.</summary>
     private bool IsShared()
     {
         var counts = _members.ConvertAll(static member => member.Assignment.Count);

@@ -14,7 +14,7 @@ internal sealed class Meter
     private readonly long _began = Stopwatch.GetTimestamp();
 
     /// <summary>A row of the table.</summary>
-    /// <param name="name">What was done.</param>
+    /// <param name="name">The name of the measured operation.</param>
     /// <param name="count">How often.</param>
     /// <param name="bytes">Moved in all.</param>
     public string Row(string name, long count, long bytes)

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Client;
 
-/// <summary>Who is asked for settings, groups and brokers, in a cluster of three.</summary>
+/// <summary>Tests which of three brokers the admin client asks for settings, groups and brokers.</summary>
 public sealed class AdminTests
 {
     private const long TimeoutMs = 10_000;

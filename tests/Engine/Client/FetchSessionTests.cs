@@ -31,7 +31,7 @@ public sealed class FetchSessionTests
         {
             if (random.Chance(1, 50))
             {
-                topicIds[random.Below(2)] = new Uuid(3, (ulong)round);    // deleted and made anew
+                topicIds[random.Below(2)] = new Uuid(3, (ulong)round);    // the topic is recreated
             }
             var wishes = new List<PartitionFetchSpec>();
             for (var i = 0; i < 8; i++)
@@ -97,7 +97,7 @@ public sealed class FetchSessionTests
     private static PartitionFetchSpec Wish(TopicPartition id, Uuid topicId, long from) =>
         new(id, topicId, new Offset(from), new LeaderEpoch(0), LeaderEpoch.None, Offset.None, 1 << 20);
 
-    /// <summary>What the broker then serves; null when it refuses.</summary>
+    /// <summary>Returns the partitions that the broker serves, or null if it rejects the fetch.</summary>
     private List<(string Topic, int Partition, long From)>? Ask(
         IReadOnlyList<PartitionFetchSpec> wishes, short version, bool isLost = false,
         FetchSessions? broker = null)

@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Client;
 
-/// <summary>One batch is refused for good, and those that were sent behind it lose their broker.</summary>
+/// <summary>
+/// Tests a producer when one batch is rejected permanently and later batches in flight lose their broker.
+/// </summary>
 public sealed class ProducerRefusalTests
 {
     private readonly ClientWorld _world = new(brokerCount: 2);

@@ -11,7 +11,7 @@ using Xunit;
 namespace Testbed.Tests.Engine.Client;
 
 /// <summary>
-/// What a producer does when requests fail: every record once, in order, and a result in time.
+/// Tests that a producer whose requests fail stores each record once, in order, and reports results in time.
 /// </summary>
 public sealed class ProducerRetryTests
 {
@@ -152,7 +152,7 @@ public sealed class ProducerRetryTests
         Assert.Contains("client.producer-out-of-sequence", _world.World.Trace.Marks.Keys);
     }
 
-    /// <summary>Sent without an answer behind a gap, it would have to be given up.</summary>
+    /// <summary>A batch sent after a sequence gap would have to fail if its response were lost.</summary>
     [Theory]
     [InlineData(ErrorCode.InvalidRecord)]
     [InlineData(ErrorCode.RequestTimedOut)]

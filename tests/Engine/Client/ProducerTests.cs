@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Client;
 
-/// <summary>What a producer does while all goes well, and its bounds.</summary>
+/// <summary>Tests a producer without faults, and its limits.</summary>
 public sealed class ProducerTests
 {
     private readonly ClientWorld _world = new(brokerCount: 2);
@@ -141,7 +141,7 @@ public sealed class ProducerTests
         _world.Do(() => SendMany(sends, 50, valueSize: 60));
         Flush(producer);
         Assert.All(sends.Results.Values, result => Assert.True(result.IsStored));
-        // the fake handles one at a time; what is behind it waits in the connection
+        // The fake broker handles one request at a time. Later requests wait in the connection.
         Assert.Equal(1, waitingMax);
         var sequences = Cluster.Partition("t").Batches.ConvertAll(batch =>
             new RecordBatch(batch).BaseSequence);

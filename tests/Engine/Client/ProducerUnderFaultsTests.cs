@@ -10,9 +10,9 @@ using Xunit.Abstractions;
 namespace Testbed.Tests.Engine.Client;
 
 /// <summary>
-/// An idempotent producer against a cluster where anything goes wrong at random: requests and answers are
-/// lost, come late, are refused; leaders move; connections break; brokers stall; batches may be too large.
-/// What is told of every record must be true.
+/// Tests an idempotent producer under random faults. Requests and responses are lost, delayed or rejected,
+/// leaders move, connections break, brokers stall and batches may be too large. The result reported for each
+/// record must be true.
 /// </summary>
 public sealed class ProducerUnderFaultsTests(ITestOutputHelper output)
 {

@@ -83,7 +83,7 @@ public sealed class UnableBrokerTests
         Assert.True(Send(producer).IsStored);
     }
 
-    /// <summary>Each of the two goes on to the next one, and not both to the one behind.</summary>
+    /// <summary>Both requests move to the next broker. Their two failures must not skip a broker.</summary>
     [Fact]
     public void Two_who_meet_the_same_dead_one_go_on_to_the_same_living_one()
     {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Compression;
 
-/// <summary>What goes in comes out, whatever it is and however hard it was squeezed.</summary>
+/// <summary>Tests that decompression restores any input at any compression level.</summary>
 public sealed class CodecRoundTripTests
 {
     [Theory]

@@ -112,7 +112,7 @@ public sealed class GzipStreamTests
     [Fact]
     public void A_member_does_not_see_the_bytes_of_the_one_before_it()
     {
-        // A fixed block: a match of three bytes at distance one, with nothing behind it.
+        // A fixed Huffman block with a match of three bytes at distance one, but no earlier output.
         byte[] reachingBack =
             [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 255, 0x03, 0x02, 0x00, 0, 0, 0, 0, 3, 0, 0, 0];
         byte[] both = [.. Packing.Pack(CompressionCodec.Gzip, "aaaa"u8), .. reachingBack];

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Log;
 
-/// <summary>What retention reports as deleted is gone for good.</summary>
+/// <summary>Tests that retention reports only durable deletions.</summary>
 public sealed class DeletionReportTests
 {
     [Theory]

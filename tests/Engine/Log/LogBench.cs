@@ -88,7 +88,7 @@ internal sealed class LogBench : ILogListener
         disk.Close(file);
     }
 
-    /// <summary>Takes a file away for good.</summary>
+    /// <summary>Deletes a file durably.</summary>
     public void Delete(string path)
     {
         Wait(Shard.Disks[0].Delete(path));

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Log;
 
-/// <summary>Segments that somebody needs: their files, their index files, and how many stay open.</summary>
+/// <summary>Tests segments in use: their files, their index files, and how many stay open.</summary>
 public sealed class OpenSegmentsTests
 {
     private static readonly string TimeIndex = $"t-0/{0:D20}.timeindex";
@@ -110,7 +110,7 @@ public sealed class OpenSegmentsTests
     private static List<AbortedTransaction> Aborted(LogBench bench) =>
         bench.Wait(bench.Log.AbortedTransactions(Offset.Zero, bench.Log.WrittenEnd))!;
 
-    /// <summary>Nobody may read from a file that was given back.</summary>
+    /// <summary>Probes with a read, because reading a released file fails an assertion.</summary>
     private static bool IsOpen(LogBench bench, IFile file)
     {
         try

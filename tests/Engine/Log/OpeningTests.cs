@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Log;
 
-/// <summary>What a log makes of the files that it finds when it is opened.</summary>
+/// <summary>Tests how a log treats the files that it finds when it is opened.</summary>
 public sealed class OpeningTests
 {
     [Theory]
@@ -55,7 +55,7 @@ public sealed class OpeningTests
             bench.Log.OfflineReason);
     }
 
-    /// <summary>Without one every start reads the batches behind the last there is.</summary>
+    /// <summary>Without that snapshot, every start replays the batches after the newest snapshot.</summary>
     [Fact]
     public void A_log_that_was_opened_without_a_snapshot_of_its_end_has_one_after_a_clean_stop()
     {

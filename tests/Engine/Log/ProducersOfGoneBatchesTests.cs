@@ -7,8 +7,8 @@ using Xunit;
 namespace Testbed.Tests.Engine.Log;
 
 /// <summary>
-/// A producer may repeat a batch that was deleted meanwhile. Whoever goes on behind it has to know it again,
-/// whether or not the batch was ever in this log.
+/// A producer may retry a batch that has been deleted. A log that continues after that batch must detect the
+/// duplicate, even if it never contained the batch.
 /// </summary>
 public sealed class ProducersOfGoneBatchesTests
 {

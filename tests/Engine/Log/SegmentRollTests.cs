@@ -11,7 +11,7 @@ namespace Testbed.Tests.Engine.Log;
 /// <summary>When a segment ends, other than by its size, and what is known of it afterwards.</summary>
 public sealed class SegmentRollTests
 {
-    /// <summary>An index holds offsets as 31 bits behind the segment's first.</summary>
+    /// <summary>An index stores offsets in 31 bits, relative to the segment's base offset.</summary>
     [Theory]
     [InlineData(int.MaxValue - 2, 1)]
     [InlineData(int.MaxValue - 1, 2)]

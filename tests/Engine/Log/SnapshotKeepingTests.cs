@@ -114,8 +114,7 @@ public sealed class SnapshotKeepingTests
     }
 
     /// <summary>
-    /// An index is made anew and needs the newest snapshot that can be read; meanwhile segments are rolled,
-    /// with a snapshot each.
+    /// An index rebuild looks for the newest readable snapshot while segment rolls add new snapshots.
     /// </summary>
     [Fact]
     public void New_ones_may_come_while_one_is_looked_for()

@@ -131,7 +131,9 @@ public sealed class ApiVersionsTests
     private static ApiVersionsRequest Asking() =>
         new() { ClientSoftwareName = "raw", ClientSoftwareVersion = "1.0" };
 
-    /// <summary>A request of a version nobody has, with or without its header's tags.</summary>
+    /// <summary>
+    /// Builds a request of an unknown version, with or without tagged fields in its header.
+    /// </summary>
     private static byte[] Raw(short version, bool hasTags)
     {
         var frame = new List<byte> { 0, 0, 0, 0, 0, 18, 0, 0, 0, 0, 0, 41, 0, 2, (byte)'m', (byte)'e' };

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>Groups through a whole node; what they make of requests is tested without one.</summary>
+/// <summary>Tests groups through a whole node. The group logic itself is tested without a node.</summary>
 public sealed class GroupRequestsTests
 {
     private readonly NodeBench _bench = new(1);

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What no well-meant client asks for is answered, and the node lives on.</summary>
+/// <summary>Tests that the node responds to abusive admin requests and keeps running.</summary>
 public sealed class HostileAdminTests
 {
     private const string MetadataTopic = "__cluster_metadata";

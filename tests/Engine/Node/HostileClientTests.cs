@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What a client must not do and still can: it harms nobody but itself.</summary>
+/// <summary>Tests that a misbehaving client harms only itself.</summary>
 public sealed class HostileClientTests
 {
     private const short FetchVersion = 12;

@@ -11,8 +11,8 @@ using Xunit.Abstractions;
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// Whatever valid requests two clients send: the node lives, every connection is answered or closed, and no
-/// buffer stays behind. A failing round is played again by SEED; the text names its last requests.
+/// Two clients send arbitrary valid requests. The node must keep running, respond on or close every
+/// connection, and leak no buffer. SEED replays a failing round. The failure message lists its last requests.
 /// </summary>
 public sealed class HostileRequestsTests(ITestOutputHelper output)
 {

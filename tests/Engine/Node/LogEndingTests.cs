@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What a node keeps, or takes away, at the end of something: a stop, a cleaning, a topic.</summary>
+/// <summary>
+/// Tests which files a node keeps or removes after a shutdown, a compaction or a topic deletion.
+/// </summary>
 public sealed class LogEndingTests
 {
     private const string Marker = ".kafka_cleanshutdown";

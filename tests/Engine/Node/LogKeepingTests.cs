@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What a node does with its logs from time to time, when it stops and when a disk fails.</summary>
+/// <summary>Tests a node's log maintenance: periodic, at shutdown and after a disk failure.</summary>
 public sealed class LogKeepingTests
 {
     private const string Marker = ".kafka_cleanshutdown";
@@ -80,7 +80,7 @@ public sealed class LogKeepingTests
             var expected = onTwo.Contains(index) ? ErrorCode.KafkaStorageError : ErrorCode.None;
             Assert.Equal(expected, Produce(bench, client, index));
         }
-        // What is made from now on is placed on the disk that works.
+        // New partitions are placed on the working disk.
         bench.CreateTopic(client, "later", 12);
         Assert.All(
             Enumerable.Range(0, 12),

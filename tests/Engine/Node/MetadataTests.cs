@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What clients are told of topics while these are being made; the rest is a transcript.</summary>
+/// <summary>
+/// Tests Metadata responses while topics are being created. A transcript covers the other cases.
+/// </summary>
 public sealed class MetadataTests
 {
     private const int PartitionCount = 12;

@@ -78,7 +78,7 @@ internal sealed class NodeBench
     }
 
     /// <param name="kind">How the node ends.</param>
-    /// <param name="whileDown">What is done to the machine before the node starts again.</param>
+    /// <param name="whileDown">Changes the machine before the node restarts.</param>
     public void Crash(CrashKind kind, Action<SimNode>? whileDown = null)
     {
         Outcome = null;

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>When and whether a produce is answered; what it is answered is a transcript.</summary>
+/// <summary>
+/// Tests when and whether Produce gets a response. A transcript covers the response's content.
+/// </summary>
 public sealed class ProduceTests
 {
     private const short Version = 9;

@@ -10,8 +10,8 @@ using Xunit;
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// The disk refuses to rewrite a file of offsets: what it says of a topic that is deleted must not be taken
-/// for the next one's of that name.
+/// The disk refuses to rewrite an offset checkpoint. The stale entries of a deleted topic must not apply to a
+/// new topic with the same name.
 /// </summary>
 public sealed class RefusedCheckpointTests
 {

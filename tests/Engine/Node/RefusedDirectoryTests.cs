@@ -18,7 +18,7 @@ public sealed class RefusedDirectoryTests
 
     [Theory]
     [InlineData(DiskRequestKind.Open)]      // meta.properties cannot be read
-    [InlineData(DiskRequestKind.List)]      // nobody knows what is in it
+    [InlineData(DiskRequestKind.List)]      // the directory cannot be listed
     [InlineData(DiskRequestKind.Delete)]    // the marker of a clean stop cannot be taken away
     public void The_node_lives_on_with_the_other_one(DiskRequestKind refused)
     {

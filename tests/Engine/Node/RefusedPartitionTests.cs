@@ -16,8 +16,8 @@ public sealed class RefusedPartitionTests
     private static readonly NodeId Broker = new(1);
 
     /// <summary>
-    /// Its file, or all that is in there: somebody has changed who may read it, say. Open files can be
-    /// synced.
+    /// One file or the whole partition directory is unreadable, as after a change of permissions. Open files
+    /// can still be synced.
     /// </summary>
     [Theory]
     [InlineData("t-0/partition.metadata")]

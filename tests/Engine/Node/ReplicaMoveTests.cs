@@ -260,7 +260,7 @@ public sealed class ReplicaMoveTests
     private static bool IsAt(NodeBench bench, RawClient client, string place) =>
         Described(bench, client, place) is { IsFutureKey: false };
 
-    /// <summary>What was acknowledged; who is refused for the moment asks again.</summary>
+    /// <summary>Returns the acknowledged values. Retries after temporary errors.</summary>
     private static List<string> ProduceSome(NodeBench bench, RawClient client, int count)
     {
         var values = new List<string>();

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What clients see of a disk that is slow, fails or has changed bytes.</summary>
+/// <summary>Tests how a slow, failing or corrupting disk appears to clients.</summary>
 public sealed class StorageTests
 {
     private static readonly NodeId Broker = new(1);

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What a topic's settings come to.</summary>
+/// <summary>Tests the effective values of a topic's settings.</summary>
 public sealed class TopicSettingsTests
 {
     [Theory]

@@ -6,7 +6,7 @@ namespace Testbed.Tests.Engine.Node;
 /// <summary>A disk without faults that is watched.</summary>
 internal sealed class WatchedRequests : IDiskFaults
 {
-    /// <summary>What the disk has begun, oldest first.</summary>
+    /// <summary>The requests that the disk has started, oldest first.</summary>
     public List<DiskRequest> Requests { get; } = [];
 
     public DiskFault Decide(in DiskRequest request)

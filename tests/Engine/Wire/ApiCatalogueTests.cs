@@ -34,7 +34,7 @@ public sealed class ApiCatalogueTests
     }
 
     /// <summary>
-    /// Kafka 4.4's highest version, and 3.9's lowest but for APIs whose old versions nobody sends.
+    /// Expects Kafka 4.4's highest version and 3.9's lowest, except where no client sends the old versions.
     /// </summary>
     [Theory]
     [InlineData(ApiKey.Produce, 3, 13)]

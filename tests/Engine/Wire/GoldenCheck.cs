@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Wire;
 
-/// <summary>What must hold of each golden vector.</summary>
+/// <summary>The checks that each golden vector must pass.</summary>
 public sealed class GoldenCheck(IReadOnlyList<GoldenEntry> index)
 {
     private const int ShownMax = 20;
@@ -62,7 +62,9 @@ public sealed class GoldenCheck(IReadOnlyList<GoldenEntry> index)
             ?? Difference(vector.Framed, _bytes.Of(writer => GoldenFrames.Write(writer, message, version)));
     }
 
-    /// <summary>Tags that nobody knows are kept, and without them the bytes are those without them.</summary>
+    /// <summary>
+    /// Checks that unknown tags are preserved, and that the variant without them round-trips.
+    /// </summary>
     public string? UnknownTags(GoldenVector vector)
     {
         var type = MessageTypes.Of(vector.Name);

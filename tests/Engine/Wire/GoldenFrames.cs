@@ -6,7 +6,7 @@ namespace Testbed.Tests.Engine.Wire;
 /// <summary>Frames around records, by the names that the golden index gives them.</summary>
 public static class GoldenFrames
 {
-    /// <summary>Null for a coordinator's key of a type that nobody knows.</summary>
+    /// <summary>Returns null for a coordinator key of an unknown type.</summary>
     public static IMessage? Read(string frame, string name, ref WireReader reader, out short version)
     {
         version = 0;

@@ -159,8 +159,8 @@ public sealed class MalformedTests
         vector.Bytes.Length <= TruncatedMaxBytes && vector.Kind is "full" or "nulls";
 
     /// <summary>
-    /// Null, and why, for bytes that are no such message; bytes may follow it. What only the first reading
-    /// of a kind costs, the runtime's own memory, does not count.
+    /// Returns null and a reason if the bytes are malformed. Trailing bytes are allowed. The runtime's
+    /// one-time allocations for the first read of a type do not count.
     /// </summary>
     private IMessage? Read(
         MessageType type, ReadOnlyMemory<byte> bytes, short version, out MalformedReason reason)

@@ -9,8 +9,8 @@ using Testbed.Wire;
 namespace Testbed.Tests.Engine.Wire;
 
 /// <summary>
-/// Sets the fields of a message to random values. What a version cannot carry it learns from the writer,
-/// which refuses to write it: such a field then stays at its default, or is not null.
+/// Sets the fields of a message to random values. If the writer rejects a field for a version, that field
+/// then keeps its default or is made non-null.
 /// </summary>
 public sealed class MessageFiller(Random random)
 {

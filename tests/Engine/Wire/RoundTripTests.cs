@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Engine.Wire;
 
-/// <summary>Every message at every version: what is written can be read, and is the same.</summary>
+/// <summary>Tests that every message survives writing and reading at every version.</summary>
 public sealed class RoundTripTests(ITestOutputHelper output)
 {
     private const int MessagesPerVersion = 12;

@@ -2,7 +2,9 @@ using Xunit;
 
 namespace Testbed.Tests.Fence;
 
-/// <summary>The first fence: what an EngineTask method may await is a matter of compiling at all.</summary>
+/// <summary>
+/// Tests the first safeguard: the compiler rejects foreign awaiters in an EngineTask method.
+/// </summary>
 public class AwaiterFenceTests
 {
     private const string ForeignAwaiter = "CS0315";

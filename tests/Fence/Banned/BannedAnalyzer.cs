@@ -19,7 +19,8 @@ internal static class BannedAnalyzer
     private const string Banned = "RS0030";
 
     /// <summary>
-    /// What the analyzer says of <paramref name="source"/> under the list <paramref name="lines"/>.
+    /// Returns the analyzer's reports for <paramref name="source"/>, given the banned symbols in
+    /// <paramref name="lines"/>.
     /// </summary>
     public static async Task<IReadOnlyList<string>> ReportsAsync(
         string source, params IEnumerable<string> lines)

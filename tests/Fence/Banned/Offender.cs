@@ -11,7 +11,7 @@ internal static class Offender
     private static readonly SymbolDisplayFormat FullName = SymbolDisplayFormat.FullyQualifiedFormat;
 
     /// <summary>
-    /// Null when the id names nothing in the framework: such a line bites nothing, and nobody would notice.
+    /// Returns null if the id names no framework symbol. Such an entry would silently ban nothing.
     /// </summary>
     public static string? Of(string id)
     {

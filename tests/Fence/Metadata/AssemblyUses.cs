@@ -8,9 +8,9 @@ using System.Reflection.PortableExecutable;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// Everything that the code of a compiled assembly mentions, and where. Metadata shows what source hides: the
-/// Monitor behind `lock`, the builder behind `async`, the enumerator behind `foreach`. Attributes are left to
-/// the analyzer: they do nothing, and the compiler adds plenty.
+/// Lists every symbol that a compiled assembly uses, and where. Metadata shows uses that source hides: the
+/// Monitor of `lock`, the builder of `async`, the enumerator of `foreach`. Attributes are left to the
+/// analyzer, because they do nothing and the compiler adds many.
 /// </summary>
 internal sealed class AssemblyUses
 {

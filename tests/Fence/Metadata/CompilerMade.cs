@@ -4,9 +4,8 @@ using System.Reflection.Metadata;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// The few mentions of fenced things that the compiler writes by itself, each allowed in exactly the member
-/// where it does. Nobody can forge them: the names are unspeakable, and the attribute is on the list of
-/// banned symbols.
+/// The few uses of banned symbols that the compiler generates, each allowed only in the generated member.
+/// Source code cannot forge them, because the names are not valid C# and the attribute is banned.
 /// </summary>
 internal static class CompilerMade
 {
@@ -18,7 +17,9 @@ internal static class CompilerMade
     public static bool Allows(Use use) =>
         use.InMadeByCompiler && (IsHashOfRecord(use) || IsThreadOfIterator(use) || IsAccessorOfEvent(use));
 
-    /// <summary>Records and anonymous types hash field by field; nobody may ask them for the hash.</summary>
+    /// <summary>
+    /// Records and anonymous types hash field by field. Calling that method is still banned.
+    /// </summary>
     private static bool IsHashOfRecord(Use use) =>
         use.InMember == "GetHashCode"
         && use.Member == "GetHashCode"

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// What types of a fenced assembly may not declare: finalizers, and statics that can change.
+/// Finds declarations that a restricted assembly must not have: finalizers and mutable statics.
 /// </summary>
 internal static class Declarations
 {

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// A fenced assembly: what of the framework it may use, and its list of banned symbols. A namespace that is
-/// not named here is closed, so that each new one is somebody's decision.
+/// A restricted assembly, with the framework parts that it may use and its list of banned symbols. Unlisted
+/// namespaces are forbidden, so that adding one is a deliberate decision.
 /// </summary>
 internal sealed record EngineRoom(
     string Assembly,
@@ -34,7 +34,7 @@ internal sealed record EngineRoom(
         "System.Security.Cryptography.CryptographicOperations",
     ];
 
-    /// <summary>Keys of records that compaction compares, as hashes that nobody can make collide.</summary>
+    /// <summary>Compaction compares record keys by collision-resistant hashes.</summary>
     private static readonly string[] KeyHashing = ["System.Security.Cryptography.SHA256"];
 
     /// <summary>Streams over memory, and the codecs: gzip of the framework, the others of packages.</summary>

@@ -59,7 +59,7 @@ internal static class UseRules
             || spaces.Exists(space => (use.Type.Namespace + ".").StartsWith(space + "."));
     }
 
-    /// <summary>What is outside the namespaces and the single types that a room may use.</summary>
+    /// <summary>Rejects uses outside the namespaces and individual types that a project may use.</summary>
     public static UseRule Outside(
         IReadOnlyCollection<string> namespaces, IReadOnlyCollection<string> types) =>
         new("is outside what this room may use (tests/Fence/Metadata/EngineRoom.cs)", use =>

@@ -4,7 +4,7 @@ using System.Xml.Linq;
 
 namespace Testbed.Tests.Fence;
 
-/// <summary>What a project file says about other projects and packages.</summary>
+/// <summary>The references of a project file to other projects and packages.</summary>
 internal sealed record ProjectFile(
     string Folder, IReadOnlyList<string> RefersTo, IReadOnlyList<string> Analyzers)
 {

@@ -29,7 +29,7 @@ internal static partial class TextRules
         .Select(line => file.At(line.Number, $"has {line.Text.Length} columns"));
 
     /// <summary>
-    /// Paths of somebody's machine, and hosts of package registries: the project builds wherever it lies.
+    /// Finds machine-specific paths and package registry hosts, because the project must build anywhere.
     /// </summary>
     public static IEnumerable<string> MachineNames(TidyFile file) => Numbered(file)
         .Where(line => MachinePath().IsMatch(line.Text) || RegistryHost().IsMatch(line.Text))

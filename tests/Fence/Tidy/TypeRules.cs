@@ -11,7 +11,7 @@ internal static class TypeRules
 {
     private const int CompanionMaxLines = 25;
 
-    /// <summary>What the compiler can only complete in a type that is declared in parts.</summary>
+    /// <summary>Attributes whose source generators require a partial type.</summary>
     private static readonly string[] Completed = ["LibraryImport", "GeneratedRegex", "JsonSerializable"];
 
     /// <summary>

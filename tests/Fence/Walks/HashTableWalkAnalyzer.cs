@@ -7,9 +7,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Testbed.Tests.Fence;
 
 /// <summary>
-/// Reports where a hash table becomes a sequence: LINQ, a constructor of List, a spread, a loop over an
-/// interface. Compiled code does not show it, because a conversion to an interface leaves no trace. An
-/// interface that a Dictionary or a HashSet may stand behind counts as one.
+/// Reports where a hash table becomes a sequence: LINQ, a List constructor, a spread, a loop over an
+/// interface. Compiled code does not show this, because a conversion to an interface leaves no trace. An
+/// interface that may refer to a Dictionary or a HashSet counts as a hash table.
 /// </summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 internal sealed class HashTableWalkAnalyzer : DiagnosticAnalyzer

@@ -40,8 +40,8 @@ internal sealed class CleanedTopic(string address, string directory, string topi
         Encoding.UTF8.GetBytes(lines))).Succeeded();
 
     /// <summary>
-    /// Completes once all records so far, <paramref name="end"/> of them, are cleaned. More than a segment of
-    /// other keys is written behind them: what is in the active one stays. Returns the new end.
+    /// Waits until all <paramref name="end"/> records so far are compacted. First appends more than a segment
+    /// of other keys, because the active segment is never compacted. Returns the new end offset.
     /// </summary>
     public async Task<long> Clean(long end)
     {

@@ -41,7 +41,7 @@ public sealed class CleanedTopicTests(ITestOutputHelper output)
         }
     }
 
-    /// <summary>What remains of the records, in the end.</summary>
+    /// <summary>Writes the records and returns those that survive compaction.</summary>
     private async Task<IReadOnlyList<string>> Fill(
         CleanedTopic topic, IReadOnlyList<string> lines, int tombstonesStayMs)
     {

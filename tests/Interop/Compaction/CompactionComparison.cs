@@ -9,8 +9,9 @@ using Xunit;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// What Kafka has made of a log beside what we make of it: every batch with every field and record; and every
-/// byte of a file, indexes too, as long as no batch in it was packed anew, which our codecs do in their way.
+/// Compares Kafka's compaction of a log with ours: every field and record of every batch. Files, including
+/// indexes, are also compared byte by byte unless a batch was recompressed, because our codecs' output
+/// differs.
 /// </summary>
 internal sealed class CompactionComparison(SegmentFolder before, SegmentFolder kafka, long firstDirty)
 {

@@ -36,7 +36,7 @@ internal sealed class OurCompaction : ISegmentSwapper
 
     private IDisk Disk => _shard.Disks[0];
 
-    /// <summary>What the log's files are afterwards.</summary>
+    /// <summary>Compacts the log and returns the resulting files.</summary>
     public static SegmentFolder Of(SegmentFolder before, long firstDirty, long nowMs, CleanSettings settings)
     {
         var compaction = new OurCompaction(before);

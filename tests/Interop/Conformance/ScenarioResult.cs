@@ -11,7 +11,7 @@ internal sealed record ScenarioResult(string Name, string? Failure)
     public string Area => Name[..Name.IndexOf('/')];
 
     /// <summary>
-    /// What the kit printed: `ok NAME` or `FAIL NAME: FAILURE` a line, and `N passed, M failed` at the end.
+    /// Parses the kit's output: lines of `ok NAME` or `FAIL NAME: FAILURE`, then `N passed, M failed`.
     /// </summary>
     /// <exception cref="FormatException">
     /// The last line is missing or counts otherwise: the run was cut short.

@@ -8,8 +8,8 @@ using Xunit;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// A producer that never pauses, and that is not told when its broker goes away: what the broker acknowledged
-/// to it, with acks=all, must be in the topic for ever.
+/// A producer that never pauses and is not told when its broker stops. Records acknowledged to it with
+/// acks=all must never be lost.
 /// </summary>
 internal sealed class BusyProducer : IAsyncDisposable
 {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>What a client was told it keeps: acknowledged records outlive the process.</summary>
+/// <summary>Tests that acknowledged records survive when the broker process is killed.</summary>
 public sealed class KillTests
 {
     private const int KillCount = 5;

@@ -16,7 +16,7 @@ internal sealed class ExchangeAttribute : DataAttribute
     private readonly ExchangeWriter _writer;
     private readonly string _codec;
 
-    /// <param name="writer">Who writes.</param>
+    /// <param name="writer">The client that produces the records.</param>
     /// <param name="codec">How the batches are compressed.</param>
     /// <param name="isLong">Another client of its kind, or another codec, is enough in short runs.</param>
     public ExchangeAttribute(ExchangeWriter writer, string codec, bool isLong = false)

@@ -13,7 +13,7 @@ internal static class ExchangeCheck
     /// <param name="sent">In the order of sending.</param>
     /// <param name="read">In the order of offsets within a partition.</param>
     /// <param name="during">When it was written, for records whose time is that of the writing.</param>
-    /// <param name="reader">Who read, for the message.</param>
+    /// <param name="reader">The name of the reading client, for the failure message.</param>
     public static void Same(
         IReadOnlyList<ExchangeRecord> sent,
         IReadOnlyList<ExchangeRecord> read,

@@ -9,7 +9,7 @@ namespace Testbed.Tests.Interop;
 /// <summary>Lets each client write the exchange's records, and read them.</summary>
 internal static class ExchangeClients
 {
-    /// <summary>What a client can put into a record.</summary>
+    /// <summary>Returns the record features that a client can write.</summary>
     public static ExchangeShape ShapeOf(ExchangeWriter writer) => writer switch
     {
         ExchangeWriter.KafkaJs => new ExchangeShape { HasNullHeaders = false, HasScatteredHeaders = false },

@@ -2,9 +2,7 @@ using System.Collections.Generic;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>
-/// What a client can write. The data set of a shape has everything that the shape allows.
-/// </summary>
+/// <summary>The record features that a client can write. The data set of a shape uses all of them.</summary>
 internal sealed record ExchangeShape
 {
     /// <summary>Keys and values of any bytes; otherwise text without control characters.</summary>

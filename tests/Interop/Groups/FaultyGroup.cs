@@ -6,8 +6,7 @@ using System.Threading.Tasks;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// A group whose members come, go and are killed. What goes wrong with it is kept, and ends it: other groups
-/// go on.
+/// A group whose members join, leave and are killed. A failure is recorded and stops only this group.
 /// </summary>
 internal sealed class FaultyGroup(MemberKind kind, ClusterProcesses cluster, string topic) : IAsyncDisposable
 {
@@ -67,7 +66,9 @@ internal sealed class FaultyGroup(MemberKind kind, ClusterProcesses cluster, str
         _present.Add(member);
     }
 
-    /// <summary>Who has given up is replaced, as whoever runs it would do.</summary>
+    /// <summary>
+    /// Waits for all members to read more. Replaces members that gave up, as an operator would.
+    /// </summary>
     private async Task AllReadOn()
     {
         bool[] readOn;

@@ -40,8 +40,8 @@ public sealed class GroupFaultTests(GroupsUnderFaults groups, ITestOutputHelper 
     }
 
     /// <summary>
-    /// No commit is behind an earlier one. But librdkafka, when it has to send one again, may have sent a
-    /// later one meanwhile: that is its own affair for as long as nobody else gets the partition.
+    /// Whether a commit wrongly lowers the offset. librdkafka may retry a commit after sending a later one,
+    /// which is tolerated while no other member gets the partition.
     /// </summary>
     private static bool IsBack(MemberKind kind, LoggedCommit earlier, LoggedCommit later) =>
         later.Offset < earlier.Offset

@@ -59,7 +59,7 @@ internal sealed class GroupMember(MemberKind kind, CommandLine command) : IAsync
         }
     }
 
-    /// <summary>SIGKILL: nobody hears of it.</summary>
+    /// <summary>Sends SIGKILL, so the member cannot notify the coordinator.</summary>
     public async Task Kill()
     {
         _process.Signal(UnixSignal.Kill);

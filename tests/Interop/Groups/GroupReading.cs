@@ -4,10 +4,10 @@ using System.Linq;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// What the members of a group have read, held against what was written and what the group had committed.
-/// A member reads a partition in runs without a gap. Each run begins with the offset that the group had
-/// committed then, or with the first where it had committed none. So a record is read twice only when who
-/// read it first had died, or had lost the partition, before it was committed.
+/// Checks the records that a group's members read against the written records and the committed offsets. A
+/// member reads a partition in runs without gaps. Each run starts at the offset committed at that time, or at
+/// the first offset if there was none. So a record is read twice only if its first reader died or lost the
+/// partition before committing it.
 /// </summary>
 internal sealed class GroupReading
 {
@@ -40,12 +40,12 @@ internal sealed class GroupReading
     /// <summary>Runs that begin where nothing had been committed, in words.</summary>
     public IReadOnlyList<string> StrangeRuns => _strangeRuns;
 
-    /// <summary>Records that nobody has read.</summary>
+    /// <summary>Returns the records that no member has read.</summary>
     public List<NumberedRecord> Missing() =>
         [.. _written.All.Where(record =>
             !_read.Contains(record) && !_dropped.Contains((record.Partition, record.Offset)))];
 
-    /// <summary>The offset behind the last record of each partition that the member has read.</summary>
+    /// <summary>Returns, per partition, the offset after the last record that the member has read.</summary>
     private Dictionary<int, long> Follow(MemberReading member)
     {
         var next = new Dictionary<int, long>();

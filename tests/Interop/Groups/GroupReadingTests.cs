@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>What is said of groups can be wrong, and is found then.</summary>
+/// <summary>Tests that <see cref="GroupReading"/> detects groups that read incorrectly.</summary>
 public sealed class GroupReadingTests
 {
     private const int CommittedOffset = 5;

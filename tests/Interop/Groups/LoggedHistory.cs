@@ -6,8 +6,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// All that `__consumer_offsets` says of a group that reads one topic, in its order: what it has committed,
-/// and who had which partitions.
+/// The history in `__consumer_offsets` of a group that reads one topic: commits and assignments in log order.
 /// </summary>
 internal sealed class LoggedHistory
 {
@@ -18,7 +17,7 @@ internal sealed class LoggedHistory
     /// <summary>Partitions that two members had at once, in words.</summary>
     public IReadOnlyList<string> Conflicts => _conflicts;
 
-    /// <summary>Who has something now.</summary>
+    /// <summary>The ids of the members that currently have an assignment.</summary>
     public IEnumerable<string> Owners => _owners.Keys;
 
     /// <summary>How often partitions have been shared out, to all or to one.</summary>
@@ -72,7 +71,7 @@ internal sealed class LoggedHistory
                 _owners.Remove(member.MemberId);
                 if (value is ConsumerGroupCurrentMemberAssignmentValue has)
                 {
-                    // What a member is asked to give up is still its own.
+                    // A member still owns the partitions that are pending revocation.
                     var topics = has.AssignedPartitions.Concat(has.PartitionsPendingRevocation);
                     _owners[member.MemberId] = [.. topics.SelectMany(static topic => topic.Partitions)];
                 }

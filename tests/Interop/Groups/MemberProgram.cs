@@ -6,12 +6,12 @@ namespace Testbed.Tests.Interop;
 /// <summary>How a member of a group is started, and how it says what it has read.</summary>
 internal static partial class MemberProgram
 {
-    /// <summary>What a killed member has goes to others after so long.</summary>
+    /// <summary>The session timeout, after which the partitions of a killed member are reassigned.</summary>
     public const int SessionMs = 6_000;
 
     private static readonly string Session = SessionMs.ToString(CultureInfo.InvariantCulture);
 
-    /// <summary>Who has to be installed; null for our own program.</summary>
+    /// <summary>Returns the client that must be installed, or null for our own program.</summary>
     public static string? Client(MemberKind kind) => kind switch
     {
         MemberKind.Kcat => Clients.Kcat,

@@ -24,7 +24,7 @@ internal sealed class WrittenRecords(IReadOnlyDictionary<NumberedRecord, long> t
     public long? TimeMs(NumberedRecord record) =>
         timesMs.TryGetValue(record, out var timeMs) ? timeMs : null;
 
-    /// <summary>The offset behind the last record of each partition.</summary>
+    /// <summary>Returns the offset after the last record of each partition.</summary>
     public IEnumerable<(int Partition, long End)> Ends() =>
         All.GroupBy(static record => record.Partition, static record => record.Offset)
             .Select(static offsets => (offsets.Key, offsets.Max() + 1));

@@ -3,11 +3,11 @@ using System.Linq;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>What a reader got of the records that were written, from 0 up.</summary>
+/// <summary>Counts how the written records, numbered from 0, reached a consumer.</summary>
 /// <param name="ReadCount">All that it got.</param>
 /// <param name="MissingCount">Records that it did not get.</param>
 /// <param name="RepeatedCount">Records that it got although it had them.</param>
-/// <param name="DisorderedCount">Records that came behind a later one of their partition.</param>
+/// <param name="DisorderedCount">Records that arrived after a later record of their partition.</param>
 internal sealed record Delivery(int ReadCount, int MissingCount, int RepeatedCount, int DisorderedCount)
 {
     /// <summary>Each once, in order.</summary>

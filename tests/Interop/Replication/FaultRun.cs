@@ -57,7 +57,7 @@ internal sealed class FaultRun(ClusterProcesses cluster, FaultyNodes nodes, ITes
         {
             await records.Flow();
             var leader = await topic.LeaderOf(count % PartitionCount, witness);
-            // Who fails now may not know at once who leads afterwards; the next node does.
+            // Ask the next node for the new leader, because the failing node may have stale metadata.
             witness = leader % ClusterProcesses.NodeCount + 1;
             await nodes.Begin(fault, leader);
             await topic.HasOtherLeadersThan(leader, witness);

@@ -1,6 +1,6 @@
 namespace Testbed.Tests.Interop;
 
-/// <summary>What happens to a node that leads partitions, until it is well again.</summary>
+/// <summary>A temporary fault of a node that leads partitions.</summary>
 public enum LeaderFault
 {
     /// <summary>SIGKILL; it is started again.</summary>

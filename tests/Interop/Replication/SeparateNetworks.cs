@@ -7,14 +7,14 @@ using System.Threading.Tasks;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// A network namespace for each node and one for clients, joined by a switch, so that cables can be cut:
+/// One network namespace per node and one for clients, joined by a switch, so that links can be cut:
 /// <code>
 ///   clients 10.77.0.100 -- switch --+-- port1 ---- eth0 10.77.0.1, node 1
 ///                                   +-- port2 ---- eth0 10.77.0.2, node 2
 ///                                   +-- port3 ---- eth0 10.77.0.3, node 3
 /// </code>
-/// Nothing of it can be seen from outside. A namespace lives as long as a process in it, here a `cat` that
-/// ends with this one, so nothing is left behind whatever happens.
+/// The network is invisible from outside. Each namespace is kept alive by a `cat` that exits with the test
+/// process, so no namespace can leak.
 /// </summary>
 internal sealed class SeparateNetworks : IClusterNetwork, IAsyncDisposable
 {
@@ -67,7 +67,9 @@ internal sealed class SeparateNetworks : IClusterNetwork, IAsyncDisposable
     /// <summary>Nothing reaches the node and nothing comes from it; its connections stay open.</summary>
     public Task CutOff(int node) => Run(IClusterNetwork.Clients, $"ip link set port{node} down");
 
-    /// <summary>What the node sends is lost: nobody has the hardware address. It hears all others.</summary>
+    /// <summary>
+    /// Drops the node's outgoing packets by sending them to an unused MAC address. The node still receives.
+    /// </summary>
     public Task Mute(int node)
     {
         var others = Enumerable.Range(1, ClusterProcesses.NodeCount).Where(other => other != node)

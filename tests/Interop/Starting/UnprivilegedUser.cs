@@ -7,8 +7,8 @@ using System.Linq;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// Runs a program as a user whom permissions bind. The superuser is bound by none and gives itself up for
-/// `nobody`, where setpriv (of util-linux) is at hand and `nobody` may read the program.
+/// Runs a program as a user to whom file permissions apply. The superuser bypasses them, so it switches to
+/// uid 65534 if setpriv (util-linux) is available and that user may read the program.
 /// </summary>
 internal static class UnprivilegedUser
 {
@@ -20,7 +20,7 @@ internal static class UnprivilegedUser
     public static CommandLine Command(CommandLine command) =>
         Environment.IsPrivilegedProcess ? AsNobody(command) : command;
 
-    /// <summary>Lets everybody read a folder and what is in it, and nobody write.</summary>
+    /// <summary>Makes a folder and its contents read-only for all users.</summary>
     public static void Forbid(string folder)
     {
         const UnixFileMode Read = UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;

@@ -7,8 +7,8 @@ using System.Threading.Tasks;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// Kafka's DumpLogSegments over many files in one start. What it finds wrong is in what it prints: mostly it
-/// ends with 0 all the same.
+/// Runs Kafka's DumpLogSegments on many files at once. Problems show in its output, while its exit code is
+/// usually still 0.
 /// </summary>
 internal static class KafkaDumpTool
 {

@@ -17,7 +17,7 @@ internal sealed class KafkaOnDirectory : IAsyncDisposable
 
     public string Address => $"127.0.0.1:{_port}";
 
-    /// <summary>What it has said so far.</summary>
+    /// <summary>The Kafka broker's log output so far.</summary>
     public string Log => File.ReadAllText(_folder.Inside("node1.log"));
 
     private string Data => _folder.Inside("data1");

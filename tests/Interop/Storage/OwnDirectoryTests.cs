@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>What our broker leaves on the disk, in the eyes of Kafka.</summary>
+/// <summary>Tests that Kafka accepts the files that our broker writes.</summary>
 public sealed class OwnDirectoryTests
 {
     private const int RecordCount = 6000;

@@ -16,7 +16,7 @@ internal sealed class CapturedOutput
     private int _lineCount;
     private bool _isClosed;
 
-    /// <summary>Reads until the stream ends, which it does when nobody can write to it any more.</summary>
+    /// <summary>Reads until the stream ends, which happens when its last writer closes it.</summary>
     public async Task Read(Stream stream)
     {
         var buffer = new byte[64 * 1024];

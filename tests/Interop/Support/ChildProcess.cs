@@ -8,8 +8,8 @@ using System.Threading.Tasks;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// A process that a test started: what it prints, byte for byte, and how it ends. Disposing kills it, with
-/// the processes it started in turn, and no others.
+/// A process that a test started, with its exact output and its exit status. Disposing kills only this
+/// process and its descendants.
 /// </summary>
 internal sealed class ChildProcess : IAsyncDisposable
 {

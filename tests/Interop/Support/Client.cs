@@ -2,9 +2,9 @@ using System;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>A client program that somebody else wrote.</summary>
-/// <param name="Name">What tests call it.</param>
-/// <param name="Install">What a person types, or provides, to have it.</param>
+/// <summary>A third-party client program.</summary>
+/// <param name="Name">The client's name in tests.</param>
+/// <param name="Install">The command or the prerequisite that installs the client.</param>
 /// <param name="IsPartOfCi">
 /// Whether CI installs it: its tests then fail without it. Other clients skip their tests everywhere.
 /// </param>

@@ -2,5 +2,7 @@ using System;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>A client did not do what it should: the command, its end, and what everybody said last.</summary>
+/// <summary>
+/// Reports a failed client with its command, its exit status and the last output of all processes.
+/// </summary>
 public sealed class ClientFailedException(string message) : Exception(message);

@@ -59,7 +59,7 @@ internal static class Clients
         KcatCommand(broker.Bootstrap, arguments);
 
     /// <param name="bootstrap">HOST:PORT of one or more brokers, with commas.</param>
-    /// <param name="arguments">What kcat shall do.</param>
+    /// <param name="arguments">The remaining arguments of kcat.</param>
     public static CommandLine KcatCommand(string bootstrap, params string[] arguments) =>
         Required(Kcat, CommandLine.Of("kcat", ["-b", bootstrap, .. arguments]));
 

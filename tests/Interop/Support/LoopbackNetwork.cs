@@ -3,8 +3,8 @@ using System;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// An address of 127.0.0.0/8 for each node, which Linux has without being told. A cluster's ports have to be
-/// known before its nodes start; with addresses of their own nobody else is on them.
+/// Gives each node an address in 127.0.0.0/8, which needs no setup on Linux. A cluster's ports must be known
+/// before its nodes start, and separate addresses keep those ports free.
 /// </summary>
 internal sealed class LoopbackNetwork : IClusterNetwork
 {

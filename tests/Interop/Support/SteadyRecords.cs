@@ -23,7 +23,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
     /// <summary>kcat keeps the last KiB of its input until more comes: fewer records than this.</summary>
     private const int KeptByKcatMax = 100;
 
-    /// <summary>Nobody waits longer for a silent broker; by default that is a minute.</summary>
+    /// <summary>Limits how long clients wait for a silent broker. The default is one minute.</summary>
     private const string Impatient = "socket.timeout.ms=3000";
 
     private static readonly TimeSpan SliceInterval = TimeSpan.FromSeconds(1) / SlicesPerSecond;
@@ -35,7 +35,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
     private readonly ChildProcess _producer;
     private readonly ChildProcess _consumer;
     private readonly CancellationTokenSource _enough = new();
-    private readonly SemaphoreSlim _pen = new(1);    // who has it writes, or keeps others from writing
+    private readonly SemaphoreSlim _pen = new(1);    // held to write, or to pause writing
     private readonly Task _writing;
     private int _writtenCount;
 
@@ -43,8 +43,8 @@ internal sealed class SteadyRecords : IAsyncDisposable
     /// <param name="topic">It exists already.</param>
     /// <param name="perSecond">Records, all partitions together.</param>
     /// <param name="inFlightMax">
-    /// Requests that may wait for answers at once. With more than one, librdkafka before 2.3 gives up for
-    /// good when a silent broker has not stored the first of them (its pull request 4438).
+    /// The maximum number of requests in flight. With more than one, librdkafka before 2.3 fails fatally when
+    /// a silent broker has not stored the first request (its pull request 4438).
     /// </param>
     public SteadyRecords(
         ClusterProcesses cluster, string topic, int perSecond = 5_000, int inFlightMax = 5)
@@ -97,7 +97,8 @@ internal sealed class SteadyRecords : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the writing. Everything must have been acknowledged then; what the consumer has read is returned.
+    /// Stops writing, requires all records to be acknowledged, and returns the records that the consumer
+    /// read.
     /// </summary>
     public async Task<IReadOnlyList<NumberedRecord>> Finish()
     {
@@ -112,7 +113,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
         return NumberedRecord.ParseAll(Lines(_consumer.OutputText));
     }
 
-    /// <summary>What a consumer gets that comes now.</summary>
+    /// <summary>Reads the whole topic with a new consumer.</summary>
     public async Task<IReadOnlyList<NumberedRecord>> ReadAgain()
     {
         var run = await ClientProgram.Run(_cluster.KcatCommand(
@@ -148,7 +149,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
         }
         catch (IOException)
         {
-            // The producer has ended: who waits for its records tells what it said.
+            // The producer has exited. The code that waits for its records reports its output.
         }
     }
 

@@ -28,7 +28,7 @@ internal sealed class TemporaryFolder : IDisposable
 
     public void Dispose()
     {
-        // Tests take permissions away; what may not be written may not be removed either.
+        // Restore permissions that tests removed, because a read-only folder cannot be emptied.
         foreach (var folder in Directory.GetDirectories(Path, "*", SearchOption.AllDirectories).Prepend(Path))
         {
             File.SetUnixFileMode(folder, OwnersOnly);

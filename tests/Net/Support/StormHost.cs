@@ -16,7 +16,9 @@ internal sealed class StormHost(IShard shard, Prng chance) : IConnectionHost
 
     public SortedDictionary<CloseReason, int> ClosedBy { get; } = [];
 
-    /// <summary>The last connection has been heard: nobody waits to be accepted before it.</summary>
+    /// <summary>
+    /// Whether the last connection has sent data, so that no earlier one waits to be accepted.
+    /// </summary>
     public bool IsQuiet { get; set; }
 
     public IConnectionSink OnOpened(IConnection connection, long token)

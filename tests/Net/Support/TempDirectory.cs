@@ -10,7 +10,7 @@ internal sealed class TempDirectory : IDisposable
 
     public string In(string name) => System.IO.Path.Combine(Path, name);
 
-    /// <summary>Cuts a file behind the back of whoever has it open.</summary>
+    /// <summary>Truncates a file while the code under test may have it open.</summary>
     public void CutFile(string name, long length)
     {
         using var file = new FileStream(In(name), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);

@@ -6,8 +6,8 @@ using Testbed.Sim.Exploring;
 namespace Testbed.Tests.Orders.Search;
 
 /// <summary>
-/// A random program on a few things. Each event belongs to one and may change a second; what it does next
-/// follows from all that they have seen: it brings about other events, or takes one of its own thing away.
+/// A random program over a few objects. Each event belongs to one object and may change a second. Depending
+/// on their history, the event schedules other events or cancels an event of its own object.
 /// </summary>
 internal sealed class SmallWorld
 {

@@ -147,7 +147,9 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
         Assert.Equal(ExitCode.Ok, run.ExitCode);
     }
 
-    /// <summary>Behind Kafka's rows is what Kafka forgets; its tool takes the file for good.</summary>
+    /// <summary>
+    /// Our snapshot adds state that Kafka does not save after Kafka's entries. Kafka's tool accepts the file.
+    /// </summary>
     [KafkaFact]
     public async Task Kafkas_dump_tool_reads_our_snapshot_with_its_section_behind()
     {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Serving;
 
-/// <summary>What java.util.Properties of Java 17 makes of the same text.</summary>
+/// <summary>Tests that properties files are parsed as by java.util.Properties of Java 17.</summary>
 public sealed class PropertiesFileTests
 {
     [Theory]

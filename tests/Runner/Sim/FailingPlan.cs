@@ -5,8 +5,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Tests.Runner.Sim;
 
 /// <summary>
-/// A short run whose disk lies about syncing: what a power cut takes from it was promised to stay. Some of
-/// what else happens has nothing to do with that.
+/// A short plan whose disk only pretends to sync, so that a power cut loses data promised to be durable. Some
+/// other parts of the plan are unrelated to that failure.
 /// </summary>
 internal static class FailingPlan
 {

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
 
-/// <summary>`sim plan` and `sim faults`: what a run is made of.</summary>
+/// <summary>Tests `sim plan` and `sim faults`, which describe the parts of a run.</summary>
 public sealed class PlanCommandsTests
 {
     [Fact]

@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Testbed.Tests.Runner.Sim;
 
-/// <summary>A mark that nobody sets any more would be missed only by the longest sweeps.</summary>
+/// <summary>
+/// Tests that the code still sets every required mark. Otherwise only the longest sweeps would notice.
+/// </summary>
 public sealed class RequiredMarksTests
 {
     private static readonly string[] Rooms = ["engine", "sim"];

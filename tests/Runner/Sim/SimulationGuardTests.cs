@@ -169,7 +169,7 @@ public class SimulationGuardTests
     private static void AssertBlocks(Action run) =>
         Assert.Contains("blocked", Escape(isAlone: false, run));
 
-    /// <summary>What the guard says of a run.</summary>
+    /// <summary>Returns the message with which the guard rejects a run.</summary>
     private static string Escape(bool isAlone, Action run) =>
         Assert.Throws<SimulationEscapeException>(() => new SimulationGuard(isAlone).Run(() =>
         {

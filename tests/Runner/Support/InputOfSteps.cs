@@ -5,8 +5,7 @@ using System.Threading;
 namespace Testbed.Tests.Runner;
 
 /// <summary>
-/// A standard input that gives one piece, does something before it gives it, and then has nothing more but
-/// does not end, like a terminal where nobody types.
+/// A standard input that runs an action, returns one piece of data, and then blocks like an idle terminal.
 /// </summary>
 internal sealed class InputOfSteps(byte[] piece, Action beforePiece) : Stream
 {

@@ -7,7 +7,7 @@ using Testbed.Runner;
 
 namespace Testbed.Tests.Runner;
 
-/// <summary>One run of the program, in this process: what it was given and what it left.</summary>
+/// <summary>One in-process run of the program, with its exit code and output.</summary>
 internal sealed record Invocation(int ExitCode, byte[] Bytes, string Error)
 {
     public string Text => Encoding.UTF8.GetString(Bytes);
@@ -19,7 +19,7 @@ internal sealed record Invocation(int ExitCode, byte[] Bytes, string Error)
     public static Task<Invocation> RunWith(byte[] input, params string[] args) =>
         RunWith(new MemoryStream(input), CancellationToken.None, args);
 
-    /// <param name="input">What the program reads.</param>
+    /// <param name="input">The program's standard input.</param>
     /// <param name="stop">Stands for Ctrl-C.</param>
     /// <param name="args">The command line.</param>
     public static async Task<Invocation> RunWith(

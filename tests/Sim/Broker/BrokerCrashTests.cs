@@ -94,7 +94,8 @@ public sealed class BrokerCrashTests
                 bytes.Add(MemoryBytes());
             }
         }
-        // What the rest of the process comes to hold meanwhile is in some of the steps; a leak is in all.
+        // Use the smallest growth, because unrelated allocations affect some intervals but a leak affects
+        // all.
         var grown = bytes.Zip(bytes.Skip(1), static (before, after) => after - before);
         var perCrash = grown.Min() / CrashesBetweenLooks;
 

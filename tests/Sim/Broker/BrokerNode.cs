@@ -7,8 +7,7 @@ using Testbed.Sim;
 namespace Testbed.Tests.Sim;
 
 /// <summary>
-/// The real broker on a simulated machine. Holds no incarnation of it: only weak references, to tell whether
-/// anybody else does.
+/// The real broker on a simulated machine. Keeps only weak references to its incarnations, to detect leaks.
 /// </summary>
 internal sealed class BrokerNode
 {

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>Requests of any version, sane or not, through any node: nobody dies of them.</summary>
+/// <summary>
+/// Tests that no node crashes on requests of any version, valid or not, sent through any node.
+/// </summary>
 public sealed class AnyVersionTests
 {
     private const int BrokerPort = 9092;
@@ -68,7 +70,7 @@ public sealed class AnyVersionTests
         }
     }
 
-    /// <summary>An epoch near the end of all numbers would be on the disk for good.</summary>
+    /// <summary>An epoch near the maximum value would otherwise stay on disk permanently.</summary>
     [Fact]
     public void What_no_controller_would_say_is_refused()
     {

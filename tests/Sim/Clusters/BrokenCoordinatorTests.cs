@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>What is known of some groups cannot be read any more.</summary>
+/// <summary>Tests a coordinator when the stored state of some groups is unreadable.</summary>
 public sealed class BrokenCoordinatorTests
 {
     private const int BrokerPort = 9092;

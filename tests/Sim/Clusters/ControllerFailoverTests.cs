@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>Three nodes agree on their metadata, whoever decides.</summary>
+/// <summary>Tests that three nodes agree on their metadata, whichever is the active controller.</summary>
 public sealed class ControllerFailoverTests
 {
     private const long FailoverMaxMs = 10_000;

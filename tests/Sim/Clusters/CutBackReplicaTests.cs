@@ -8,8 +8,8 @@ using Xunit;
 namespace Testbed.Tests.Sim.Clusters;
 
 /// <summary>
-/// A leader that died with records nobody else had comes back and cuts them off. Nothing is written after
-/// that, and still it hears all that has happened.
+/// A leader crashes with unreplicated records, returns and truncates them. It must learn the high watermark
+/// and the log start offset although nothing more is written.
 /// </summary>
 public sealed class CutBackReplicaTests
 {
@@ -26,7 +26,7 @@ public sealed class CutBackReplicaTests
         int[] both = [_old.Value, _next.Value];
         _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("t") { Assignment = [both] }], 5_000));
         _bench.SendAll(One, 1);
-        _bench.World.RunForMs(5_100);    // what is committed is kept so often
+        _bench.World.RunForMs(5_100);    // wait for the periodic high watermark checkpoint
         _bench.SendAll(One, 19);
         _bench.Separate(_old, _next);
         _bench.SendAll(One, 5, isSafe: false);

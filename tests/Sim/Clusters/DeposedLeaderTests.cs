@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>A leader is deposed while somebody still waits for its answer.</summary>
+/// <summary>Tests a leader that is deposed while a request still waits for its response.</summary>
 public sealed class DeposedLeaderTests
 {
     private const int Large = 20_000;
@@ -123,7 +123,7 @@ public sealed class DeposedLeaderTests
     private uint Bytes(NodeId id) =>
         Crc32C.Of(_bench.World.Node(id).Disks[0].Contents("t-1/00000000000000000000.log")!);
 
-    /// <summary>Nobody but the leader has to have them.</summary>
+    /// <summary>Sends records without waiting for their replication.</summary>
     private void Send(TopicPartition to, int count, byte fill) =>
         _bench.SendAll(to, count, fill, Large, isSafe: false);
 

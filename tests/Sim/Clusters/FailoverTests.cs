@@ -23,7 +23,9 @@ public sealed class FailoverTests
         _bench.Run(() => _producer.Prepare(Topic, _bench.World.Now.PlusMs(10_000)));
     }
 
-    /// <summary>Its machine closes its connections: nobody waits for the session of nine seconds.</summary>
+    /// <summary>
+    /// The machine closes the connections, so failover need not wait for the session timeout of 9 s.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>A consumer knows a topic from before that was deleted, and perhaps made anew.</summary>
+/// <summary>Tests a consumer that still knows a topic that was deleted and perhaps recreated.</summary>
 public sealed class ForgottenTopicTests
 {
     private static readonly TopicPartition One = new("t", 0);

@@ -4,7 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>What a group's client asks, tried once: each answer is the test's to judge.</summary>
+/// <summary>Sends group requests without retries, so that the test can check each response.</summary>
 internal static class GroupCalls
 {
     private const int BrokerPort = 9092;

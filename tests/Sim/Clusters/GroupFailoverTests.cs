@@ -52,7 +52,7 @@ public sealed class GroupFailoverTests
         Assert.Equal(1, Fetch().Topics[0].Partitions[0].CommittedOffset);
     }
 
-    /// <summary>Nobody could write that they are forgotten.</summary>
+    /// <summary>The coordinator could not write the tombstones of the old offsets.</summary>
     [Fact]
     public void A_topic_made_anew_has_none_of_the_offsets_of_the_one_before()
     {
@@ -67,7 +67,7 @@ public sealed class GroupFailoverTests
         Assert.Equal(-1, Fetch().Topics[0].Partitions[0].CommittedOffset);
     }
 
-    /// <summary>What its group would have to write about that holds nobody up.</summary>
+    /// <summary>The records that would remove the member must not block other requests.</summary>
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>A coordinator has not heard yet that a topic was made anew.</summary>
+/// <summary>Tests a coordinator that does not know yet that a topic was recreated.</summary>
 public sealed class LaggingCoordinatorTests
 {
     private const string Group = "g0";

@@ -236,7 +236,7 @@ public sealed class LostReplicaTests : IOracle
         _bench.Until(() => _bench.IsReady);
     }
 
-    /// <summary>Somebody does that at the machine.</summary>
+    /// <summary>Renames a path directly on the node's disk, as an operator would.</summary>
     private void Rename(NodeId node, string from, string to)
     {
         var disk = _bench.World.Node(node).Shard!.Disks[0];

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>Nobody waits for a replica that is out of sync, however well it did before.</summary>
+/// <summary>
+/// Tests that the leader does not wait for an out-of-sync replica, even one that kept up earlier.
+/// </summary>
 public sealed class OutOfSyncReplicaTests
 {
     private const int Missed = 150;    // of 100 kB: some answers' worth

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>A producer goes on while its topic is deleted and made anew.</summary>
+/// <summary>Tests a producer that keeps sending while its topic is deleted and recreated.</summary>
 public sealed class RecreatedTopicTests
 {
     private const int Count = 40;

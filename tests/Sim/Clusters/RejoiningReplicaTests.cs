@@ -20,7 +20,9 @@ public sealed class RejoiningReplicaTests
         _topic = new CompactedTopic(_bench, [.. _others, _away.Value]);
     }
 
-    /// <summary>Nobody has its tombstone any more: the old copy is none of the new replica.</summary>
+    /// <summary>
+    /// No replica has the key's tombstone any more, so the new replica must not reuse the old log.
+    /// </summary>
     [Fact]
     public void A_deleted_key_stays_deleted()
     {

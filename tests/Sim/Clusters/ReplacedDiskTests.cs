@@ -41,7 +41,7 @@ public sealed class ReplacedDiskTests
         Assert.DoesNotContain(Directories(), static directory => directory.IsOffline);
     }
 
-    /// <summary>The disk may come back: nobody gets an empty log in its place without asking.</summary>
+    /// <summary>The disk may return, so an empty log replaces the lost one only on request.</summary>
     [Fact]
     public void What_nobody_else_has_is_given_up_on_request_only()
     {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>Three brokers with a copy each: what was acknowledged by all outlives any of them.</summary>
+/// <summary>Tests that records acknowledged by all three replicas survive the loss of any broker.</summary>
 public sealed class ReplicationTests
 {
     private const string Topic = "t";

@@ -3,7 +3,7 @@ using Testbed.Client;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>What became of records, in the order in which that was told.</summary>
+/// <summary>Collects produce results in the order in which they are reported.</summary>
 internal sealed class ToldResults : IProduceListener
 {
     public List<ProduceResult> Results { get; } = [];

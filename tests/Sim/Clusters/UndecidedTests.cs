@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Clusters;
 
-/// <summary>Two of three controllers are gone: whoever wants something changed hears so, in time.</summary>
+/// <summary>Tests that requests for changes fail in time when two of three controllers are down.</summary>
 public sealed class UndecidedTests
 {
     private const int BrokerPort = 9092;

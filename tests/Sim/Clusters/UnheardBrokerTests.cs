@@ -9,8 +9,8 @@ using Xunit;
 namespace Testbed.Tests.Sim.Clusters;
 
 /// <summary>
-/// A new controller knows from the log who is there, and has heard of nobody yet: some may be gone, and their
-/// disks with them.
+/// A new controller knows the brokers from the log, but has had no heartbeat yet. Some brokers may be down
+/// and may have lost their disks.
 /// </summary>
 public sealed class UnheardBrokerTests
 {

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Faults;
 
-/// <summary>What each fault of disks does.</summary>
+/// <summary>Tests the effect of each disk fault.</summary>
 public sealed class DiskFaultKindTests
 {
     private const string Segment = "history-0/00000000000000000000.log";
@@ -115,7 +115,7 @@ public sealed class DiskFaultKindTests
     private static IReadOnlyList<byte[]> Contents(FaultBench bench, params long[] atMs) =>
         bench.See(() => bench.Broker.Disks[0].Contents(Segment)!, atMs);
 
-    /// <summary>What differs in the bytes that both have.</summary>
+    /// <summary>Returns the XOR of each pair of differing bytes, up to the shorter length.</summary>
     private static List<byte> Differences(byte[] before, byte[] after) =>
         [.. before.Zip(after, static (one, other) => (byte)(one ^ other)).Where(static one => one != 0)];
 }

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Faults;
 
-/// <summary>A small run with faults, and what somebody sees who watches it.</summary>
+/// <summary>Runs a small plan with faults and records observations of it.</summary>
 internal sealed class FaultBench : IMessageWatcher
 {
     private readonly List<string> _lines = [];
@@ -36,7 +36,7 @@ internal sealed class FaultBench : IMessageWatcher
     /// <summary>All messages that arrived, with the time they took.</summary>
     public List<(NetworkMessage Message, Instant LeftAt, long TookMs)> Messages { get; } = [];
 
-    /// <summary>What somebody sees who looks at these times, when the run is over.</summary>
+    /// <summary>Runs the plan to its end and returns the values sampled at the given times.</summary>
     public IReadOnlyList<T> See<T>(Func<T> look, params IReadOnlyList<long> atMs)
     {
         var seen = new List<T>();

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Faults;
 
-/// <summary>What each fault of the network does, and that it stops.</summary>
+/// <summary>Tests the effect of each network fault, and that the effect ends.</summary>
 public sealed class NetworkFaultTests
 {
     private static readonly NodeId Broker = new(SmallPlan.Broker);

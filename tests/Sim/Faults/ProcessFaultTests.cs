@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Faults;
 
-/// <summary>What each fault of processes and machines does.</summary>
+/// <summary>Tests the effect of each process and machine fault.</summary>
 public sealed class ProcessFaultTests
 {
     [Fact]

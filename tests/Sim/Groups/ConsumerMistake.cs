@@ -6,7 +6,7 @@ namespace Testbed.Tests.Sim.Groups;
 /// <summary>A mistake in the rules of the consumer protocol, and how it shows.</summary>
 /// <param name="Rules">With the one mistake.</param>
 /// <param name="Steps">Of the shortest way to the harm.</param>
-/// <param name="Harm">What is told at its end.</param>
+/// <param name="Harm">The violation reported at the end of that path.</param>
 internal sealed record ConsumerMistake(ConsumerRules Rules, int Steps, string Harm)
 {
     private static readonly ConsumerRules Right = new();

@@ -92,7 +92,7 @@ public sealed class GroupOracleTests
     [InlineData(4, 0, null)]
     [InlineData(4, 1, "G4")]    // it has got that later
     [InlineData(4, 2, "G4")]
-    [InlineData(6, 2, null)]    // and gives it up: nobody else has it yet
+    [InlineData(6, 2, null)]    // being revoked, so no other member owns it yet
     [InlineData(7, 0, "G4")]
     public void A_consumer_commits_for_what_it_had_in_its_epoch(int epoch, int partition, string? expected)
     {

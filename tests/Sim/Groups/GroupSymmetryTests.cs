@@ -100,7 +100,7 @@ public sealed class GroupSymmetryTests
         ImmutableArray<int> owners, ImmutableArray<int> members, ImmutableArray<int> partitions) =>
         Move([.. owners.Select(owner => owner < 0 ? owner : members[owner])], partitions);
 
-    /// <summary>What was at each number is at its new place.</summary>
+    /// <summary>Moves the element at each index i to index places[i].</summary>
     private static ImmutableArray<T> Move<T>(ImmutableArray<T> all, ImmutableArray<int> places) =>
         [.. all.Select((_, place) => all[places.IndexOf(place)])];
 

@@ -18,7 +18,7 @@ internal sealed class RawMember(string group)
 
     public string Id => Joined.MemberId;
 
-    /// <summary>Asks to be in the next generation, as whoever it was before.</summary>
+    /// <summary>Sends JoinGroup for the next generation with the member's current id.</summary>
     public void Join(RawClient coordinator)
     {
         _client = coordinator;

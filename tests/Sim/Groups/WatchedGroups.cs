@@ -47,7 +47,7 @@ internal sealed class WatchedGroups : IOracle
     /// <summary>The groups of that partition, as their newest coordinator has them.</summary>
     public GroupTable Table { get; private set; } = null!;
 
-    /// <summary>Who has loaded the group last.</summary>
+    /// <summary>The node that loaded the group most recently.</summary>
     public NodeId Loader { get; private set; } = NodeId.None;
 
     /// <summary>As the log has the newest generation.</summary>
@@ -63,7 +63,7 @@ internal sealed class WatchedGroups : IOracle
     public NodeId Coordinator =>
         Metadata.Topic(Place.Topic)?.Partitions[Place.Partition].Leader ?? NodeId.None;
 
-    /// <summary>What broke the promises of groups; null when all is well.</summary>
+    /// <summary>The id of the broken promise, or null if there is none.</summary>
     public string? Broken => Bench.World.Violation?.Promise.Id;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
@@ -82,7 +82,7 @@ internal sealed class WatchedGroups : IOracle
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent => Bench.World.Node(Coordinator).Shard!.Trace.Emit(happened);
 
-    /// <summary>All members join anew, and hear what they have.</summary>
+    /// <summary>All members rejoin and receive their assignments.</summary>
     public void Share()
     {
         _ = Fetch(0);    // there is a coordinator, and it has loaded the group
@@ -94,7 +94,7 @@ internal sealed class WatchedGroups : IOracle
         Bench.Until(() => Members.All(static member => member.Partition is not null));
     }
 
-    /// <summary>All members join anew, and hear of their generation.</summary>
+    /// <summary>All members rejoin and learn their generation.</summary>
     public void Join()
     {
         foreach (var member in Members)

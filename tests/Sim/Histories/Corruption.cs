@@ -14,7 +14,7 @@ internal sealed class Corruption(List<ToyStep> steps, Prng random)
 {
     private const int Stranger = ToyCluster.LastReader + 1;
 
-    /// <summary>Nobody polls a record that is stored, though all polled later ones.</summary>
+    /// <summary>Hides a stored record from all consumers, although they polled later records.</summary>
     public bool LoseRecord() =>
         Pick(step => IsAcknowledged(step) && !IsLast(step)) is { } lost && Hide(lost);
 
@@ -65,7 +65,7 @@ internal sealed class Corruption(List<ToyStep> steps, Prng random)
         Pick(step => step.Kind == ToyStepKind.Stored && OutcomeOf(step) == Outcome.Failed) is { } aborted
             && Reveal(aborted, steps.Count);
 
-    /// <summary>Somebody polls a record before its transaction has sent another.</summary>
+    /// <summary>Makes a consumer poll a record before its transaction sends a later one.</summary>
     public bool RevealEarly()
     {
         var at = PickIndex(i => steps[i].Kind == ToyStepKind.Stored
@@ -131,7 +131,8 @@ internal sealed class Corruption(List<ToyStep> steps, Prng random)
             && steps.Exists(step => IsReadBack(step) && step.Record == steps[at].Record);
 
     /// <summary>
-    /// What the client polled of the partition before (-1) or after (1), if it has not moved meanwhile.
+    /// Finds the client's previous (-1) or next (1) poll of the partition, unless a seek or an assignment
+    /// intervenes.
     /// </summary>
     private int Neighbour(int at, int direction)
     {

@@ -3,7 +3,9 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Histories;
 
-/// <summary>What a group's members tell breaks promises, and what only looks like it does not.</summary>
+/// <summary>
+/// Tests that the checker finds broken promises in members' reports and accepts similar valid histories.
+/// </summary>
 public sealed class GroupHistoryTests
 {
     private readonly GroupHistory _group = new("g", "history", partitions: 2, isKept: true);

@@ -4,7 +4,9 @@ using static Testbed.Tests.Sim.Histories.SmallHistory;
 
 namespace Testbed.Tests.Sim.Histories;
 
-/// <summary>What one client polls or sends in a partition goes upwards without a gap.</summary>
+/// <summary>
+/// Tests the check that one client polls or sends in ascending order without gaps in a partition.
+/// </summary>
 public sealed class HistoryOrderTests
 {
     private readonly SmallHistory _history = new();

@@ -5,7 +5,7 @@ using static Testbed.Tests.Sim.Histories.SmallHistory;
 
 namespace Testbed.Tests.Sim.Histories;
 
-/// <summary>What transactions promise beyond single records, and what they do not.</summary>
+/// <summary>Tests the promises of transactions that span several records, and their limits.</summary>
 public sealed class HistoryTransactionTests
 {
     private readonly SmallHistory _history = new();

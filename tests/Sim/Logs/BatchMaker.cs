@@ -56,7 +56,7 @@ internal sealed class BatchMaker(LogMachine machine, ModelLog model, bool isKeye
 
     public static int Count(Prng chance) => 1 + chance.Below(RecordsMax);
 
-    /// <summary>What the producer sends next.</summary>
+    /// <summary>Returns the epoch and sequence numbers of the producer's next batch.</summary>
     public static ModelStamp Next(
         Prng chance, ModelProducers producers, ProducerId id, int count, bool isTransactional, bool isBump)
     {
@@ -87,7 +87,7 @@ internal sealed class BatchMaker(LogMachine machine, ModelLog model, bool isKeye
         return key == KeysCount && chance.Chance(1, 2) ? (null, false) : ([(byte)key], chance.Chance(1, 4));
     }
 
-    /// <summary>Times rise with the offsets, not strictly: some are far behind, some the same.</summary>
+    /// <summary>Timestamps roughly rise with the offsets. Some are much older and some are equal.</summary>
     private long Time(Prng chance) =>
         1000 + (model.End.Value * 10 / 20 * 20) + chance.Below(25) - (chance.Below(6) == 0 ? 90 : 0);
 

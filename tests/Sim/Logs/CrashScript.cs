@@ -9,7 +9,7 @@ namespace Testbed.Tests.Sim.Logs;
 /// </summary>
 internal sealed class CrashScript(ulong seed, LogSettings settings, string steps)
 {
-    // Goes on where the crash has left the log: what recovery has left half done shows then.
+    // These steps use the log after the crash, to expose an incomplete recovery.
     private const string Afterwards = "Burst:901 Settle:902 Flush:903 KeepPoint:904 Burst:905 Kill:906";
 
     /// <summary>Runs the script; its operations are counted, or one of them crashes the node.</summary>

@@ -6,9 +6,9 @@ using Testbed.Sim;
 namespace Testbed.Tests.Sim.Logs;
 
 /// <summary>
-/// Crashes a script at each of its disk operations, and again at each operation of the recovery. What is left
-/// is judged by the model; a second crash may not change it, but for what only the page cache had. Marks that
-/// were reached are counted.
+/// Crashes a script at each of its disk operations, and again at each operation of the recovery. The model
+/// checks the recovered log. A second crash may lose only data that was solely in the page cache. The marks
+/// reached are counted.
 /// </summary>
 internal sealed class CrashSweep(CrashScript script, SortedDictionary<string, long>? marks = null)
 {

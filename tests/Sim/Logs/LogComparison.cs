@@ -30,11 +30,12 @@ internal static class LogComparison
     public static List<(LeaderEpoch Epoch, Offset Start)> Epochs(PartitionLog log) =>
         [.. log.Epochs.Starts.Select(static start => (start.Epoch, start.Start))];
 
-    /// <summary>What a log says of its producers.</summary>
+    /// <summary>Converts a log's producer states to the model's form.</summary>
     public static List<ModelKnown> Known(ProducerStates log) => [.. log.All.Select(Known)];
 
     /// <summary>
-    /// The last stable offset; what was ended before the log was opened may be told as decided.
+    /// Compares the last stable offset. Transactions that ended before the log was opened may count as
+    /// decided.
     /// </summary>
     public static void CompareStable(
         ProducerStates log, ModelLog model, Offset highWatermark, bool isWholeLifeKnown)

@@ -17,7 +17,9 @@ internal sealed class LogCrashes(LogMachine machine, ModelLog model)
     private const int EventsOfCompaction = 200;
     private const int EventsOfRetention = 40;
 
-    /// <summary>What was decided before the log was opened or cut is not known to it any more.</summary>
+    /// <summary>
+    /// Whether the log was reopened or truncated, and so has forgotten transactions decided before that.
+    /// </summary>
     public bool HasForgotten { get; private set; }
 
     private PartitionLog Log => machine.Log;
@@ -134,7 +136,7 @@ internal sealed class LogCrashes(LogMachine machine, ModelLog model)
         if (isWhole)
         {
             var start = chance.Chance(1, 2) ? model.End + chance.Below(30) : new Offset(chance.Below(50));
-            var knowsProducers = start >= model.End;    // as who has fallen behind learns from the leader
+            var knowsProducers = start >= model.End;    // as a lagging follower learns them from the leader
             model.BeginEmptying(start, knowsProducers);
             return Log.TruncateFully(
                 start,

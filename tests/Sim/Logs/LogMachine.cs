@@ -55,7 +55,7 @@ internal sealed class LogMachine : ILogListener, IOracle
     /// <summary>The log is open and may be asked.</summary>
     public bool IsOpen { get; private set; }
 
-    /// <summary>Bytes that a mutant of a test changes behind the log's back; usually nothing.</summary>
+    /// <summary>Lets a test corrupt files before the log is opened. Usually null.</summary>
     public Action<LogMachine>? BeforeOpening { get; set; }
 
     public void OnWritten(PartitionLog log, long addedBytes) => _model.OnWritten(log.WrittenEnd);
@@ -75,7 +75,9 @@ internal sealed class LogMachine : ILogListener, IOracle
     /// <summary>The worst of the crashes since the log was judged last.</summary>
     public ModelCrash WorstCrash { get; set; }
 
-    /// <summary>Crashes the node, which is up; what the log has promised so far counts.</summary>
+    /// <summary>
+    /// Crashes the running node. The model expects data that the log reported durable to survive.
+    /// </summary>
     public void Crash(CrashKind kind)
     {
         WorstCrash = kind == CrashKind.PowerCut ? ModelCrash.PowerCut : WorstCrash;

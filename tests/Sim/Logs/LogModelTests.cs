@@ -54,7 +54,7 @@ public sealed class LogModelTests(ITestOutputHelper output)
     private static string KindOf(string broken) =>
         string.Concat(broken.Take(40).Where(static letter => !char.IsDigit(letter)));
 
-    /// <summary>What a sweep must have come across.</summary>
+    /// <summary>The marks that a sweep must reach.</summary>
     private static readonly string[] Rare =
     [
         "aborted-index-refused", "batch-emptied-by-cleaning", "cleaning-overtaken", "cleaning-stopped",

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Logs;
 
-/// <summary>What sequences once found, shrunk.</summary>
+/// <summary>Replays shrunk step sequences that once found bugs.</summary>
 public sealed class LogRegressionTests
 {
     [Theory]

@@ -72,7 +72,9 @@ internal sealed class LogRetentions(LogMachine machine, ModelLog model)
     /// <summary>The node has crashed.</summary>
     public void Forget() => _running = null;
 
-    /// <summary>They stay for a while: whoever has opened them by name reads on.</summary>
+    /// <summary>
+    /// Checks that a deleted segment's file stays for a while, so that its readers can continue.
+    /// </summary>
     private void JudgeDoomed()
     {
         var path = $"{LogMachine.Directory}/{LogFileNames.Segment(_bases[0])}{LogFileNames.DeletedSuffix}";

@@ -59,7 +59,9 @@ internal sealed record LogSequence(ulong Seed, IReadOnlyList<LogStep> Steps)
     /// <summary>A sequence as it was printed.</summary>
     public static LogSequence Of(ulong seed, string steps) => new(seed, LogStep.Parse(steps));
 
-    /// <summary>What was broken; null when nothing was. Marks are counted, when somebody counts.</summary>
+    /// <summary>
+    /// Returns the violation, or null if there is none. Counts marks if a dictionary is given.
+    /// </summary>
     public string? Run(SortedDictionary<string, long>? marks = null, Action<LogTwins>? prepare = null)
     {
         LogTwins? twins = null;

@@ -1,6 +1,6 @@
 namespace Testbed.Tests.Sim.Logs;
 
-/// <summary>What may be done to a log. The names are those of written sequences.</summary>
+/// <summary>The operations on a log. Step sequences in text form use these names.</summary>
 internal enum LogStepKind
 {
     /// <summary>A batch of a plain producer, or of one with sequences.</summary>
@@ -50,7 +50,7 @@ internal enum LogStepKind
     /// <summary>Every replica has all that is written: the high watermark is there.</summary>
     CatchUp,
 
-    /// <summary>What may be compacted is, to the end; or almost.</summary>
+    /// <summary>Compacts the cleanable range. The compaction is occasionally stopped early.</summary>
     Compact,
 
     /// <summary>A compaction begins, and the next steps come while it runs.</summary>

@@ -6,8 +6,8 @@ using Testbed.Models.Logs;
 namespace Testbed.Tests.Sim.Logs;
 
 /// <summary>
-/// A log and its model, in step: does a step to both and compares all that can be seen. Owns what its user
-/// knows beside the log: who leads, what was asked for and has not come back.
+/// Applies each step to a log and its model and compares all observable state. Also keeps the caller's state:
+/// the leadership and the pending requests.
 /// </summary>
 internal sealed class LogTwins
 {

@@ -4,7 +4,7 @@ using Testbed.Sim;
 namespace Testbed.Tests.Sim.Logs;
 
 /// <summary>
-/// A disk that says that some files are synced which are not: what an engine would leave that forgot to.
+/// A disk that only pretends to sync some files, to imitate an engine that forgets to sync them.
 /// </summary>
 internal sealed class LyingSyncs(SimDisk disk, Predicate<string> isOfLiar) : IDiskFaults
 {

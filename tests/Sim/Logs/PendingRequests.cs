@@ -5,9 +5,7 @@ using Testbed.Models.Logs;
 
 namespace Testbed.Tests.Sim.Logs;
 
-/// <summary>
-/// What was asked of a log and may not have come back yet: flushes, and starts to be written down.
-/// </summary>
+/// <summary>Log operations that may still be pending: flushes and writes of the log start offset.</summary>
 internal sealed class PendingRequests(LogMachine machine, ModelLog model)
 {
     private readonly List<(EngineTask<bool> Task, Offset End)> _flushes = [];

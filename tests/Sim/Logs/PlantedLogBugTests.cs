@@ -14,7 +14,7 @@ namespace Testbed.Tests.Sim.Logs;
 public sealed class PlantedLogBugTests
 {
     private const int Patience = 400;
-    private const int MarkerType = 61 + 8;    // its lower byte, behind a record's first fields and a version
+    private const int MarkerType = 61 + 8;    // low byte, after the record's first fields and a version
     private const string Filled = "AppendInTransaction:1 Burst:2 Elect:3 EndTransaction:5 Burst:6 Burst:7 "
         + "AppendInTransaction:8 EndTransaction:11 Burst:14 Settle:15 Flush:16 KeepPoint:17";
 
@@ -67,7 +67,7 @@ public sealed class PlantedLogBugTests
         Overwrite(twins, path, ProducerSnapshot.Format(states));
     });
 
-    /// <summary>The index beside it is made anew from the marker.</summary>
+    /// <summary>The segment's transaction index is rebuilt from the marker.</summary>
     [Fact]
     public void An_abort_that_has_become_a_commit_is_found() => FiresAfterStop(
         "aborted transactions", static twins =>

@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace Testbed.Tests.Sim.Logs;
 
-/// <summary>How long a sweep is: what the environment says, or what CI has the time for.</summary>
+/// <summary>
+/// Reads a sweep's length from the environment, with a default that is short enough for CI.
+/// </summary>
 internal static class SweepSetting
 {
     public static ulong Of(string name, ulong usual) =>

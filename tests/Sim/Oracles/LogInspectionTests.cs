@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Oracles;
 
-/// <summary>What is found in the files of a log when a run has come to rest.</summary>
+/// <summary>Tests the inspection of log files after a run has settled.</summary>
 public sealed class LogInspectionTests
 {
     private const string First = "t-0/00000000000000000000.log";

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Oracles;
 
-/// <summary>What a broker sends from a disk that has changed what it keeps.</summary>
+/// <summary>Tests the oracle that checks the batches that a broker sends from a corrupted disk.</summary>
 public sealed class SentIsSoundTests
 {
     private const string Directory = "t-0";

@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Oracles;
 
-/// <summary>What clients are told about a record, against what a power cut would leave of it.</summary>
+/// <summary>
+/// Tests the oracle that compares responses to clients with the records that would survive a power cut.
+/// </summary>
 public sealed class StoredLogsTests
 {
     private const string First = "t-0/00000000000000000000.log";
@@ -180,7 +182,9 @@ public sealed class StoredLogsTests
     private void Acknowledge(long offset) =>
         _node.Oracles.OnAcknowledged(Bench.Id, WatchedDisk.Partition, new Offset(offset));
 
-    /// <summary>What the node shows is looked at after it has reported something.</summary>
+    /// <summary>
+    /// Sets the node's view and emits an event, because oracles read the view only after events.
+    /// </summary>
     private void Show(long highWatermark, long end)
     {
         var bound = new Offset(highWatermark);

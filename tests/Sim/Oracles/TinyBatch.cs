@@ -5,7 +5,7 @@ using Testbed.Foundation;
 namespace Testbed.Tests.Sim.Oracles;
 
 /// <summary>
-/// Batches that are a header and one byte: enough for whoever reads only headers and checksums.
+/// Builds batches of a header and one byte, for code that reads only headers and checksums.
 /// </summary>
 internal static class TinyBatch
 {

@@ -29,7 +29,7 @@ internal sealed class WatchedDisk
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent => Bench.Shard.Trace.Emit(happened);
 
-    /// <summary>Opens a file for good: its name survives a power cut.</summary>
+    /// <summary>Opens a file and syncs its directory, so that the name survives a power cut.</summary>
     public IFile Open(string path)
     {
         var file = Bench.Open(path);
@@ -49,7 +49,7 @@ internal sealed class WatchedDisk
         Finish(Disk.Rename($"{path}.tmp", path));
     }
 
-    /// <summary>A leader appends the batches, and they are written one behind the other.</summary>
+    /// <summary>Reports the batches as appended by a leader and writes them consecutively.</summary>
     public void Append(IFile file, params byte[][] batches)
     {
         foreach (var batch in batches)

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Plans;
 
-/// <summary>Plans as text: what is written is read again, and what is wrong is told.</summary>
+/// <summary>Tests that plans survive a round trip through text, and that invalid text is reported.</summary>
 public sealed class PlanTextTests
 {
     /// <summary>With something of each kind to get wrong.</summary>

@@ -127,7 +127,7 @@ public sealed class MetadataQuorumTests
         Assert.Equal(ErrorCode.RequestTimedOut, refused.ErrorCode);
         Assert.Contains("nowhere:9093", refused.ErrorMessage);
 
-        // Who would refuse it anyway does not try the address first.
+        // A node that would reject the request anyway does not try the address first.
         addition.ClusterId = "another";
         refused = Ask<AddRaftVoterResponse>(11, leader.Id.Value, addition);
         Assert.Equal(ErrorCode.InconsistentClusterId, refused.ErrorCode);

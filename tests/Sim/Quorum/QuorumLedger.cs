@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Tests.Sim;
 
 /// <summary>
-/// What was ever committed, acknowledged and led, over all nodes and their lives. What breaks Raft's promises
-/// fails an assertion, and with it the run.
+/// Records all commits, acknowledgements and leaders across all nodes and incarnations. A violation of Raft's
+/// promises fails an assertion, and with it the run.
 /// </summary>
 internal sealed class QuorumLedger
 {

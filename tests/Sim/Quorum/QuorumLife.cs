@@ -7,7 +7,9 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Tests.Sim;
 
-/// <summary>What one life of a node hears of the quorum, compared with what all others have heard.</summary>
+/// <summary>
+/// Listens to the quorum for one incarnation of a node and compares its view with all others.
+/// </summary>
 internal sealed class QuorumLife(QuorumLedger ledger, NodeId node) : IMetadataListener
 {
     private Offset _end;

@@ -13,9 +13,9 @@ internal enum QuorumMessageKind
 }
 
 /// <summary>A request or an answer between voters that has not arrived yet.</summary>
-/// <param name="Kind">What it is.</param>
-/// <param name="From">Who sent it.</param>
-/// <param name="To">Who will get it.</param>
+/// <param name="Kind">The message type.</param>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
 /// <param name="Epoch">The sender's.</param>
 /// <param name="Log">The sender's when it was sent, or the part of it that matters.</param>
 /// <param name="HighWatermark">The sender's.</param>

@@ -7,8 +7,8 @@ namespace Testbed.Tests.Sim.Quorum;
 /// <param name="Rules">With the one mistake.</param>
 /// <param name="Epochs">As many as it takes.</param>
 /// <param name="Steps">Of the shortest way to the harm.</param>
-/// <param name="Harm">What is told at its end.</param>
-/// <param name="Promise">What the judge of traces says is broken on that way.</param>
+/// <param name="Harm">The violation reported at the end of that path.</param>
+/// <param name="Promise">The promise that the trace checker reports as broken on that path.</param>
 internal sealed record QuorumMistake(QuorumRules Rules, int Epochs, int Steps, string Harm, string Promise)
 {
     private static readonly QuorumRules Right = new();

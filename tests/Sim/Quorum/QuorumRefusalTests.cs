@@ -6,8 +6,8 @@ using Xunit;
 namespace Testbed.Tests.Sim.Quorum;
 
 /// <summary>
-/// Node 1 leads epoch 1, its first entry is committed by nodes 1 and 2, and it has a second. What then may
-/// not happen, and beside it what may.
+/// Tests which steps the trace checker rejects and accepts. Initially node 1 leads epoch 1 and has two
+/// entries, the first committed by nodes 1 and 2.
 /// </summary>
 public sealed class QuorumRefusalTests
 {

@@ -25,7 +25,7 @@ internal sealed class QuorumWalk(QuorumBounds bounds, QuorumRules rules)
         .Select(words => Take(Steps().First(next => next.Step.ToString() == words)))
         .FirstOrDefault(static wrong => wrong is not null);
 
-    /// <summary>What disturbs the quorum is rare, or nothing would ever be committed.</summary>
+    /// <summary>Takes random steps. Disturbances are rare; otherwise nothing would be committed.</summary>
     public BrokenPromise? Wander(Prng random, int count)
     {
         for (var i = 0; i < count; i++)

@@ -10,8 +10,9 @@ using Steps = System.Collections.Generic.List<Testbed.Models.Checking.Transition
 namespace Testbed.Tests.Sim.Quorum;
 
 /// <summary>
-/// The specification has no messages. Here voters do alone what they do there, and the rest with requests and
-/// answers that are late, lost, or left over from an earlier life: what is promised must hold all the same.
+/// Adds messages to the quorum specification, which has none. Local steps are unchanged. Other steps use
+/// requests and responses that may be late, lost or from an earlier incarnation. The promises must still
+/// hold.
 /// </summary>
 internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules, int messagesMax)
     : ISpecification<QuorumMessageState, QuorumStep>
@@ -67,7 +68,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
         if (other.Role == QuorumRole.Leader && other.Epoch >= node.Epoch && isFollowing
             && node.Flushed == node.Log.End)
         {
-            // Who asks again waits for the first answer no more.
+            // A follower that fetches again no longer waits for the previous response.
             var follower = node.InEpoch(other.Epoch).StepDown(new QuorumRules());
             Send(state.Disconnect(id), QuorumMessageKind.Fetch, id, follower, peer, steps);
         }
@@ -123,7 +124,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
     private static bool IsIn(QuorumNode node, QuorumRole role, QuorumMessage message) =>
         node.Role == role && node.Epoch == message.Epoch;
 
-    /// <summary>Who refuses has heard of the epoch nevertheless.</summary>
+    /// <summary>A voter learns the candidate's epoch even if it rejects the vote.</summary>
     private static void Vote(QuorumMessageState state, QuorumMessage message, QuorumNode node, Steps steps)
     {
         var candidate = message.From;

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Testbed.Tests.Sim.Recording;
 
-/// <summary>What is kept of a run.</summary>
+/// <summary>Tests the recording of a run.</summary>
 public sealed class RunRecorderTests
 {
     private static readonly NodeId One = new(1);

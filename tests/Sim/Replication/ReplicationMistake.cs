@@ -9,10 +9,10 @@ namespace Testbed.Tests.Sim.Replication;
 /// <param name="MinInSync">The smallest min.insync.replicas with which it shows.</param>
 /// <param name="Crashes">As many as it takes.</param>
 /// <param name="Steps">Of the shortest way to the harm.</param>
-/// <param name="Harm">What is told at its end.</param>
+/// <param name="Harm">The violation reported at the end of that path.</param>
 /// <param name="Promise">
-/// What the judge of traces says is broken on that way; null where it cannot tell, as it does not know who is
-/// fenced.
+/// The promise that the trace checker reports as broken on that path. Null if the checker cannot tell,
+/// because it does not know which brokers are fenced.
 /// </param>
 internal sealed record ReplicationMistake(
     ReplicationRules Rules, int Epochs, int MinInSync, int Crashes, int Steps, string Harm, string? Promise)

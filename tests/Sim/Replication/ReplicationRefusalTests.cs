@@ -8,8 +8,8 @@ using Xunit;
 namespace Testbed.Tests.Sim.Replication;
 
 /// <summary>
-/// Node 1 leads epoch 0, nodes 2 and 3 are in sync with it, and the first record is committed. What then may
-/// not happen, and beside it what may.
+/// Tests which steps the trace checker rejects and accepts. Initially node 1 leads epoch 0, nodes 2 and 3 are
+/// in sync, and the first record is committed.
 /// </summary>
 public sealed class ReplicationRefusalTests
 {
@@ -171,7 +171,9 @@ public sealed class ReplicationRefusalTests
         Refuse("L1", "appends at 5, and its log ends at 1", Append(One, 5, First));
     }
 
-    /// <summary>What the new leader lacks is lost, and what the old one still does means nothing.</summary>
+    /// <summary>
+    /// Records that the new leader lacks are lost, and later steps of the old leader are ignored.
+    /// </summary>
     [Fact]
     public void An_unclean_election_begins_anew()
     {

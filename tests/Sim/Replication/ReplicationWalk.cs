@@ -32,8 +32,8 @@ internal sealed class ReplicationWalk
         .FirstOrDefault(static wrong => wrong is not null);
 
     /// <summary>
-    /// What disturbs replication is rare, and so are new records, or followers would never catch up. Somebody
-    /// can always lead.
+    /// Takes random steps. Disturbances and new records are rare; otherwise followers would never catch up.
+    /// At least one replica always remains electable.
     /// </summary>
     public BrokenPromise? Wander(Prng random, int count)
     {

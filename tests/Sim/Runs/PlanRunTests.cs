@@ -38,7 +38,7 @@ public sealed class PlanRunTests(ITestOutputHelper output)
     [Fact]
     public void Far_clocks_slow_disks_and_many_partitions_break_no_promise()
     {
-        const long FarMs = 3_700_000;    // more than a broker takes, if nobody has told it to
+        const long FarMs = 3_700_000;    // more clock skew than a broker accepts by default
         var plan = SmallPlan.With(
             new SlowDisk(SmallPlan.Broker, SmallPlan.Disk, ExtraMs: 99_000, ForMs: 10) { Id = 1, AtMs = 500 },
             new ClockJump(SmallPlan.Producer, FarMs) { Id = 2, AtMs = 2_000 });

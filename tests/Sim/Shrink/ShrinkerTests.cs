@@ -8,7 +8,8 @@ using Xunit;
 namespace Testbed.Tests.Sim.Shrink;
 
 /// <summary>
-/// What is left of a plan is what its failure needs. Nothing is run here: a function says what fails.
+/// Tests that a shrunk plan keeps only the parts that its failure needs. A function decides which plans fail,
+/// so no simulation runs.
 /// </summary>
 public sealed class ShrinkerTests
 {

@@ -62,7 +62,9 @@ internal sealed class Bench
 
     public IoStatus SyncDirectory(string path = "") => Wait(Disk.SyncDirectory(path)).Status;
 
-    /// <summary>What a program finds in the file; null when there is none.</summary>
+    /// <summary>
+    /// Returns the file's content as a program would read it, or null if the file is missing.
+    /// </summary>
     public string? Text(string path) =>
         Device.Contents(path) is { } bytes ? Encoding.Latin1.GetString(bytes) : null;
 }

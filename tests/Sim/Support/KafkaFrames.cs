@@ -4,7 +4,7 @@ using Testbed.Wire;
 
 namespace Testbed.Tests.Sim;
 
-/// <summary>Frames with the beginning that Kafka's have, and zeros behind it.</summary>
+/// <summary>Builds frames that start like Kafka's and are padded with zeros.</summary>
 internal static class KafkaFrames
 {
     public static byte[] Request(ApiKey api, int correlationId, int bodyBytes)

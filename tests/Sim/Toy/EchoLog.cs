@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Tests.Sim;
 
 /// <summary>
-/// The messages a toy server keeps: records of length, checksum, id. Written and synced in groups; whoever
-/// waits for a message hears once it is safe.
+/// A toy server's message log, with records of length, checksum and id. Records are written and synced in
+/// groups. A waiting session is notified once its message is durable.
 /// </summary>
 internal sealed class EchoLog(IShard shard, Action onRecovered)
 {

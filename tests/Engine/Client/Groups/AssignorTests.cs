@@ -9,7 +9,9 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Engine.Client.Groups;
 
-/// <summary>Who gets which partitions. Members are written `id:topics`, shares `id=partitions`.</summary>
+/// <summary>
+/// Tests the assignors. Members are written as `id:topics`, assignments as `id=partitions`.
+/// </summary>
 public sealed class AssignorTests(ITestOutputHelper output)
 {
     [Theory]
@@ -62,7 +64,7 @@ public sealed class AssignorTests(ITestOutputHelper output)
             Owned = [partition],
             Generation = member.MemberId == "a" ? 3 : 4,
         });
-        // It is given to nobody until the other has let go.
+        // The partition stays unassigned until member a has revoked it.
         Assert.Equal("a= b=", Assign(new CooperativeStickyAssignor(), members, Topics("t1")));
         members[0] = members[0] with { Owned = [] };
         Assert.Equal("a= b=t-0", Assign(new CooperativeStickyAssignor(), members, Topics("t1")));

@@ -8,7 +8,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Client.Groups;
 
-/// <summary>What consumers keep, and let go, while their group, its topics or the way to it change.</summary>
+/// <summary>
+/// Tests which partitions consumers keep or revoke while their group, its topics or the network change.
+/// </summary>
 public sealed class ChangingGroupTests
 {
     private static readonly NodeId Broker = new(1);

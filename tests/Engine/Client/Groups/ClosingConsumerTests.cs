@@ -60,7 +60,7 @@ public sealed class ClosingConsumerTests
         Assert.Equal(2, _world.Committed(First));
     }
 
-    /// <summary>Whoever polls in a loop may not have heard of it yet.</summary>
+    /// <summary>A caller that polls in a loop may not know yet that the consumer is closing.</summary>
     [Fact]
     public void It_can_be_polled_on_and_on_while_it_closes_and_afterwards()
     {

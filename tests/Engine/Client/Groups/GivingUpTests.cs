@@ -14,7 +14,9 @@ public sealed class GivingUpTests
 
     private readonly GroupWorld _world = new(partitions: 2);
 
-    /// <summary>Nobody resets it: a firewall has forgotten it, or the other host is lost.</summary>
+    /// <summary>
+    /// No TCP reset arrives, as when a firewall drops the connection or the remote host dies.
+    /// </summary>
     [Theory]
     [InlineData(true, 1)]
     [InlineData(true, 3)]
@@ -53,7 +55,10 @@ public sealed class GivingUpTests
         Assert.Equal("t-0 t-1", well.Share);
     }
 
-    /// <summary>Another has read on by then: who keeps positions elsewhere is not to set them back.</summary>
+    /// <summary>
+    /// Another member has read further by then. An application that stores its positions externally must not
+    /// move them back.
+    /// </summary>
     [Fact]
     public void Who_is_out_of_the_group_already_has_lost_its_partitions()
     {
@@ -63,7 +68,7 @@ public sealed class GivingUpTests
         late.Stall();
         _world.Pass(1_500);
         var other = _world.Join(options);
-        _world.Pass(2_100);    // the late one hears that the group shares anew
+        _world.Pass(2_100);    // the late member learns of the rebalance
         var gone = new LeaveGroupRequestMemberIdentity { MemberId = late.Consumer.MemberId };
         var client = _world.NewClient();
         _world.Run(() => client.SendToAny<LeaveGroupResponse>(

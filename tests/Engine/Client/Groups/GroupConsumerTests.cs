@@ -216,7 +216,7 @@ public sealed class GroupConsumerTests
         _world.Do(client.Close);
     }
 
-    /// <summary>It would count as somebody who reads partitions of its own choice.</summary>
+    /// <summary>Its commit would count as that of a consumer with manually assigned partitions.</summary>
     [Theory]
     [InlineData(GroupProtocol.Classic)]
     [InlineData(GroupProtocol.Consumer)]

@@ -19,7 +19,7 @@ internal sealed class GroupReader(ClusterClient cluster, GroupOptions options, s
     /// <summary>Records, as their values.</summary>
     public List<string> Values { get; } = [];
 
-    /// <summary>What the listener heard: `+t-0` assigned, `-t-0` revoked, `!t-0` lost.</summary>
+    /// <summary>The calls of the listener: `+t-0` assigned, `-t-0` revoked, `!t-0` lost.</summary>
     public List<string> Heard { get; } = [];
 
     public List<ErrorCode> Errors { get; } = [];

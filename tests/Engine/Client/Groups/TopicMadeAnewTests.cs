@@ -6,9 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Client.Groups;
 
-/// <summary>
-/// A topic is deleted and another takes its name: how far somebody was in the first does not count for it.
-/// </summary>
+/// <summary>Tests that positions in a deleted topic do not apply to a new topic with the same name.</summary>
 public sealed class TopicMadeAnewTests
 {
     private readonly GroupWorld _world = new(partitions: 2);

@@ -6,9 +6,9 @@ using Testbed.Wire;
 namespace Testbed.Tests.Engine.Client;
 
 /// <summary>
-/// One connection of a fake broker: takes requests one after the other, as Kafka's brokers do. What has been
-/// received is processed even when the client has left meanwhile. After a response with a throttle time
-/// nothing is read for so long (KIP-219).
+/// One connection of a fake broker. It handles requests one at a time, as Kafka does, even if the client has
+/// disconnected since sending them. After a throttled response it reads nothing for the throttle time
+/// (KIP-219).
 /// </summary>
 internal sealed class FakeConnection(
     FakeBroker broker, IShard shard, IConnection connection) : IConnectionSink, IWork
@@ -23,7 +23,7 @@ internal sealed class FakeConnection(
     private bool _isClosed;
     private int _correlationId;     // of the request being processed
     private short _version;
-    private Reply? _reply;          // what is about to happen
+    private Reply? _reply;          // the pending reply
 
     public Memory<byte> ReceiveBuffer() => _assembler.FreeSpace();
 

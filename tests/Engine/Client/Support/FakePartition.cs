@@ -24,7 +24,7 @@ internal sealed class FakePartition
     /// <summary>max.message.bytes.</summary>
     public int BatchMaxBytes { get; set; } = int.MaxValue;
 
-    /// <summary>Batches with these bytes are refused for good, whenever they come.</summary>
+    /// <summary>Batches with these bytes are always rejected with a non-retriable error.</summary>
     public byte[] Refused { get; set; } = [];
 
     public List<byte[]> Batches { get; } = [];

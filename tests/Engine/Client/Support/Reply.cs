@@ -4,9 +4,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Tests.Engine.Client;
 
-/// <summary>
-/// What a fake broker does with a request: answers, says nothing, or closes the connection.
-/// </summary>
+/// <summary>A fake broker's reaction to a request: respond, stay silent or close the connection.</summary>
 internal sealed record Reply
 {
     /// <summary>Makes the answer when it is time, with whatever that changes. Null: there is none.</summary>

@@ -40,7 +40,7 @@ internal sealed class CleanBench : ISegmentSwapper
         DeleteRetentionMs = 1000,
     };
 
-    /// <summary>What the log answers when cleaning is about to replace segments.</summary>
+    /// <summary>Supplies the log's decision when the cleaner asks to replace segments.</summary>
     public Func<bool> MayReplace { get; set; } = () => true;
 
     /// <summary>Called when segments have been replaced.</summary>
@@ -51,7 +51,7 @@ internal sealed class CleanBench : ISegmentSwapper
 
     public LogCleaner Cleaner { get; private set; } = null!;
 
-    /// <summary>What the indexes of all segments say.</summary>
+    /// <summary>The aborted transactions in the indexes of all segments.</summary>
     public IReadOnlyList<AbortedTransaction> Aborted => [.. _segments.Values.SelectMany(one => one)];
 
     public IReadOnlyList<long> Bases => [.. _segments.Keys];

@@ -7,8 +7,8 @@ using Xunit;
 namespace Testbed.Tests.Engine.Log.Cleaning;
 
 /// <summary>
-/// What may be compacted. A log of 0-9, 10-19, 20-29, 30-39 (active); 100 bytes each; a second apart, the
-/// latest record of the first at 1 s, its first batch half a second before.
+/// Tests which range may be compacted. The segments are 0-9, 10-19, 20-29 and 30-39 (active), 100 bytes each
+/// and one second apart. The first segment has its first batch at 0.5 s and its latest record at 1 s.
 /// </summary>
 public sealed class CleanableRangeTests
 {

@@ -4,8 +4,8 @@ using System.Linq;
 namespace Testbed.Tests.Engine.Log.Cleaning;
 
 /// <summary>
-/// What no compaction may do, whatever its rules: P1 to P5 and P8 of the catalogue, each from the log before
-/// and after alone.
+/// Checks promises P1 to P5 and P8, which hold under any compaction rules, by comparing the log before and
+/// after compaction.
 /// </summary>
 internal static class CompactionOracles
 {

@@ -75,9 +75,7 @@ internal sealed class CompactionRounds(CleanBench bench)
 
     private static List<string> Lines(List<TestBatch> log) => [.. log.Select(batch => batch.ToString())];
 
-    /// <summary>
-    /// What the index of aborted transactions tells a reader of committed data is what the log says.
-    /// </summary>
+    /// <summary>Asserts that the index of aborted transactions agrees with the log.</summary>
     private void AssertIndexes()
     {
         var log = bench.Read();

@@ -3,7 +3,7 @@ using Testbed.Log;
 
 namespace Testbed.Tests.Engine.Log.Cleaning;
 
-/// <summary>What one cleaning is told.</summary>
+/// <summary>The parameters of one compaction round.</summary>
 internal sealed record NaiveRound
 {
     public required long FirstDirty { get; init; }

@@ -17,7 +17,7 @@ internal enum PlantedFlaw
     /// <summary>P4: tombstones go when cleaning meets them first.</summary>
     RemovesTombstonesAtOnce,
 
-    /// <summary>P4: tombstones go by time alone, whoever lags.</summary>
+    /// <summary>P4: tombstones are removed by age alone, even if a replica lags.</summary>
     RemovesAboveTheRemovable,
 
     /// <summary>P5: markers are compared by key with one another (KAFKA-14055).</summary>

@@ -56,7 +56,7 @@ public sealed class SwapRecoveryTests
     // Kafka renames the log first: it was interrupted before its indexes, and had not touched the old ones.
     [InlineData("0.log 0.index 5.log 0.log.swap 0.index.cleaned", 10, "0.index 0.log 5.log")]
 
-    // Deleted segments, as a running broker leaves them behind for a minute.
+    // Deleted segments, which a running broker keeps for a minute.
     [InlineData("0.log 0.log.deleted 7.snapshot.deleted 7.txnindex.deleted", 0, "0.log")]
 
     // An interrupted cleaning, and one that came later.
@@ -119,8 +119,8 @@ public sealed class SwapRecoveryTests
     }
 
     /// <summary>
-    /// What is there after a power cut within the recovery: any of its first steps done, and of the deletes
-    /// whose names were not synced any few undone.
+    /// Returns the possible directories after a power cut during recovery. Any prefix of the steps has run,
+    /// and any subset of the unsynced deletes is undone.
     /// </summary>
     private static IEnumerable<PaperDirectory> CutRecoveries(PaperDirectory directory)
     {

@@ -57,7 +57,7 @@ public sealed class LeaderEpochTruncationTests
     [InlineData(9, 30, 30)]     // newer than all, which no honest leader says
     [InlineData(9, 90, 50)]
     [InlineData(-1, 5, 5)]
-    [InlineData(-1, -1, 33)]    // it knows nothing: what may have been acknowledged stays
+    [InlineData(-1, -1, 33)]    // the leader knows no epoch: keep possibly acknowledged records
     public void A_follower_cuts_where_its_log_and_the_leaders_part(int epoch, long end, long expected)
     {
         var answer = new EpochStart(new LeaderEpoch(epoch), new Offset(end));

@@ -67,8 +67,7 @@ public sealed class SegmentIndexesGoldenTests
     }
 
     /// <summary>
-    /// An index that is still written to has its full size, zeros behind its entries. Reading passes over
-    /// them.
+    /// An active index has its full size, with zeros after its entries. The parser skips them.
     /// </summary>
     [Theory]
     [MemberData(nameof(Segments))]

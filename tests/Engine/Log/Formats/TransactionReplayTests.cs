@@ -67,7 +67,7 @@ public sealed class TransactionReplayTests
         Assert.False(BatchMarker.TryRead(EmptyOf(marker), out _));
     }
 
-    /// <summary>What compaction leaves of a batch when its records are gone.</summary>
+    /// <summary>Returns the batch as compaction leaves it after removing all its records.</summary>
     private static byte[] EmptyOf(byte[] batch)
     {
         var empty = batch.AsSpan(0, BatchLayout.Records).ToArray();

@@ -5,10 +5,10 @@ using Xunit;
 namespace Testbed.Tests.Engine.Log.Golden;
 
 /// <summary>
-/// What opening makes of the directory that was damaged on purpose (single-damaged/before), beside what Kafka
-/// made of it (single-damaged/data1). Where a topic does not sync, it is the same. Where it does, damage that
-/// sound batches follow is no torn tail: Kafka cuts, and nobody hears of what was lost; here the log goes
-/// offline and stays as it is, so that another replica, or a person, can help.
+/// Compares our recovery of a deliberately damaged directory (single-damaged/before) with Kafka's
+/// (single-damaged/data1). The results are equal for topics that do not sync. In a topic that syncs, damage
+/// followed by valid batches is not a torn tail. Kafka truncates there and loses records silently. Our log
+/// goes offline unchanged, so that another replica or an operator can repair it.
 /// </summary>
 public sealed class DamagedGoldenTests
 {

@@ -59,7 +59,9 @@ public sealed record GoldenPartition(string DataDirectory, string Directory)
             IsCompacted = IsCompacted,
         };
 
-    /// <summary>What a node that starts finds beside the partition's directory.</summary>
+    /// <summary>
+    /// The checkpoints and the clean-shutdown state that a starting node finds for this log.
+    /// </summary>
     public LogOpening Opening => new()
     {
         StartOffset = Checkpoint(OffsetCheckpoint.LogStartFile),
@@ -71,7 +73,7 @@ public sealed record GoldenPartition(string DataDirectory, string Directory)
     public IReadOnlyList<GoldenLogFile> Files =>
         [.. GoldenLogs.Files.Where(file => file.Folder == Path)];
 
-    /// <summary>The segments one behind the other, as Kafka left them.</summary>
+    /// <summary>The concatenated segments, as Kafka left them.</summary>
     public byte[] LogBytes =>
         [.. Files.Where(static file => file.IsSegment).SelectMany(static file => file.Bytes)];
 

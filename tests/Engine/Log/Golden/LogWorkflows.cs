@@ -11,7 +11,7 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Engine.Log.Golden;
 
 /// <summary>
-/// What a test does with a log, as workflows of the engine: they run on a simulated disk and on a real one.
+/// Test operations on a log, written as engine workflows so that they run on simulated and real disks.
 /// </summary>
 public static class LogWorkflows
 {

@@ -44,7 +44,7 @@ internal sealed class ControllerBench
 
     public ControllerCore Core { get; private set; }
 
-    /// <summary>What the log says, as a node that only replays it has it.</summary>
+    /// <summary>The metadata image of a node that only replays the log.</summary>
     public MetadataImage Committed { get; } = new();
 
     public MetadataImage Image => Core.Image;

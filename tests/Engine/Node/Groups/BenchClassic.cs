@@ -25,10 +25,12 @@ internal sealed class BenchClassic(GroupBench bench, IReadOnlyList<string> topic
 
     public IReadOnlyList<string> Topics => topics;
 
-    /// <summary>How many partitions it gives to nobody as leader, as they are not free yet.</summary>
+    /// <summary>
+    /// How many partitions this member, as leader, leaves unassigned until they are revoked.
+    /// </summary>
     public int Withholds { get; init; }
 
-    /// <summary>What it tells all members as leader, besides their partitions.</summary>
+    /// <summary>The user data that this member, as leader, adds to every assignment.</summary>
     public byte[]? UserData { get; init; }
 
     public bool IsSlow { get; set; }

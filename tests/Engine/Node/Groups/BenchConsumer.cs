@@ -21,7 +21,7 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
 
     public int Epoch { get; private set; }
 
-    /// <summary>What it reads.</summary>
+    /// <summary>The partitions that this member reads.</summary>
     public SortedSet<TopicIdPartition> Owned { get; private set; } = [];
 
     /// <summary>It gives nothing up before <see cref="Reconcile"/>.</summary>
@@ -30,7 +30,7 @@ internal sealed class BenchConsumer(GroupBench bench, string id, string? instanc
     /// <summary>By index, for a test with one topic.</summary>
     public string Parts => string.Join(',', Owned.Select(static one => one.Partition));
 
-    /// <summary>Says that it is there, or joins; what it hears is done before the next heartbeat.</summary>
+    /// <summary>Sends a heartbeat or joins. The response is applied before the next heartbeat.</summary>
     public ErrorCode Beat()
     {
         var isJoining = Epoch == 0;

@@ -25,7 +25,7 @@ public sealed class ClassicGroupTests
         Assert.True(_bench.Groups.Find(GroupBench.Id)!.Members.IsEmpty);
     }
 
-    /// <summary>Whoever coordinates next allows fewer members.</summary>
+    /// <summary>The next coordinator allows fewer members.</summary>
     [Fact]
     public void Of_a_group_that_is_too_large_those_stay_who_join_first()
     {

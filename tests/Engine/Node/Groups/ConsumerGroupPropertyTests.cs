@@ -9,8 +9,8 @@ using Xunit;
 namespace Testbed.Tests.Engine.Node.Groups;
 
 /// <summary>
-/// Whatever consumers do, and however slowly: nobody reads what another one reads, all is read in the end,
-/// and the log says what the group is, after each step.
+/// Tests groups with random and slow consumers. No partition has two readers, every partition is eventually
+/// read, and the log matches the group after each step.
 /// </summary>
 public sealed class ConsumerGroupPropertyTests
 {
@@ -40,7 +40,7 @@ public sealed class ConsumerGroupPropertyTests
         private readonly Prng _random;
         private readonly GroupBench _bench;
         private readonly List<IBenchMember> _alive = [];
-        private readonly List<IBenchMember> _silent = [];    // they read on, and nobody hears of them
+        private readonly List<IBenchMember> _silent = [];    // still read, but send no heartbeats
         private int _lastId;
         private string? _lastType;
 
@@ -103,14 +103,16 @@ public sealed class ConsumerGroupPropertyTests
             var state = _bench.Groups.Find(GroupBench.Id)?.Members.StateName ?? "";
             if (state.EndsWith("Rebalance", StringComparison.Ordinal))
             {
-                return;    // members of a generation in the making join anew
+                return;    // members of an unfinished generation rejoin
             }
             var live = GroupLog.Describe(_bench.Groups);
             Assert.Equal(live, GroupLog.Describe(GroupLog.Replay(_bench, isCompacted: false)));
             Assert.Equal(live, GroupLog.Describe(GroupLog.Replay(_bench, isCompacted: true)));
         }
 
-        /// <summary>Everybody does what he is told, and nobody comes or goes.</summary>
+        /// <summary>
+        /// Lets all members reconcile their assignments while the membership stays unchanged.
+        /// </summary>
         public void Settle(string when)
         {
             Come(canBeAny: false);

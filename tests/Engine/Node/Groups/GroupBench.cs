@@ -33,7 +33,7 @@ internal sealed class GroupBench : IGroupHost
     /// <summary>Most records that were written together.</summary>
     public int LargestWrite { get; private set; }
 
-    /// <summary>What is written waits for <see cref="Commit"/>.</summary>
+    /// <summary>Whether written records stay uncommitted until <see cref="Commit"/>.</summary>
     public bool IsHeld { get; set; }
 
     public Instant Now { get; private set; } = new Instant(0).PlusMs(1);

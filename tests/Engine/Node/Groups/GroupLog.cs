@@ -8,7 +8,7 @@ using Testbed.Wire;
 
 namespace Testbed.Tests.Engine.Node.Groups;
 
-/// <summary>What a log of groups says, read anew, and groups in words to be compared.</summary>
+/// <summary>Replays a coordinator's log and formats groups as text for comparison.</summary>
 internal static class GroupLog
 {
     /// <summary>Groups that another node makes of the records, or of what compaction leaves.</summary>
@@ -29,7 +29,7 @@ internal static class GroupLog
         {
             if (group is { Offsets.Count: 0, Members: ClassicMembers { IsEmpty: true, Group.Generation: 0 } })
             {
-                continue;    // somebody has been told his id, and nothing was written
+                continue;    // a member id was handed out, but nothing was written
             }
             text.Append($"{group.Id} ");
             if (group.Members is ConsumerMembers consumers)

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node.Groups;
 
-/// <summary>What groups have committed, and that their log says the same.</summary>
+/// <summary>Tests the committed offsets of groups, and that the coordinator's log matches them.</summary>
 public sealed class GroupOffsetsTests
 {
     private const long DayMs = 86_400_000;

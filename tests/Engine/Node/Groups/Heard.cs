@@ -1,6 +1,6 @@
 namespace Testbed.Tests.Engine.Node.Groups;
 
-/// <summary>What somebody was told; null while he waits.</summary>
+/// <summary>Captures the response to a request. The response is null while the request is pending.</summary>
 internal sealed class Heard<T>
     where T : class
 {

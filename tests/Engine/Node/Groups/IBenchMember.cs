@@ -9,7 +9,9 @@ internal interface IBenchMember
 {
     string Id { get; }
 
-    /// <summary>What it reads; nothing when it knows that it is out.</summary>
+    /// <summary>
+    /// The partitions that the member reads; empty once it knows that it is out of the group.
+    /// </summary>
     SortedSet<TopicIdPartition> Owned { get; }
 
     IReadOnlyList<string> Topics { get; }

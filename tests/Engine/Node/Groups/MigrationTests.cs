@@ -114,7 +114,7 @@ public sealed class MigrationTests
         Assert.Equal(ErrorCode.GroupIdNotFound, new BenchConsumer(unknown, "b").Beat());
     }
 
-    /// <summary>Instances do not say that they stop: each is upgraded by being started anew.</summary>
+    /// <summary>Static members stop without leaving the group. Each is upgraded by a restart.</summary>
     [Fact]
     public void An_instance_comes_back_to_its_place_by_the_other_protocol()
     {
@@ -177,7 +177,7 @@ public sealed class MigrationTests
 
     private static string TypeOf(GroupBench bench) => bench.Groups.Find(GroupBench.Id)!.Members.GroupType;
 
-    /// <summary>A second passes before each: what has changed is shared anew by then.</summary>
+    /// <summary>Waits a second before each heartbeat, so that changes have been reassigned by then.</summary>
     private static void Beat(GroupBench bench, BenchClassic member)
     {
         for (var i = 0; i < 5; i++)

@@ -4,7 +4,7 @@ using Xunit;
 namespace Testbed.Tests.Engine.Node.Groups;
 
 /// <summary>
-/// An instance is started again while its group shares anew, and another node coordinates before that ends.
+/// Tests a static member that restarts during a rebalance, with a coordinator failover before it completes.
 /// </summary>
 public sealed class ReplacedInstanceTests
 {

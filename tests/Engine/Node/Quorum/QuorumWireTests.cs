@@ -8,7 +8,7 @@ using Xunit;
 namespace Testbed.Tests.Engine.Node.Quorum;
 
 /// <summary>
-/// What the core says arrives as it was, through Kafka's messages in their newest versions.
+/// Tests that the Raft core's messages survive a round trip through the newest versions of Kafka's messages.
 /// </summary>
 public sealed class QuorumWireTests
 {

@@ -5,9 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Tests.Engine.Node.Transcripts;
 
 /// <summary>
-/// Short names for ids that are drawn at random: id-1, id-2, ... in the order in which a transcript meets
-/// them, so that it can tell whether two are the same. A name that no answer has introduced stands for an id
-/// that nobody has.
+/// Names random ids id-1, id-2, ... in order of appearance, so that a transcript shows which ids are equal. A
+/// name that no response has introduced stands for an unknown id.
 /// </summary>
 internal sealed class IdNames
 {

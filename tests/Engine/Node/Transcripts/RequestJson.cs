@@ -12,8 +12,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Engine.Node.Transcripts;
 
 /// <summary>
-/// Reads a request from JSON by the names of its fields; what is left out keeps its default. Records are
-/// either a list of values or an object: values, times, and producer [id, epoch, first sequence].
+/// Reads a request from JSON by field name. Omitted fields keep their defaults. Records are either a list of
+/// values or an object: values, times, and producer [id, epoch, first sequence].
 /// </summary>
 internal sealed class RequestJson(long nowMs, IdNames names)
 {

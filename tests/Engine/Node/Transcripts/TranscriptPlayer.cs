@@ -9,16 +9,16 @@ using Testbed.Wire;
 namespace Testbed.Tests.Engine.Node.Transcripts;
 
 /// <summary>
-/// Plays one scene on a fresh machine and writes down what really happens, in the words of the scene:
+/// Plays one transcript scene on a fresh machine and records the actual outcome in the same syntax:
 /// <code>
 /// # a remark
 /// ! set NAME=VALUE             a setting of the node; before everything else
-/// ! crash, ! power cut         the node goes down and comes back; the client connects anew
+/// ! crash, ! power cut         the node goes down and restarts; the client reconnects
 /// ! wait MS                    virtual milliseconds go by
 /// > API VERSION JSON           a request; lines that begin with blanks continue it
-/// > API VERSION JSON - PATH    the same, without the lines of the answer that begin with PATH
+/// > API VERSION JSON - PATH    the same, without the lines of the response that begin with PATH
 /// </code>
-/// All other lines are answers, without the fields that are at their defaults, and are written anew.
+/// All other lines are responses. The player regenerates them and omits fields with default values.
 /// </summary>
 internal sealed class TranscriptPlayer
 {

@@ -5,8 +5,8 @@ using Xunit;
 namespace Testbed.Tests.Engine.Node.Transcripts;
 
 /// <summary>
-/// Requests and answers of a whole node as text: what a scene says and what the node does must be the same.
-/// When an answer changes on purpose, the failure shows the scene as it plays now.
+/// Compares a whole node with transcripts of requests and responses. After an intended change, the failure
+/// message shows the new text of the scene.
 /// </summary>
 public sealed class TranscriptTests
 {

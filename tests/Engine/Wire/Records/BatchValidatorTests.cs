@@ -200,7 +200,7 @@ public sealed class BatchValidatorTests
     [InlineData("10 00 00 02 02 6B 02 76 00", 1)]                                  // offset delta 1
     [InlineData("10 00 00 01 02 6B 02 76 00", 1)]                                  // offset delta -1
     [InlineData("12 00 00 00 02 6B 02 76 00", 1)]                                  // length beyond the batch
-    [InlineData("10 00 00 00 02 6B 02 76 00 00", 1)]                               // bytes behind
+    [InlineData("10 00 00 00 02 6B 02 76 00 00", 1)]                               // trailing bytes
     [InlineData("10 00 00 00 02 6B 02 76 00 10 00 00 00 02 6B 02 76 00", 2)]       // offset deltas 0, 0
     [InlineData("10 00 00 00 02 6B 02 76 00 10 00 00 04 02 6B 02 76 00", 2)]       // offset deltas 0, 2
     public void Records_that_are_not_as_they_should_be_are_an_invalid_record(string hexWrong, int count)

@@ -53,7 +53,7 @@ public sealed class GoldenBatch
 
     public static GoldenBatch Named(string name) => All.Single(batch => batch.Name == name);
 
-    /// <summary>What one of Kafka's own checks says: an error, or none for "ok".</summary>
+    /// <summary>Returns the recorded result of one of Kafka's checks: an error, or None for "ok".</summary>
     public ErrorCode Check(string name)
     {
         var check = Facts.GetProperty("checks").GetProperty(name);

@@ -86,7 +86,7 @@ public sealed class GoldenVerdictTests
         var verdict = Judge(golden.Bytes, rules, golden.SentAtMs);
         if (verdict.RecordErrors.Count == 0)
         {
-            return;    // what else can be wrong is judged above
+            return;    // other errors are tested above
         }
         Assert.Equal(golden.Check("appendFromClientCompacted"), verdict.Error);
         Assert.Contains(

@@ -6,7 +6,7 @@ using Testbed.Wire.Records;
 
 namespace Testbed.Tests.Engine.Wire.Records;
 
-/// <summary>A record as a value: what went in, or what came out. Printed and compared as text.</summary>
+/// <summary>A written or decoded record as a value. It is printed and compared as text.</summary>
 public sealed class SampleRecord : IEquatable<SampleRecord>
 {
     public SampleRecord(

@@ -73,7 +73,7 @@ public sealed class BitRotTests(ITestOutputHelper output)
     private static int Step(int at) => at < HeaderBytesOutsideChecksum ? 1 : RottenLog.Stride;
 
     /// <summary>
-    /// What a clean stop vouches for is not examined when the log is opened, but before it is served.
+    /// After a clean shutdown, data is verified before it is served, not when the log is opened.
     /// </summary>
     [Fact]
     public void A_bit_that_flips_in_what_is_believed_is_never_served()

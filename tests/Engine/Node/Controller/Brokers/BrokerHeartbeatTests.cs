@@ -28,7 +28,7 @@ public sealed class BrokerHeartbeatTests
     public void A_message_of_an_earlier_incarnation_is_refused() => Assert.Equal(
         ErrorCode.StaleBrokerEpoch, _bench.Beat(1, static beat => beat.BrokerEpoch--).ErrorCode);
 
-    /// <summary>It serves until nobody takes it for the leader any more.</summary>
+    /// <summary>The stopping broker serves until no other broker regards it as the leader.</summary>
     [Fact]
     public void A_leader_may_stop_when_all_others_know_the_next()
     {

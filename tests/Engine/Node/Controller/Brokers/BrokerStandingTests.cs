@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What becomes of partitions when their brokers come and go.</summary>
+/// <summary>Tests how partitions change when their brokers leave and return.</summary>
 public sealed class BrokerStandingTests
 {
     [Fact]

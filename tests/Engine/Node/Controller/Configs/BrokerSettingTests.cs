@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What brokers and subscriptions are given while they run, as Kafka 4.3.1 takes it.</summary>
+/// <summary>
+/// Tests that dynamic settings of brokers and subscriptions are validated as in Kafka 4.3.1.
+/// </summary>
 public sealed class BrokerSettingTests
 {
     private ControllerBench _bench = new(brokers: 2);
@@ -59,7 +61,7 @@ public sealed class BrokerSettingTests
         }
     }
 
-    /// <summary>What counts is what is in force, whoever it was given to.</summary>
+    /// <summary>The check uses the effective value, whether set for the broker or for the cluster.</summary>
     [Fact]
     public void A_setting_that_is_taken_away_changes_the_number_too()
     {
@@ -96,7 +98,7 @@ public sealed class BrokerSettingTests
             ErrorCode.InvalidConfig, Alter(subscription, name, "client_id=a", ConfigOperation.Append));
     }
 
-    /// <summary>What java.util.regex says to each was asked of a broker.</summary>
+    /// <summary>The expected results of java.util.regex were recorded from a Kafka broker.</summary>
     [Theory]
     [InlineData(true, @"a*+ ^* a{2} {2} ] () (?:a) (?i)a | (|a) []a] [^]a] [a[b]c] \Qa( \Q(\E* [a&&b] \1 $*")]
     [InlineData(true, @"a?? a?+ a} [(] \( (?<!a)b (?-i:a) [a-] [[:alpha:]] \p{Alpha} (?<n>a)")]

@@ -31,7 +31,9 @@ public sealed class DirectoryAssignmentTests
         Assert.Equal("2 isr 2", _bench.State());
     }
 
-    /// <summary>It is to be copied anew, and would be trusted with records that it lacks.</summary>
+    /// <summary>
+    /// The replica must be copied again. In the ELR it would be trusted with records that it lacks.
+    /// </summary>
     [Fact]
     public void A_lost_replica_is_eligible_only_while_nobody_leads()
     {

@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>Who leads the replicas 1, 2 and 3, by what is known of them and who is there.</summary>
+/// <summary>
+/// Tests which of the replicas 1, 2 and 3 is elected, given the partition state and the live brokers.
+/// </summary>
 public sealed class LeaderElectionTests
 {
     [Theory]

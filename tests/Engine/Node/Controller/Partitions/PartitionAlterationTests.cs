@@ -93,7 +93,9 @@ public sealed class PartitionAlterationTests
         Assert.Equal("1 isr 1,2", _bench.State());
     }
 
-    /// <summary>KIP-903: what caught up was another incarnation, with another log.</summary>
+    /// <summary>
+    /// KIP-903: the replica that caught up was an earlier incarnation with a different log.
+    /// </summary>
     [Fact]
     public void A_broker_that_has_restarted_since_it_caught_up_does_not_enter_the_isr()
     {

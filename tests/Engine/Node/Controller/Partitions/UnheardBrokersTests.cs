@@ -63,7 +63,7 @@ public sealed class UnheardBrokersTests
         Assert.Equal(0, _bench.Partition().LeaderEpoch.Value);
     }
 
-    /// <summary>Whoever asks for another ISR is there.</summary>
+    /// <summary>A request to change the ISR proves that the leader is alive.</summary>
     [Fact]
     public void A_leader_may_be_alone_when_it_says_so()
     {

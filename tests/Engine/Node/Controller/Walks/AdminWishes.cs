@@ -6,7 +6,7 @@ using Testbed.Wire.Messages;
 
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What people ask a controller for: some of it possible, some not.</summary>
+/// <summary>Generates random admin requests for a controller, both valid and invalid.</summary>
 internal sealed class AdminWishes(Prng prng, int brokers)
 {
     private const int TopicsMax = 3;

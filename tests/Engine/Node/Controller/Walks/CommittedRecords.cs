@@ -6,8 +6,8 @@ using Testbed.Node.Controller;
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// Of each partition, the replicas that have every committed record: what all the bookkeeping of ISR and ELR
-/// is for (I2). Brokers that are not stopped cleanly lose records.
+/// Tracks which replicas of each partition have every committed record, as the ISR and ELR must guarantee
+/// (I2). Brokers that stop uncleanly lose records.
 /// </summary>
 internal sealed class CommittedRecords
 {
@@ -29,7 +29,7 @@ internal sealed class CommittedRecords
         }
     }
 
-    /// <summary>Whoever may lead without a word about lost records has all of them.</summary>
+    /// <summary>Checks that every replica that can win a clean election has all committed records.</summary>
     public void Check(MetadataImage image)
     {
         foreach (var topic in image.Topics)
@@ -50,7 +50,7 @@ internal sealed class CommittedRecords
         }
         if (partition is { IsRecovering: true, Isr: [var survivor] } && !complete.Contains(survivor))
         {
-            complete.Clear();    // what the survivor lacks is lost, and its election has said so
+            complete.Clear();    // the unclean election declared the survivor's missing records lost
             complete.Add(survivor);
         }
         foreach (var replica in partition.Isr.Concat(partition.Elr))

@@ -7,8 +7,7 @@ using Testbed.Node.Controller;
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// What holds on every image that a controller makes, one after the other. Throws, with the promise that is
-/// broken.
+/// Checks each successive metadata image of a controller. Throws an exception that names the broken promise.
 /// </summary>
 internal sealed class ControllerPromises(ControllerSettings settings, bool hasElr)
 {
@@ -46,7 +45,7 @@ internal sealed class ControllerPromises(ControllerSettings settings, bool hasEl
                     var mayLose = rules.IsUncleanElectionEnabled || step == ControllerStep.UncleanElection;
                     CheckChange(known.Partitions[partition.Index], partition, step, name);
                     Note(known.Partitions[partition.Index], partition);
-                    // Who has just been reported to be in sync may be the next leader.
+                    // A replica that AlterPartition has just added to the ISR may become the leader.
                     if (step != ControllerStep.AlterPartition)
                     {
                         CheckElection(known.Partitions[partition.Index], partition, mayLose, name);
@@ -99,7 +98,7 @@ internal sealed class ControllerPromises(ControllerSettings settings, bool hasEl
         Demand(
             partition.Leader != NodeId.None || hasCandidate,
             $"I9: {name} has forgotten who may lead it again");
-        // Without an ELR, the last in sync stays in the ISR of a partition that nobody leads.
+        // Without an ELR, the last in-sync replica stays in the ISR of a leaderless partition.
         if (hasElr || partition.Leader != NodeId.None)
         {
             Demand(
@@ -144,7 +143,8 @@ internal sealed class ControllerPromises(ControllerSettings settings, bool hasEl
     }
 
     /// <summary>
-    /// I13: who may lack records leads when that is allowed, or when it was the last, and says so.
+    /// I13: a replica that may lack records leads only if unclean election is allowed or it is in the last
+    /// known ELR. The partition must then be marked as recovering.
     /// </summary>
     private static void CheckElection(
         PartitionImage before, PartitionImage after, bool mayLose, string name)

@@ -14,6 +14,6 @@ internal sealed record ControllerRules
 
     public Action<MetadataDraft, IReadOnlyList<NodeId>> Fence { get; init; } = BrokerStanding.Fence;
 
-    /// <summary>What the controller believes of a broker that was not stopped cleanly.</summary>
+    /// <summary>Whether the controller takes a broker's unclean shutdown for a clean one.</summary>
     public bool IsBlindToUncleanStops { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Testbed.Tests.Engine.Node;
 
-/// <summary>What a decision was about, where that makes a difference to what it may do.</summary>
+/// <summary>The kind of a controller decision, as far as it affects which changes are allowed.</summary>
 internal enum ControllerStep
 {
     Other,

@@ -63,7 +63,7 @@ internal sealed class ControllerWalk
         CheckLog();
     }
 
-    /// <summary>C7: whoever replays the log knows what the controller knows.</summary>
+    /// <summary>C7: replaying the log yields the controller's metadata image.</summary>
     private void CheckLog() => ControllerPromises.Demand(
         ImageText.Of(Image) == ImageText.Of(_bench.Committed), "C7: the log says something else");
 
@@ -190,9 +190,7 @@ internal sealed class ControllerWalk
         });
     }
 
-    /// <summary>
-    /// A leader reports that a replica has caught up or fallen behind; perhaps later than now.
-    /// </summary>
+    /// <summary>A leader reports that a replica has caught up or lags. The report may be delayed.</summary>
     private void Report()
     {
         if (_late.Count == LateMax || (_late.Count > 0 && _prng.Chance(1, 3)))
@@ -275,8 +273,8 @@ internal sealed class ControllerWalk
     }
 
     /// <summary>
-    /// Leaders append, and their high watermark moves when everybody has it who is in sync or has been
-    /// reported to be (the maximal ISR of KIP-497), if that is enough of them.
+    /// Leaders append records. The high watermark advances when all current and proposed ISR members (the
+    /// maximal ISR of KIP-497) have them, provided that enough replicas are in sync.
     /// </summary>
     private void Append()
     {

@@ -6,8 +6,7 @@ using Testbed.Node.Controller;
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// What the leader of a partition goes by: the metadata that it has applied, which may be old, and the
-/// answers to its own reports.
+/// A partition leader's view: its applied metadata, which may be stale, and the responses to its ISR reports.
 /// </summary>
 internal sealed class LeaderKnowledge(AppliedMetadata applied)
 {

@@ -22,7 +22,7 @@ internal sealed class RaftCluster
         var keys = Enumerable.Range(1, count)
             .Select(static id => new ReplicaKey(new NodeId(id), new Uuid(1, (ulong)id)))
             .ToList();
-        // Voters of the settings are known by their node ids only, until somebody has them named.
+        // Statically configured voters are known only by node id until their directory ids are recorded.
         var isFixed = random.Chance(1, 3);
         var voters = VoterSet.Of(keys.Take(votersCount).Select(key =>
             new Voter(isFixed ? key with { Directory = Uuid.Zero } : key)));
@@ -118,7 +118,8 @@ internal sealed class RaftCluster
         && replica.Disk.VotersAt(replica.Disk.End) is { IsDynamic: false, Count: > 1 });
 
     /// <summary>
-    /// All processes end, and one disk is replaced. Nobody is left who counts on what that one has had.
+    /// Crashes all processes and replaces one disk, so that no running process relies on that disk's old
+    /// content.
     /// </summary>
     public void FailPower(RaftReplica loser)
     {

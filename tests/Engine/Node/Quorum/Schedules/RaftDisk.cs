@@ -7,8 +7,7 @@ using Testbed.Node.Quorum;
 namespace Testbed.Tests.Engine.Node.Quorum;
 
 /// <summary>
-/// What a replica has outside its process. A crash leaves what was flushed, and of the rest as much as it
-/// likes.
+/// A replica's persistent state. A crash keeps the flushed entries and a random prefix of the rest.
 /// </summary>
 internal sealed class RaftDisk(VoterSet bootstrap)
 {
@@ -81,7 +80,7 @@ internal sealed class RaftDisk(VoterSet bootstrap)
         }
     }
 
-    /// <summary>An empty one takes its place, on which a node is started that nobody has prepared.</summary>
+    /// <summary>Replaces the disk with an empty, unformatted one.</summary>
     public void Replace()
     {
         _entries.Clear();

@@ -6,7 +6,7 @@ using Testbed.Node.Quorum;
 namespace Testbed.Tests.Engine.Node.Quorum;
 
 /// <summary>
-/// What a quorum promises, checked by somebody who sees all replicas and forgets nothing (Raft, figure 3).
+/// Checks the promises of a quorum (Raft, figure 3) against the full history of all replicas.
 /// </summary>
 internal sealed class RaftPromises(IReadOnlyList<RaftReplica> cluster)
 {
@@ -29,7 +29,7 @@ internal sealed class RaftPromises(IReadOnlyList<RaftReplica> cluster)
         }
     }
 
-    /// <summary>Nobody can hold to what is lost; the other promises do not depend on it.</summary>
+    /// <summary>Forgets the votes on a lost disk. The other promises do not depend on them.</summary>
     public void OnDiskLost(ReplicaKey voter)
     {
         foreach (var vote in _votes.Keys.Where(vote => vote.Item1 == voter).ToList())
@@ -63,7 +63,7 @@ internal sealed class RaftPromises(IReadOnlyList<RaftReplica> cluster)
         }
     }
 
-    /// <summary>What is committed is the same everywhere.</summary>
+    /// <summary>Checks that all replicas commit the same entries.</summary>
     public void OnCommitted(NodeId node, RaftDisk disk, Offset end)
     {
         foreach (var entry in disk.Entries)
@@ -77,7 +77,7 @@ internal sealed class RaftPromises(IReadOnlyList<RaftReplica> cluster)
         }
     }
 
-    /// <summary>What a leader calls committed is on the disks of a majority, for good.</summary>
+    /// <summary>Checks that the leader's committed entries are durable on a majority of the voters.</summary>
     public void OnMajority(RaftReplica leader)
     {
         var end = leader.Core.HighWatermark;

@@ -54,7 +54,7 @@ internal sealed class RaftSchedule
         ];
     }
 
-    /// <summary>What has gone wrong in the schedule of this number; null when nothing has.</summary>
+    /// <summary>Runs the schedule of this seed. Returns the violation, or null if there is none.</summary>
     public static string? Run(int seed)
     {
         try
@@ -156,7 +156,7 @@ internal sealed class RaftSchedule
         }
     }
 
-    /// <summary>A little, or until somebody has waited long enough.</summary>
+    /// <summary>Advances the time a little, or to the earliest deadline of any replica.</summary>
     private void PassTime()
     {
         var now = _cluster.Network.Now;
