@@ -93,7 +93,7 @@ public sealed class Output : IDisposable
         }
         catch (IOException failure)
         {
-            Error.WriteLine($"warning: {failure.Message}. The command goes on without it: {lines}");
+            Error.WriteLine($"warning: {failure.Message}. The command continues. Its output was: {lines}");
         }
     }
 

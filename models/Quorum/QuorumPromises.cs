@@ -44,7 +44,7 @@ public static class QuorumPromises
         {
             if (shorter.EpochAt(end - 1) == longer.EpochAt(end - 1))
             {
-                return $"have the same entry at {end - 1} and others at {common}";
+                return $"have the same entry at {end - 1} but differ at {common}";
             }
         }
         return null;
@@ -83,7 +83,7 @@ public static class QuorumPromises
         var committed = after[step.Node].Log.Truncate(step.End);
         if (committed.CommonEnd(before.Committed) < Offset.Min(committed.End, before.Committed.End))
         {
-            return $"node {step.Node} commits another entry at {committed.CommonEnd(before.Committed)}";
+            return $"node {step.Node} commits a different entry at offset {committed.CommonEnd(before.Committed)}";
         }
         for (var i = 0; i < after.Nodes.Length; i++)
         {
@@ -110,7 +110,7 @@ public static class QuorumPromises
                 + $"{node.HighWatermark} in a log that ends at {node.Log.End}";
         }
         return node.Log.CommonEnd(before.Committed) < node.HighWatermark
-            ? $"node {step.Node} believes another entry committed at {node.Log.CommonEnd(before.Committed)}"
+            ? $"node {step.Node} counts a different entry as committed at {node.Log.CommonEnd(before.Committed)}"
             : null;
     }
 }

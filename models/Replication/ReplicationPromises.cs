@@ -26,7 +26,7 @@ public static class ReplicationPromises
     {
         var common = after[step.Node].Log.CommonEnd(before.Committed);
         return step.Kind == ReplicationStepKind.Commit && common < Offset.Min(step.End, before.Committed.End)
-            ? $"node {step.Node} commits another record at {common}"
+            ? $"node {step.Node} commits a different record at offset {common}"
             : null;
     }
 

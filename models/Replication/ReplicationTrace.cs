@@ -160,7 +160,7 @@ public sealed class ReplicationTrace
                 "I5", replica, $"counts node {follower} up to {end}, which has written {other.Written}");
         }
         return _committed.Difference(replica, other, known, end) is { } differs
-            ? Wrong("I5", replica, $"counts node {follower}, which has another record at {differs}")
+            ? Wrong("I5", replica, $"counts node {follower}, which has a different record at {differs}")
             : null;
     }
 
@@ -189,7 +189,7 @@ public sealed class ReplicationTrace
             return uncounted;
         }
         return _committed.Commit(replica, highWatermark) is { } another
-            ? Wrong("I4", replica, $"commits another record at {another}")
+            ? Wrong("I4", replica, $"commits a different record at offset {another}")
             : JudgeMembers();
     }
 

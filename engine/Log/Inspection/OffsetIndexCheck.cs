@@ -20,7 +20,7 @@ internal sealed class OffsetIndexCheck(OffsetIndex index, string file, FindingLi
         {
             findings.Problem(
                 file,
-                $"entry {_next} has offset {entry.Offset} for the batch at {position}, "
+                $"entry {_next} has offset {entry.Offset} for the batch at byte {position}, "
                     + $"which ends at {batch.EndOffset - 1}");
         }
         _next++;

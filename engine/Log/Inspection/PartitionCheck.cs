@@ -97,7 +97,7 @@ public sealed class PartitionCheck
         }
         else if (!_snapshots.Has(segment.BaseOffset))
         {
-            _findings.Note(segment.SnapshotFile, "is missing; opening the log replays more of it");
+            _findings.Note(segment.SnapshotFile, "is missing; recovery has to replay more batches");
         }
         _aborted.Clear();
         return new SegmentCheck(this, segment, _findings, _scratch);
@@ -183,8 +183,8 @@ public sealed class PartitionCheck
         {
             _findings.Problem(
                 _epochFile,
-                $"offset {batch.BaseOffset} is of epoch {_epochs.EpochAt(batch.BaseOffset)} here "
-                    + $"and of epoch {batch.Epoch} in the log");
+                $"offset {batch.BaseOffset} has epoch {_epochs.EpochAt(batch.BaseOffset)} in this file "
+                    + $"but epoch {batch.Epoch} in the log");
         }
     }
 

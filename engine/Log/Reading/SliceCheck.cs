@@ -41,7 +41,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
         walker.Release();
         if (what is not null)
         {
-            return $"the batch at {last.Position} of {Describe(segment)} {what}";
+            return $"the batch at byte {last.Position} of {Describe(segment)} {what}";
         }
         known.Add(start, end);
         return null;

@@ -42,7 +42,7 @@ internal sealed class EpochReading(IShard shard, LogStore store)
         {
             if (await walker.Peek(segment.SizeBytes) is not { } batch)
             {
-                problem = $"file {path} in {store.Disk.Name} has no batch at {walker.Position}";
+                problem = $"file {path} in {store.Disk.Name} has no batch at byte {walker.Position}";
                 break;
             }
             if (batch.EndOffset > start && batch.BaseOffset < end && batch.Epoch.Value >= 0)

@@ -68,13 +68,13 @@ internal sealed class SegmentScan(
             var batch = StoredBatch.Read(bytes);
             if (batch.Epoch < _lastEpoch || batch.Epoch.Value < 0 || batch.Epoch > opening.NewestEpoch)
             {
-                _impossible = $"has a batch at {segment.SizeBytes} of leader epoch {batch.Epoch}, "
+                _impossible = $"has a batch at byte {segment.SizeBytes} with leader epoch {batch.Epoch}, "
                     + $"which is not between {_lastEpoch} and {opening.NewestEpoch}";
                 break;
             }
             if (!segment.IsNear(batch))
             {
-                _impossible = $"has a batch at {segment.SizeBytes} of offset {batch.BaseOffset}, "
+                _impossible = $"has a batch at byte {segment.SizeBytes} with offset {batch.BaseOffset}, "
                     + "which is too far from the segment's base offset";
                 break;
             }
@@ -92,7 +92,7 @@ internal sealed class SegmentScan(
     /// </summary>
     private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
         mayHaveGaps && BatchCheck.IsValidAbove(bytes, segment.BaseOffset - 1)
-            ? $"has a batch at {segment.SizeBytes} of offset {StoredBatch.Read(bytes).BaseOffset} "
+            ? $"has a batch at byte {segment.SizeBytes} with offset {StoredBatch.Read(bytes).BaseOffset} "
                 + $"after a batch that ends at {Expected}"
             : null;
 

@@ -107,12 +107,8 @@ public sealed class FetchSessionsTests
     [Fact]
     public void Epochs_go_on_at_one_after_the_largest()
     {
-        var session = new FetchSession(1, usesTopicIds: false);
-        for (var i = 0; i < 3; i++)
-        {
-            session.AdvanceEpoch();
-        }
-        Assert.Equal(4, session.NextEpoch);
+        Assert.Equal(4, FetchSessions.EpochAfter(3));
+        Assert.Equal(1, FetchSessions.EpochAfter(int.MaxValue));
     }
 
     private int Open(params string[] topics)

@@ -124,7 +124,7 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
         Assert.Equal(ExitCode.Ok, plain.ExitCode);
         Assert.Equal(ExitCode.Failed, verified.ExitCode);
         Assert.Contains(
-            $"problem {Name}: offset 0 is of epoch 3 here and of epoch 0 in the log", verified.Text);
+            $"problem {Name}: offset 0 has epoch 3 in this file but epoch 0 in the log", verified.Text);
         Assert.Equal(ExitCode.Failed, broken.ExitCode);
         Assert.Contains($"problem {Name}: version '3 0' is not known", broken.Text);
     }

@@ -41,16 +41,16 @@ internal sealed record QuorumMistake(QuorumRules Rules, int Epochs, int Steps, s
             "nodes 0 and 1 are both leaders of epoch 2", "K1"),
         [nameof(QuorumRules.ResumesLeadership)] = new(
             Right with { ResumesLeadership = true }, 2, 11,
-            "nodes 0 and 1 have the same entry at 1 and others at 0", "K5"),
+            "nodes 0 and 1 have the same entry at 1 but differ at 0", "K5"),
         [nameof(QuorumRules.CountsDivergingLogs)] = new(
             Right with { CountsDivergingLogs = true }, 3, 16,
             "node 0 leads epoch 3 without the committed entry at 0", "K4"),
         [nameof(QuorumRules.AppendsToDivergingLogs)] = new(
             Right with { AppendsToDivergingLogs = true }, 2, 8,
-            "nodes 0 and 1 have the same entry at 1 and others at 0", "K5"),
+            "nodes 0 and 1 have the same entry at 1 but differ at 0", "K5"),
         [nameof(QuorumRules.BelievesBeforeTruncating)] = new(
             Right with { BelievesBeforeTruncating = true }, 4, 23,
-            "node 0 believes another entry committed at 0", "K4"),
+            "node 0 counts a different entry as committed at 0", "K4"),
         [nameof(QuorumRules.AsksInNextEpoch)] = new(
             Right with { AsksInNextEpoch = true }, 1, 1,
             "node 0 begins epoch 1 before a majority agrees", "K3"),

@@ -77,7 +77,7 @@ public sealed class ReplicationRefusalTests
             _trace.OnLed(Two, Second, At(1)),
             Append(Two, 1, Second),
             _trace.OnCommitted(Two, Second, At(2)));
-        Refuse("I4", "commits another record at 1", _trace.OnCommitted(One, First, At(2)));
+        Refuse("I4", "commits a different record at offset 1", _trace.OnCommitted(One, First, At(2)));
     }
 
     [Fact]

@@ -55,6 +55,9 @@ public sealed class FetchSessions(int slots, Prng random)
         return FetchContext.Of(session, isFull: false);
     }
 
+    /// <summary>Session epochs wrap around to 1, because 0 and -1 open and close a session.</summary>
+    public static int EpochAfter(int epoch) => epoch == int.MaxValue ? 1 : epoch + 1;
+
     private FetchContext BeginFull(FetchRequest request, short version, Instant now)
     {
         if (request.SessionId != 0)
@@ -187,10 +190,7 @@ public sealed class FetchSessions(int slots, Prng random)
             _order.AddLast(node);
         }
 
-        /// <summary>
-        /// Increments the epoch. It wraps to 1, because 0 opens a session and -1 closes one.
-        /// </summary>
-        public void AdvanceEpoch() => NextEpoch = NextEpoch == int.MaxValue ? 1 : NextEpoch + 1;
+        public void AdvanceEpoch() => NextEpoch = EpochAfter(NextEpoch);
     }
 
     /// <summary>One partition of a fetch session: its fetch parameters and the offsets last sent.</summary>

@@ -64,7 +64,7 @@ public sealed class PartitionCheckTests
         Expect(
             FindingLevel.Problem,
             "leader-epoch-checkpoint",
-            "offset 350 is of epoch 0 here and of epoch 9 in the log");
+            "offset 350 has epoch 0 in this file but epoch 9 in the log");
     }
 
     /// <summary>An epoch is saved with the next milestone, and found in the batches before that.</summary>
@@ -82,8 +82,8 @@ public sealed class PartitionCheckTests
 
     [Theory]
     [InlineData("0\n1\n0 0", "newline")]
-    [InlineData("0\n0\n", "offset 0 is of epoch -1 here")]
-    [InlineData("0\n2\n0 0\n1 360\n", "is of epoch 1 here and of epoch 0")]
+    [InlineData("0\n0\n", "offset 0 has epoch -1 in this file")]
+    [InlineData("0\n2\n0 0\n1 360\n", "has epoch 1 in this file but epoch 0")]
     [InlineData("0\n2\n0 0\n1 375\n", "epoch 1 begins at 375, beyond the log's end 374")]
     public void A_wrong_epoch_checkpoint_is_found(string text, string said)
     {
@@ -184,7 +184,7 @@ public sealed class PartitionCheckTests
     {
         _folder.Remove(Second + ".snapshot");
 
-        Expect(FindingLevel.Note, Second + ".snapshot", "is missing; opening the log replays more of it");
+        Expect(FindingLevel.Note, Second + ".snapshot", "is missing; recovery has to replay more batches");
     }
 
     [Fact]
