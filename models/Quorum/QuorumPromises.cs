@@ -83,7 +83,7 @@ public static class QuorumPromises
         var committed = after[step.Node].Log.Truncate(step.End);
         if (committed.CommonEnd(before.Committed) < Offset.Min(committed.End, before.Committed.End))
         {
-            return $"node {step.Node} commits a different entry at offset {committed.CommonEnd(before.Committed)}";
+            return $"node {step.Node} commits a different entry at {committed.CommonEnd(before.Committed)}";
         }
         for (var i = 0; i < after.Nodes.Length; i++)
         {
@@ -110,7 +110,7 @@ public static class QuorumPromises
                 + $"{node.HighWatermark} in a log that ends at {node.Log.End}";
         }
         return node.Log.CommonEnd(before.Committed) < node.HighWatermark
-            ? $"node {step.Node} counts a different entry as committed at {node.Log.CommonEnd(before.Committed)}"
+            ? $"node {step.Node} has committed a different entry at {node.Log.CommonEnd(before.Committed)}"
             : null;
     }
 }

@@ -165,6 +165,10 @@ public sealed class LogCopy
     private async EngineTask<bool> DropOthers()
     {
         var own = await _log.Disk.List(_log.Directory);
+        if (own.Status != IoStatus.Ok)
+        {
+            return Check(new CopyOutcome(own.Status, IoStatus.Ok));
+        }
         var kept = new SortedSet<string>(own.Names, StringComparer.Ordinal);
         var listing = await _target.Disk.List(_directory);
         foreach (var name in listing.Names)

@@ -138,7 +138,8 @@ public sealed class ReplicaMoveTests
     [InlineData(false)]
     public void Nothing_acknowledged_is_lost_whichever_disk_operation_fails(bool isOnSource)
     {
-        for (var (failing, begun) = (1, 1); failing <= begun; failing++)
+        // The loop ends after the first move that finished before its failing operation was due.
+        for (var (failing, begun) = (1, 0); begun >= failing - 1; failing++)
         {
             var bench = Bench(out var client);
             var (from, to) = PlacesOf(bench);
@@ -152,6 +153,7 @@ public sealed class ReplicaMoveTests
             disk.Faults = null;
 
             bench.Crash(CrashKind.PowerCut);
+            bench.RunForMs(1_000);
             Assert.Equal(acknowledged, bench.Fetched(bench.Connect(), "t"));
         }
     }

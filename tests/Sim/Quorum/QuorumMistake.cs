@@ -50,7 +50,7 @@ internal sealed record QuorumMistake(QuorumRules Rules, int Epochs, int Steps, s
             "nodes 0 and 1 have the same entry at 1 but differ at 0", "K5"),
         [nameof(QuorumRules.BelievesBeforeTruncating)] = new(
             Right with { BelievesBeforeTruncating = true }, 4, 23,
-            "node 0 counts a different entry as committed at 0", "K4"),
+            "node 0 has committed a different entry at 0", "K4"),
         [nameof(QuorumRules.AsksInNextEpoch)] = new(
             Right with { AsksInNextEpoch = true }, 1, 1,
             "node 0 begins epoch 1 before a majority agrees", "K3"),
