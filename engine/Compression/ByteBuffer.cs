@@ -5,9 +5,9 @@ namespace Testbed.Compression;
 
 /// <summary>A growable byte buffer backed by pooled memory. Its capacity doubles when it is full.</summary>
 /// <remarks>
-/// The buffer owns at most one lease. <see cref="Clear"/> keeps the lease, <see cref="Release"/> returns it
-/// to the pool, and <see cref="Detach"/> transfers it to the caller. Spans of the buffer are valid until the
-/// next append.
+/// The buffer owns at most one lease (an array rented from the pool). <see cref="Clear"/> keeps the lease,
+/// <see cref="Release"/> returns it to the pool, and <see cref="Detach"/> transfers it to the caller. Spans
+/// of the buffer are valid until the next append.
 /// </remarks>
 public sealed class ByteBuffer(IBuffers buffers)
 {

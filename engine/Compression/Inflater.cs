@@ -26,7 +26,8 @@ internal ref struct Inflater
     private BitReader _input;
     private readonly ByteBuffer _output;
 
-    // The literal/length code. Holds the code length code while a block header is being read.
+    // The Huffman code for literals and match lengths. While a block header is being read, this field holds
+    // the Huffman code in which the header's code lengths are encoded (RFC 1951 section 3.2.7).
     private readonly HuffmanCode _literals;
     private readonly HuffmanCode _distances;
     private readonly int _lengthMax;            // maximum length of the output

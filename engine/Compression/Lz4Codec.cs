@@ -11,7 +11,7 @@ namespace Testbed.Compression;
 internal static class Lz4Codec
 {
     private const int BlockBytes = 64 * 1024;
-    private const int ThoroughLevelMin = 3;     // K4os uses the fast compressor below this
+    private const int ThoroughLevelMin = 3;     // the lowest LZ4 HC (high compression) level
     private const int ThoroughLevelMax = 12;    // the highest LZ4 HC level
     private const uint IsStored = 1u << 31;
 

@@ -20,7 +20,8 @@ namespace Testbed.Compression;
 /// </remarks>
 internal static class SnappyBlock
 {
-    // The densest element encodes 64 bytes in 3. A larger claimed size is rejected before allocating.
+    // The densest element encodes 64 output bytes in 3 input bytes. A block that claims a higher ratio is
+    // rejected before its output is allocated.
     private const int UnpackedBytesPerByteMax = 22;
 
     public static DecompressStatus Decompress(ReadOnlySpan<byte> input, ByteBuffer output, int lengthMax)

@@ -6,8 +6,7 @@ namespace Testbed.Compression;
 
 /// <summary>
 /// Decompresses a stream incrementally, for contents too large to keep in memory. Accepts the same streams as
-/// <see cref="Codecs.Decompress"/>. Holds unmanaged memory, so dispose it before returning to the shard's
-/// event loop.
+/// <see cref="Codecs.Decompress"/>. Must be disposed, because the zstd decoder holds unmanaged memory.
 /// </summary>
 /// <remarks>
 /// The caller drops consumed bytes from the start of the output, but keeps the last

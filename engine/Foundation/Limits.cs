@@ -50,7 +50,9 @@ public static class Limits
     /// </summary>
     public const long UnwrittenProduceMaxBytes = 64 * 1024 * 1024;
 
-    /// <summary>A connection stops reading while more request bytes than this have been read ahead.</summary>
+    /// <summary>
+    /// A connection stops reading while its received but not yet started requests exceed this many bytes.
+    /// </summary>
     public const long ReadAheadMaxBytes = 4 * 1024 * 1024;
 
     /// <summary>
@@ -60,8 +62,8 @@ public static class Limits
     public const int ErrorMessageMaxLength = 1000;
 
     /// <summary>
-    /// The maximum number of characters of the client's name at the start of a member id. The encoded member
-    /// id then always fits in <see cref="StringMaxBytes"/>.
+    /// A member id starts with the client.id or group.instance.id, truncated to this many characters. The
+    /// encoded member id then always fits in <see cref="StringMaxBytes"/>.
     /// </summary>
     public const int MemberNameMaxLength = 10_000;
 
@@ -72,20 +74,24 @@ public static class Limits
     public const int OffsetsPerWrite = 500;
 
     /// <summary>
-    /// The maximum number of settings in a DescribeConfigs response, not counting the first description of
-    /// each topic. Further resources are rejected.
+    /// The maximum number of settings in a DescribeConfigs response. A topic's settings count only when the
+    /// request names that topic again. Resources beyond the limit get POLICY_VIOLATION.
     /// </summary>
     public const int ConfigEntriesPerAnswer = 500_000;
 
     /// <summary>
-    /// The maximum number of topics waiting for auto-creation. Clients must retry for any others.
+    /// The maximum number of topics waiting for auto-creation. Further topics are not created until a client
+    /// requests them again.
     /// </summary>
     public const int AutoCreationsWaiting = 1000;
 
     /// <summary>The maximum total number of partitions that one request may create, as in Kafka.</summary>
     public const int PartitionsPerRequest = 10_000;
 
-    /// <summary>The maximum number of leader changes in one step of leader balancing.</summary>
+    /// <summary>
+    /// The maximum number of preferred leader elections that the controller makes at once when it rebalances
+    /// leaders.
+    /// </summary>
     public const int ElectionsPerStep = 1000;
 
     /// <summary>The maximum length of a file or directory name in bytes, as on common file systems.</summary>
@@ -98,8 +104,8 @@ public static class Limits
     public const int ProducersPerPartition = 10_000;
 
     /// <summary>
-    /// The maximum number of bytes of candidate batches to verify after a damaged batch, when deciding
-    /// whether the log may be truncated there.
+    /// The maximum number of bytes to checksum while searching for a valid batch after a damaged batch. The
+    /// search decides whether the log may be truncated at the damage.
     /// </summary>
     public const long DamageScanMaxBytes = 4L * 1024 * 1024 * 1024;
 
@@ -118,8 +124,8 @@ public static class Limits
     public const long IdleIndexMaxBytes = 64 * 1024 * 1024;
 
     /// <summary>
-    /// The approximate number of bytes between recovery checkpoints in a log that syncs every write. It
-    /// limits how much recovery must scan.
+    /// The approximate number of bytes between recovery checkpoints in a log that syncs every write. Crash
+    /// recovery scans the log from the last checkpoint, so this value limits the scan.
     /// </summary>
     public const long RecoveredTailBytes = 64 * 1024 * 1024;
 

@@ -8,8 +8,9 @@ namespace Testbed.Client;
 
 /// <summary>
 /// The admin client: manages topics, settings, quotas and groups, and describes the cluster. Read requests
-/// are retried on other brokers until one responds. In general, a change is not sent again after its response
-/// is lost, so its outcome is then unknown. Timeouts are in milliseconds.
+/// are retried on other brokers until one responds. A change is not sent again after its response is lost, so
+/// its outcome is then unknown. The exception is a change to a group's offsets, which is retried. Timeouts
+/// are in milliseconds.
 /// </summary>
 public sealed class Admin(ClusterClient cluster)
 {
@@ -119,11 +120,16 @@ public sealed class Admin(ClusterClient cluster)
         ConfigResourceKind kind, string name, IReadOnlyList<AlterConfigOp> changes, long timeoutMs) =>
         _configs.Alter(kind, name, changes, timeoutMs);
 
-    /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
+    /// <summary>
+    /// Lists the names of the resources of one kind (ListConfigResources), in ordinal order.
+    /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<string>>> ListConfigResources(
         ConfigResourceKind kind, long timeoutMs) => _configs.ListResources(kind, timeoutMs);
 
-    /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
+    /// <summary>
+    /// Describes the quotas of the entities that match all given components (user, client-id or ip) and have
+    /// no other component.
+    /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<EntityQuotas>>> DescribeQuotas(
         IReadOnlyList<QuotaPart> entity, long timeoutMs) => _quotas.Describe(entity, timeoutMs);
 
@@ -135,7 +141,8 @@ public sealed class Admin(ClusterClient cluster)
         _quotas.Alter(entity, changes, timeoutMs);
 
     /// <summary>
-    /// Returns the given topics with the replicas that ongoing reassignments add and remove.
+    /// Returns copies of the given descriptions that also list the replicas being added or removed by ongoing
+    /// reassignments. Starts no reassignment.
     /// </summary>
     public EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
         IReadOnlyList<TopicDescription> topics, long timeoutMs) =>
@@ -186,8 +193,8 @@ public sealed class Admin(ClusterClient cluster)
         _cluster.DescribeQuorum(timeoutMs);
 
     /// <summary>
-    /// Deletes the records of a partition below an offset. <see cref="OffsetFinder.Latest"/> means the end of
-    /// the partition.
+    /// Deletes the records of a partition below an offset. <see cref="OffsetFinder.Latest"/> means the high
+    /// watermark.
     /// </summary>
     public async EngineTask<DeletedRecords> DeleteRecords(
         TopicPartition partition, long beforeOffset, long timeoutMs)

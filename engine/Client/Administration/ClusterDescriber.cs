@@ -59,8 +59,8 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
         IReadOnlyList<TopicDescription> topics, long timeoutMs)
     {
-        // The broker forwards the request to the controller. It gets half of the time, so that it can report
-        // a controller timeout before the client times out.
+        // The broker forwards the request to the controller. The request carries half of the client's
+        // timeout, so that a controller timeout is reported before the client gives up.
         var request = new ListPartitionReassignmentsRequest { TimeoutMs = (int)(timeoutMs / 2) };
         var outcome = await cluster.SendToAny<ListPartitionReassignmentsResponse>(
             request, new RequestOptions(timeoutMs), isRepeatable: true);

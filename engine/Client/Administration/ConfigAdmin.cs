@@ -67,7 +67,9 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         return AdminResult<ConfigOutcome>.Ok(new ConfigOutcome(name, told.ErrorCode, told.ErrorMessage));
     }
 
-    /// <summary>Lists the names of the configured resources of one kind, in ordinal order.</summary>
+    /// <summary>
+    /// Lists the names of the resources of one kind (ListConfigResources), in ordinal order.
+    /// </summary>
     public async EngineTask<AdminResult<IReadOnlyList<string>>> ListResources(
         ConfigResourceKind kind, long timeoutMs)
     {

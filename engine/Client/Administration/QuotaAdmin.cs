@@ -14,7 +14,10 @@ internal sealed class QuotaAdmin(ClusterClient cluster)
     private const sbyte Default = 1;
     private const sbyte Any = 2;
 
-    /// <summary>Describes the quotas of all entities that have exactly these components.</summary>
+    /// <summary>
+    /// Describes the quotas of the entities that match all given components (user, client-id or ip) and have
+    /// no other component.
+    /// </summary>
     public async EngineTask<AdminResult<IReadOnlyList<EntityQuotas>>> Describe(
         IReadOnlyList<QuotaPart> entity, long timeoutMs)
     {

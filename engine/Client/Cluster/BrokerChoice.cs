@@ -4,13 +4,13 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// Chooses the broker for requests that any broker can serve. Stays with one broker until it fails or returns
-/// stale metadata for a while, which suggests that it is isolated from the cluster. Tries the known brokers
-/// first, then the bootstrap list (KIP-899).
+/// Chooses the broker for requests that any broker can serve. Stays with one broker until it fails or has
+/// returned stale metadata for 3 seconds, which suggests that it is isolated from the cluster. Starts at a
+/// random bootstrap address, and then cycles through the known brokers and the bootstrap list (KIP-899).
 /// </summary>
 internal sealed class BrokerChoice
 {
-    private const long UselessMaxMs = 3_000;    // longer than a typical election
+    private const long UselessMaxMs = 3_000;    // longer than a typical leader election
 
     private readonly MetadataCache _metadata;
     private readonly IReadOnlyList<NetworkAddress> _bootstrap;
@@ -40,7 +40,8 @@ internal sealed class BrokerChoice
     public void OnAnswered() => _failuresInARow = 0;
 
     /// <summary>
-    /// Called when the current broker returned newer metadata, or metadata without problems.
+    /// Called when the current broker returned useful metadata: all partitions have a leader, and all topics
+    /// that were marked stale have changed.
     /// </summary>
     public void OnFreshResponse() => _uselessSince = null;
 

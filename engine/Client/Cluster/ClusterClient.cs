@@ -107,8 +107,8 @@ public sealed class ClusterClient
     public EngineOp<bool> Refresh(Instant deadline) => _updater.Refresh(deadline);
 
     /// <summary>
-    /// Called when a broker has pointed the client to the wrong node. If that keeps happening, the client
-    /// queries another broker.
+    /// Called when the group coordinator that a broker named has moved or is unavailable. If that keeps
+    /// happening, the client sends its lookups to another broker.
     /// </summary>
     internal void OnMisled() => _brokers.OnStaleResponse(Shard.Now);
 
@@ -148,8 +148,8 @@ public sealed class ClusterClient
     }
 
     /// <summary>
-    /// Returns when the broker stops throttling the <see cref="ConnectionLane.Prompt"/> connection. The time
-    /// is in the past if the client is not throttled.
+    /// Returns the time at which the broker stops throttling the connection for ordinary requests
+    /// (<see cref="ConnectionLane.Prompt"/>). The time is in the past if the client is not throttled.
     /// </summary>
     internal Instant ThrottledUntil(NodeId node) => Metadata.TryAddress(node, out var address)
         ? _pool.ThrottledUntil(address, ConnectionLane.Prompt)

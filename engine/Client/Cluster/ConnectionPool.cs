@@ -22,7 +22,10 @@ internal sealed class ConnectionPool(IShard shard, ConnectionOptions options)
         return connection;
     }
 
-    /// <summary>Returns when throttling of the connection ends; in the past if it is not throttled.</summary>
+    /// <summary>
+    /// Returns the time at which the broker stops throttling the connection; in the past if it is not
+    /// throttled.
+    /// </summary>
     public Instant ThrottledUntil(NetworkAddress address, ConnectionLane lane) =>
         _byAddress.TryGetValue((address, lane), out var connection) ? connection.ThrottledUntil : default;
 

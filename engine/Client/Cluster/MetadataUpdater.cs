@@ -66,8 +66,9 @@ internal sealed class MetadataUpdater
     }
 
     /// <summary>
-    /// Runs one refresh. Topics known to be missing get a separate request, because auto-creation applies to
-    /// all topics of a request and would recreate a deleted topic.
+    /// Runs one refresh. Missing topics that may be auto-created get a separate request. The auto-creation
+    /// flag applies to all topics of a request, so a shared request could recreate another topic that was
+    /// just deleted.
     /// </summary>
     private async EngineTask RefreshOnce()
     {

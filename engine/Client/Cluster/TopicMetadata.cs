@@ -14,8 +14,8 @@ public sealed class TopicMetadata
     private readonly SortedDictionary<int, PartitionMetadata> _partitions = [];
 
     /// <summary>
-    /// Merges a Metadata response with the previous cache entry. <paramref name="requestNumber"/> is the
-    /// number of the request.
+    /// Merges a Metadata response with the previous cache entry. The client numbers its Metadata requests in
+    /// ascending order, and <paramref name="requestNumber"/> identifies the request that got this response.
     /// </summary>
     internal TopicMetadata(
         string name, MetadataResponseTopic topic, TopicMetadata? before, long requestNumber)

@@ -293,8 +293,8 @@ public sealed class BrokerConnection :
     }
 
     /// <summary>
-    /// Records the throttle time. Extends the deadlines of the requests in flight that allow it, because the
-    /// broker does not read them during that time.
+    /// Records when throttling ends. The broker reads no requests until then, so requests in flight with
+    /// <see cref="RequestOptions.OutlastsThrottling"/> get a later deadline.
     /// </summary>
     private void OnThrottled(Instant until)
     {

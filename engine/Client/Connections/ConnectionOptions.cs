@@ -3,7 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// The settings of broker connections. Times are in milliseconds. The defaults are those of Kafka's clients.
+/// The settings of broker connections. Times are in milliseconds, and their defaults are those of Kafka's
+/// clients.
 /// </summary>
 public sealed record ConnectionOptions
 {
@@ -43,8 +44,8 @@ public sealed record ConnectionOptions
     public long UnsentBytesMax { get; init; } = Limits.UnsentMaxBytes;
 
     /// <summary>
-    /// The maximum size of a response. It exceeds the request limit, because a Fetch response may contain a
-    /// batch of that size plus other batches.
+    /// The maximum size of a response. The default is twice the maximum request size, because a Fetch
+    /// response may contain a batch that filled a whole Produce request, plus other batches.
     /// </summary>
     public int ResponseBytesMax { get; init; } = 2 * Limits.RequestMaxBytes;
 }

@@ -19,7 +19,9 @@ public readonly record struct RequestOutcome<TResponse>(
 
     public bool IsAnswered => Status == RequestStatus.Answered;
 
-    /// <summary>True if the broker was unreachable or did not respond, so another is worth trying.</summary>
+    /// <summary>
+    /// True if the broker was unreachable or did not respond, so another broker is worth trying.
+    /// </summary>
     public bool HasFailed => Status is RequestStatus.Closed or RequestStatus.TimedOut;
 
     /// <summary>True if the broker may have received and executed the request.</summary>
@@ -32,7 +34,7 @@ public readonly record struct RequestOutcome<TResponse>(
         return response is not null;
     }
 
-    /// <summary>The error that Kafka's clients report for this failure; None on success.</summary>
+    /// <summary>The status as a Kafka error code; None on success.</summary>
     public ErrorCode Error => Status switch
     {
         RequestStatus.Answered => ErrorCode.None,

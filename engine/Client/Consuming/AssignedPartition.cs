@@ -13,7 +13,8 @@ namespace Testbed.Client;
 internal sealed class AssignedPartition(
     TopicPartition id, Offset position, Backoff backoff, bool isBoundToTopicId = false)
 {
-    // How long a preferred read replica is used before going back to the leader (metadata.max.age.ms).
+    // How long a preferred read replica is used before going back to the leader. The value is the default of
+    // metadata.max.age.ms, which Kafka's consumer uses for this purpose.
     private const long ReplicaMaxMs = 300_000;
 
     private const long NewerLeaderMaxMs = 10_000;
@@ -90,7 +91,8 @@ internal sealed class AssignedPartition(
 
     /// <summary>
     /// True if the consumer has read records of a higher epoch than the cached leader's, so the metadata is
-    /// stale. Returns false after 10 seconds, because a recreated topic also has a lower epoch.
+    /// stale. Returns false once this has lasted 10 seconds. Otherwise the consumer would wait forever on a
+    /// recreated topic, whose epochs restart at 0.
     /// </summary>
     public bool IsAheadOf(LeaderEpoch leader, Instant now)
     {

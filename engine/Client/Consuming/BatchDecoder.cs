@@ -16,10 +16,10 @@ internal sealed class BatchDecoder(IBuffers buffers)
     private readonly ByteBuffer _scratch = new(buffers);
 
     /// <summary>
-    /// Appends the records at or above <paramref name="from"/>. If the batch is too large for memory, appends
-    /// only some and sets <paramref name="isWhole"/> to false. Returns CORRUPT_MESSAGE for unreadable records
-    /// and UNSUPPORTED_COMPRESSION_TYPE for an unknown codec, and then appends nothing. The caller must
-    /// verify the CRC.
+    /// Appends the records at or above <paramref name="from"/>. If the decompressed batch exceeds 64 MiB, may
+    /// append only the first of them and set <paramref name="isWhole"/> to false. Returns CORRUPT_MESSAGE for
+    /// unreadable records and UNSUPPORTED_COMPRESSION_TYPE for an unknown codec, and then appends nothing.
+    /// The caller must verify the CRC.
     /// </summary>
     public ErrorCode Decode(
         ReadOnlyMemory<byte> bytes, Offset from, List<ConsumedRecord> into, out bool isWhole)

@@ -152,7 +152,9 @@ public readonly record struct PartitionFetchSpec(
     int BytesMax)
 {
     /// <summary>
-    /// The offset below which the follower's log has only one record per key; None if not needed.
+    /// The offset below which the follower has compacted its log; None for consumers and for topics without
+    /// compaction. Kafka has no such field. Testbed uses it to keep a tombstone until all replicas have
+    /// compacted past it.
     /// </summary>
     public Offset CompactedEnd { get; init; } = Offset.None;
 }

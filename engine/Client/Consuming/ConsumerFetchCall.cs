@@ -83,7 +83,8 @@ internal sealed class ConsumerFetchCall(Fetcher fetcher, NodeId node, ClientFetc
 }
 
 /// <summary>
-/// A partition in a Fetch request, with its seek version and leader at the time of the request.
+/// A partition in a Fetch request, with its leader and its count of seeks (Version) at the time of the
+/// request.
 /// </summary>
 internal readonly record struct RequestedPartition(
     AssignedPartition Partition, int Version, PartitionLeader Leader)

@@ -7,8 +7,8 @@ namespace Testbed.Client;
 
 /// <summary>
 /// Fetches the partitions that have no buffered data, with one fetch session and at most one request in
-/// flight per broker. Retriable errors are retried after a backoff. Other errors are stored in the partition
-/// for a poll to return.
+/// flight per broker. Retriable errors are retried after a backoff. Other errors are stored in the
+/// <see cref="AssignedPartition"/> for a poll to return.
 /// </summary>
 internal sealed class Fetcher : IWork
 {

@@ -139,8 +139,8 @@ public sealed class PartitionConsumer
     }
 
     /// <summary>
-    /// Makes all polls return nothing, including a waiting poll, whose caller might never process the
-    /// records. Positions are kept.
+    /// Makes a waiting poll and all later polls return nothing. The positions stay available for a final
+    /// commit, and do not advance past records that a closing application might never process.
     /// </summary>
     internal void Stop()
     {

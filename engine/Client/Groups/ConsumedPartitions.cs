@@ -13,7 +13,8 @@ internal sealed class ConsumedPartitions(
     ClusterClient cluster, PartitionConsumer reader, GroupOffsetClient offsets, GroupOptions options,
     IsolationLevel isolation)
 {
-    // The number of each partition's latest lookup or seek. Results of earlier lookups are ignored.
+    // Each offset lookup or seek takes the next value of a counter, and this map has the latest value per
+    // partition. The result of a lookup with an older value is ignored.
     private readonly SortedDictionary<TopicPartition, long> _turns = [];
     private readonly OffsetFinder _finder = new(cluster);
     private long _lastTurn;

@@ -10,7 +10,7 @@ internal sealed class ConsumerHeartbeat(CoordinatorLink coordinator, GroupOption
     private const short VersionMin = 1;        // client-generated member ids; Kafka 4.0
     private const int TimeoutMs = 5_000;       // after this, the coordinator is looked up again
     private const int LeaveEpoch = -1;         // the member epoch for leaving the group
-    private const int StaticLeaveEpoch = -2;   // for a static member, which keeps its partitions
+    private const int StaticLeaveEpoch = -2;   // a static member leaves but keeps its partitions
 
     public IReadOnlyList<string> Topics { get; set; } = [];
 

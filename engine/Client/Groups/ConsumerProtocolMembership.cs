@@ -29,9 +29,9 @@ internal sealed class ConsumerProtocolMembership(
     private readonly ConsumerHeartbeat _heartbeat = new(coordinator, options);
     private readonly WaitList _wakeUps = new(cluster.Shard);
     private AssignedPartitions? _target;    // the latest assignment from the coordinator
-    private AssignedPartitions? _named;     // topic names resolved; ready for the consumer
-    private AssignedPartitions? _taken;     // being applied by the consumer
-    private bool _needsFull;                // a change or a failure requires a full heartbeat
+    private AssignedPartitions? _named;     // the latest assignment with resolved topic names
+    private AssignedPartitions? _taken;     // the assignment that the consumer last took to apply
+    private bool _needsFull;                // the next heartbeat must include all fields
     private int _intervalMs;
 
     public override bool KeepsPartitions => true;

@@ -54,7 +54,7 @@ public sealed class GroupConsumer
     /// <summary>The currently assigned partitions, sorted.</summary>
     public IReadOnlyList<TopicPartition> Assignment => _partitions.All;
 
-    /// <summary>The member id; empty while the consumer is not in the group.</summary>
+    /// <summary>The member id; empty before the consumer joins the group and after it leaves.</summary>
     public string MemberId => _membership.Member.Id;
 
     /// <summary>The generation or member epoch; -1 while the consumer is not in the group.</summary>

@@ -44,8 +44,9 @@ internal abstract class GroupMembership(
     public bool TakesPart { get; private set; }
 
     /// <summary>
-    /// False for a subscribed consumer that is not in the group. The coordinator would treat its commit as
-    /// coming from a manually assigned consumer, and overwrite newer offsets of other members.
+    /// False for a subscribed consumer that is not in the group. Its commit would carry generation -1, like
+    /// the commit of a manually assigned consumer. An empty group accepts such a commit, which could
+    /// overwrite newer offsets of former members.
     /// </summary>
     public bool MayCommit => !TakesPart || Member.IsInGeneration;
 

@@ -16,8 +16,8 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
 
     /// <summary>
     /// Commits offsets, and retries retriable errors until the deadline. The coordinator rejects a wrong
-    /// generation. An unknown topic is not retried, because that would delay a revocation that other members
-    /// wait for.
+    /// generation. UNKNOWN_TOPIC_OR_PARTITION is not retried. A member commits before it revokes partitions,
+    /// so retries for a deleted topic would delay the rebalance.
     /// </summary>
     public async EngineTask<CommitResult> Commit(
         GroupMember member, SortedDictionary<TopicPartition, OffsetAndMetadata> offsets, Instant deadline)

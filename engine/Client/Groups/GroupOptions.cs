@@ -61,8 +61,8 @@ public sealed record GroupOptions
     public long OffsetResetAgeMs { get; init; }
 
     /// <summary>
-    /// enable.auto.commit: commits the positions of earlier polls periodically, before a revocation, and on
-    /// close.
+    /// enable.auto.commit: commits the offsets of the records that polls have returned. Commits happen
+    /// periodically, before a revocation, and on close.
     /// </summary>
     public bool AutoCommit { get; init; } = true;
 

@@ -12,7 +12,8 @@ namespace Testbed.Client;
 internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions options, IBuffers buffers)
 {
     /// <summary>
-    /// A reduced batch size doubles after this many batches, because the topic may now accept larger ones.
+    /// A split reduces the size limit of new batches. The limit doubles again after this many batches, up to
+    /// batch.size, because the topic may now accept larger batches.
     /// </summary>
     private const int BatchesUntilLarger = 32;
 
@@ -84,7 +85,7 @@ internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions o
         }
     }
 
-    /// <summary>Discards the open batch, if any. The caller must complete that batch.</summary>
+    /// <summary>Discards the open batch, if any. The caller must report the failure of its records.</summary>
     public void Drop()
     {
         Open = null;

@@ -16,7 +16,8 @@ internal sealed class IdentitySource
     private bool _isAsking;
 
     /// <summary>
-    /// The listener is posted to the shard with the token when an id arrives or the request finally fails.
+    /// The event loop runs <paramref name="listener"/> with <paramref name="token"/> after a producer id has
+    /// arrived or InitProducerId has failed permanently.
     /// </summary>
     public IdentitySource(ClusterClient cluster, IWork listener, long token)
     {
@@ -32,7 +33,9 @@ internal sealed class IdentitySource
     /// <summary>The non-retriable error of InitProducerId, or None.</summary>
     public ErrorCode Refusal { get; private set; }
 
-    /// <summary>Requests a producer id, unless a request is running or has just been rejected.</summary>
+    /// <summary>
+    /// Requests a producer id, unless a request is running or <see cref="Refusal"/> is set.
+    /// </summary>
     public void Ask()
     {
         if (!_isAsking && Refusal == ErrorCode.None)
@@ -51,7 +54,10 @@ internal sealed class IdentitySource
         }
     }
 
-    /// <summary>Allows new requests after the waiting batches have been failed with the error.</summary>
+    /// <summary>
+    /// Clears <see cref="Refusal"/> to allow new requests. The producer calls this after it has failed its
+    /// waiting batches with that error.
+    /// </summary>
     public void ForgetRefusal() => Refusal = ErrorCode.None;
 
     private async EngineTask AskUntilAnswered()

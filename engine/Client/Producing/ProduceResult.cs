@@ -6,7 +6,10 @@ namespace Testbed.Client;
 /// <summary>The result of producing one record.</summary>
 public readonly record struct ProduceResult(ProduceStatus Status, TopicPartition Partition)
 {
-    /// <summary>The record's offset; None with acks=0, for old duplicates and after a failure.</summary>
+    /// <summary>
+    /// The record's offset. None with acks=0, after a failure, and if the broker recognized a retry as a
+    /// duplicate without reporting its offset (DUPLICATE_SEQUENCE_NUMBER).
+    /// </summary>
     public Offset Offset { get; init; } = Offset.None;
 
     /// <summary>The error that caused the failure, or None.</summary>

@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// Sends ready batches to the partition leaders, with a limited number of requests in flight per broker. It
-/// is posted to the shard whenever a batch may have become sendable.
+/// Sends ready batches to the partition leaders, with a limited number of requests in flight per broker. The
+/// sender is scheduled on the event loop whenever a batch may have become sendable.
 /// </summary>
 internal sealed class ProduceSender : IWork
 {
@@ -21,7 +21,7 @@ internal sealed class ProduceSender : IWork
     private readonly List<ProducerPartition> _listed = [];       // no duplicates
     private readonly Dictionary<int, int> _callsAt = [];         // requests in flight, by node
     private readonly SortedDictionary<int, ProduceCall> _calls = [];    // requests being built, by node
-    private readonly Dictionary<int, Instant> _throttled = [];   // timers for throttle ends, by node
+    private readonly Dictionary<int, Instant> _throttled = [];   // end of throttling, by node
     private int _first;                 // rotating start index, so that no partition is always last
     private bool _isTurnPosted;
     private bool _isMetadataAsked;
@@ -172,7 +172,7 @@ internal sealed class ProduceSender : IWork
 
     /// <summary>
     /// True while the broker throttles this client and reads no requests. Batches then stay in the producer,
-    /// where they can take more records and can expire with a definite outcome.
+    /// where they can take more records. If an unsent batch expires there, it is known not to be stored.
     /// </summary>
     private bool IsThrottled(NodeId node)
     {

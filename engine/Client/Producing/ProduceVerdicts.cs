@@ -28,7 +28,8 @@ internal static class ProduceVerdicts
         or ErrorCode.UnknownServerError;
 
     /// <summary>
-    /// True if the content was rejected, so that every other copy of the batch is rejected too.
+    /// True if the broker rejected the batch for its content, so that a delayed earlier attempt to send the
+    /// same batch is rejected too.
     /// </summary>
     public static bool IsAboutRecords(ErrorCode error) => error is ErrorCode.InvalidRecord
         or ErrorCode.InvalidTimestamp

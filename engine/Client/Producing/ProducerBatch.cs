@@ -53,7 +53,8 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     public int BaseSequence { get; private set; } = RecordBatch.NoProducer;
 
     /// <summary>
-    /// The position of this batch in the order in which the partition's batches got sequence numbers.
+    /// How many times the partition had given sequence numbers to a batch before this batch got its own.
+    /// Unlike a sequence number, the ordinal counts batches and never resets.
     /// </summary>
     public long Ordinal { get; private set; }
 

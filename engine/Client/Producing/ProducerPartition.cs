@@ -9,8 +9,8 @@ namespace Testbed.Client;
 /// </summary>
 /// <remarks>
 /// After a failure, nothing is sent until all requests in flight have ended. The failed batches are then
-/// retried one at a time, oldest first. A batch is held back if it would evict an unacknowledged batch from
-/// the broker's duplicate detection.
+/// retried one at a time, oldest first. A broker detects duplicates only among a producer's last five
+/// batches. A new batch is therefore held back if it would push an unacknowledged batch out of those five.
 /// </remarks>
 internal sealed class ProducerPartition
 {
@@ -44,7 +44,10 @@ internal sealed class ProducerPartition
     /// <summary>True if a batch is ready, but the partition has no producer id.</summary>
     public bool NeedsIdentity => _sequence.IsMissing && HasSendable;
 
-    /// <summary>The producer id that this partition must not use again.</summary>
+    /// <summary>
+    /// The producer id that this partition must not use again, because the id was fenced or has run out of
+    /// epochs.
+    /// </summary>
     public ProducerId UsedUpId => _sequence.UsedUp;
 
     /// <summary>The number of batches in flight. All were sent to <see cref="InFlightAt"/>.</summary>
@@ -179,7 +182,10 @@ internal sealed class ProducerPartition
     /// <summary>Called when the broker has rejected the batch because the producer is fenced.</summary>
     public void OnFenced(ProducerBatch batch) => _sent.OnFenced(batch);
 
-    /// <summary>Takes the next abandoned batch; see <see cref="SentBatches.TryTakeLost"/>.</summary>
+    /// <summary>
+    /// Takes the next batch that the caller must fail, because it expired in flight or could not safely get
+    /// new sequence numbers. Returns false if there is none.
+    /// </summary>
     public bool TryTakeLost(out ProducerBatch batch) => _sent.TryTakeLost(out batch);
 
     /// <summary>
@@ -225,7 +231,9 @@ internal sealed class ProducerPartition
         }
     }
 
-    /// <summary>Switches to a new producer id and renumbers the batches that await a retry.</summary>
+    /// <summary>
+    /// Switches to a new producer id and gives new sequence numbers to the batches that await a retry.
+    /// </summary>
     public void Adopt(ProducerIdentity identity) => _sent.Adopt(identity);
 
     private void Close() => _fresh.Enqueue(_filler.Close());

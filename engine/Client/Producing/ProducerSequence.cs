@@ -21,18 +21,22 @@ internal sealed class ProducerSequence(bool isIdempotent)
 
     public bool IsMissing => isIdempotent && Identity.IsNone;
 
-    /// <summary>The producer id that must not be used for this partition again; none at first.</summary>
+    /// <summary>
+    /// The producer id that this partition must not use again, because the id was fenced or has run out of
+    /// epochs; None at first.
+    /// </summary>
     public ProducerId UsedUp { get; private set; } = ProducerId.None;
 
     /// <summary>
     /// False until a batch is stored with this producer id and epoch. A broker accepts any sequence number
-    /// from an unknown producer (KIP-98), so the first batch must arrive first.
+    /// from an unknown producer (KIP-98) and would not notice a missing first batch. Only one batch may
+    /// therefore be in flight until then.
     /// </summary>
     public bool IsEstablished { get; private set; } = !isIdempotent;
 
     /// <summary>
     /// True if another batch would not evict the unacknowledged <paramref name="oldest"/> from the broker's
-    /// last five batches. After that, the broker could not recognize its retry as a duplicate.
+    /// last five batches. The broker could not recognize the retry of an evicted batch as a duplicate.
     /// </summary>
     public bool HasRoomAfter(ProducerBatch oldest) =>
         !isIdempotent || _stampedCount - oldest.Ordinal < BatchesRemembered;
@@ -51,7 +55,8 @@ internal sealed class ProducerSequence(bool isIdempotent)
         !isIdempotent || (IsEstablished && now.MsSince(_storedAt) < SurelyRememberedMs);
 
     /// <summary>
-    /// Called when the topic was recreated, so that its leader has no state for this producer.
+    /// Called when the topic id is first learned or changes because the topic was recreated. The leader then
+    /// has no state for this producer.
     /// </summary>
     public void OnNewTopic() => IsEstablished = !isIdempotent;
 

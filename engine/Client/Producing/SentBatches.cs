@@ -13,11 +13,12 @@ namespace Testbed.Client;
 /// restarts at sequence 0 in the next epoch, which fences the old epoch (KIP-360). It does so once nothing is
 /// in flight and no waiting batch may already be stored with its old sequence number.
 /// <para>
-/// A batch that may be stored is first retried unchanged. The gap is confirmed when the broker rejects the
-/// sequence of the oldest batch. Batches that may be stored are then failed instead of renumbered. Otherwise
-/// delayed copies of them and of the missing batch could arrive before the new epoch and create duplicates.
-/// The exception is a gap of permanently rejected batches. It can never be filled, so no delayed copy of a
-/// later batch can be stored either.
+/// A batch is in doubt (MayBeStored) if an earlier attempt has an unknown outcome. Such a batch is first
+/// retried unchanged. The gap is confirmed when the broker rejects the sequence of the oldest batch. Batches
+/// in doubt then fail instead of getting new sequence numbers. Otherwise delayed requests of the old epoch
+/// could still fill the gap and store these batches, and the new epoch would store them again.
+/// The exception is a gap of permanently rejected batches. That gap can never be filled, so no delayed
+/// request can store a later batch either.
 /// </para>
 /// </remarks>
 internal sealed class SentBatches(ProducerSequence sequence)
@@ -104,7 +105,8 @@ internal sealed class SentBatches(ProducerSequence sequence)
     /// <summary>Removes a rejected batch that will not be retried.</summary>
     /// <param name="batch">A batch in flight.</param>
     /// <param name="isPermanent">
-    /// True if no copy of the batch can ever be stored, because none exists or it would be rejected too.
+    /// True if no earlier attempt can still store the batch, because all have definitely failed or the broker
+    /// rejects the batch's content.
     /// </param>
     public void OnRefused(ProducerBatch batch, bool isPermanent)
     {

@@ -4,7 +4,8 @@ namespace Testbed.Foundation;
 
 /// <summary>
 /// A rented, reference-counted buffer. The last <see cref="Release"/> returns it to the pool, and later
-/// access fails an assertion. A poisoning pool also overwrites the bytes, which exposes stale spans.
+/// access fails an assertion. In the simulator, the pool also overwrites the released bytes, which exposes
+/// code that still reads them through an old span.
 /// </summary>
 public sealed class Lease
 {

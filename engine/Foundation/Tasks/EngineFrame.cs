@@ -5,9 +5,9 @@ using System.Runtime.ExceptionServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The state of a suspended <see cref="EngineTask"/> method. It resumes only through its shard's work queue,
-/// so other work may run at every await. A crash discards the queue and the frame without running finally
-/// blocks.
+/// The state (frame) of a suspended <see cref="EngineTask"/> method. The method resumes only through the work
+/// queue of its shard (event loop), so other work may run at every await. A node crash, real or simulated,
+/// discards the queue and the frame without running finally blocks.
 /// </summary>
 public abstract class EngineFrame : IWork
 {

@@ -3,10 +3,10 @@ using System.Runtime.CompilerServices;
 namespace Testbed.Foundation;
 
 /// <summary>
-/// The engine's single-threaded replacement for Task, for work such as startup, recovery and log writing. The
-/// method can await only <see cref="EngineOp{T}"/> and other engine tasks. A task may be awaited at most
-/// once, and an exception in a task that is not awaited stops the node. Delayed requests use a
-/// <see cref="DeadlineQueue{T}"/> instead of a task.
+/// The engine's single-threaded replacement for Task, for work such as startup, recovery and log writing. An
+/// async method that returns this type can await only <see cref="EngineOp{T}"/> and other engine tasks. A
+/// task may be awaited at most once, and an exception in a task that is not awaited stops the node. Requests
+/// that wait at the broker, such as Fetch, use a <see cref="DeadlineQueue{T}"/> instead of a task.
 /// </summary>
 [AsyncMethodBuilder(typeof(EngineTaskBuilder))]
 public readonly struct EngineTask

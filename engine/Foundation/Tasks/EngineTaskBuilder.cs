@@ -6,8 +6,8 @@ namespace Testbed.Foundation;
 
 /// <summary>
 /// The async method builder for `async EngineTask`. Its type constraint makes it a compile error to await
-/// anything but engine types. A method that never suspends allocates nothing and throws directly to its
-/// caller.
+/// anything but an EngineTask or EngineOp. A method that never suspends allocates nothing and throws directly
+/// to its caller.
 /// </summary>
 public struct EngineTaskBuilder
 {
@@ -45,7 +45,8 @@ public struct EngineTaskBuilder
     {
         if (_frame is null)
         {
-            // Set _frame first. The state machine contains this builder, and its copy needs the frame.
+            // Set _frame before copying the state machine to the heap. The state machine contains this
+            // builder, so an earlier copy would have a null _frame.
             var frame = new MachineFrame<TStateMachine>();
             _frame = frame;
             frame.Machine = stateMachine;

@@ -13,7 +13,7 @@ public sealed class ByteRateLimiter(long bytesPerSecond, Instant now)
     private const long RestMs = 100;
 
     private Instant _paidUntil = now;    // when the average falls back to the allowed rate
-    private long _unpaidBytes;           // remainder worth less than a millisecond
+    private long _unpaidBytes;           // bytes too few to add 1 ms to _paidUntil
 
     /// <summary>Records bytes that were read or written.</summary>
     public void Spend(int bytes)
@@ -29,8 +29,8 @@ public sealed class ByteRateLimiter(long bytesPerSecond, Instant now)
     }
 
     /// <summary>
-    /// Returns the milliseconds to wait before continuing. The caller may make up for at most one second of
-    /// unused rate. If more has accumulated, all of it is discarded.
+    /// Returns the milliseconds to wait before continuing. A caller that lags the allowed rate by at most one
+    /// second may catch up without pausing. After a longer lag, the rate is measured from now.
     /// </summary>
     public long PauseMs(Instant now)
     {

@@ -1,8 +1,9 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Tracks many deadlines with a single shard timer, because one timer per request would be too expensive. If
-/// the earliest item is removed, the timer fires early and is set again. It is never set too late.
+/// Tracks many deadlines with a single shard timer, because one timer per request would be too expensive.
+/// Removing the earliest item leaves the timer unchanged. The timer then fires at that item's deadline and is
+/// set for the next deadline.
 /// </summary>
 public sealed class DeadlineQueue<T>(IShard shard, IDeadlineSink<T> sink) : IWork
 {

@@ -1,8 +1,9 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Receives all events that the engine reports. It feeds logs, metrics, the trace hash and the simulator's
-/// oracles (correctness checkers). The engine's behavior must not depend on the listeners.
+/// Receives all events that the engine reports. The events feed logs, metrics and the simulator's oracles
+/// (correctness checkers). The simulator also hashes them, to verify that a repeated run is identical. The
+/// engine's behavior must not depend on the listeners.
 /// </summary>
 public interface ITrace
 {

@@ -26,17 +26,21 @@ public interface IDisk
     string MountId { get; }
 
     /// <summary>
-    /// True if a changed <see cref="MountId"/> proves that the page cache was dropped. A remounted overlay
-    /// file system still shows the cached files of the underlying volume.
+    /// True if a changed <see cref="MountId"/> proves that the page cache was dropped. This does not hold for
+    /// an overlay file system, which still shows the cached files of the underlying volume after a remount.
     /// </summary>
     bool EndsCacheWithMount => true;
 
     /// <summary>
-    /// Returns an id that changes when the directory's files are replaced by a copy within the same mount.
+    /// Returns an id that changes when the directory's files are replaced by a copy, such as a restored
+    /// backup, even without a remount. Empty if the disk cannot detect this.
     /// </summary>
     EngineOp<string> FilesId();
 
-    /// <summary>Returns a named number that is preserved across process restarts.</summary>
+    /// <summary>
+    /// Returns the number stored under this name in the log directory. Its value survives a process restart
+    /// but is not synced.
+    /// </summary>
     IKeptNumber Keep(string name);
 
     /// <summary>True if file names are case-insensitive, as is usual on macOS and Windows.</summary>
@@ -48,7 +52,9 @@ public interface IDisk
     /// </summary>
     bool HasFailedSync { get; }
 
-    /// <summary>A callback that the engine sets. The disk posts it after each failed sync.</summary>
+    /// <summary>
+    /// A callback that the engine sets. The disk queues it on the shard after each failed sync.
+    /// </summary>
     IWork? SyncFailed { get; set; }
 
     /// <summary>

@@ -12,8 +12,8 @@ public interface INetwork
     ListenResult Listen(NetworkAddress at, IConnectionHost host);
 
     /// <summary>
-    /// Starts connecting. The host receives the outcome with <paramref name="token"/> later, never within
-    /// this call.
+    /// Starts connecting. The callback object <paramref name="host"/> receives the outcome with
+    /// <paramref name="token"/> later, never within this call.
     /// </summary>
     void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline);
 }

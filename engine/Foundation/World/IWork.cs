@@ -1,8 +1,9 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// A work item that a shard runs after a post or a timer. A reusable object plus a token avoids allocating a
-/// closure per call.
+/// A callback that a shard (event loop) runs after <see cref="IShard.Post"/> or when a timer fires. The token
+/// is a number that the caller chose when it scheduled the callback. One object can thus serve many calls
+/// without allocating a closure for each.
 /// </summary>
 public interface IWork
 {

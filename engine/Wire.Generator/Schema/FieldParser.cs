@@ -3,8 +3,9 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// Parses a field line: `Name: type[]? vRANGE tag N = default nullable vRANGE ignorable plain`. The
-/// attributes after the type are optional. Each may appear once, in this order.
+/// Parses a field line: `Name: type[]? vRANGE tag N = default nullable vRANGE ignorable plain`. `[]` marks an
+/// array, and `?` a field that is nullable in all versions. A `plain` string keeps its int16 length prefix in
+/// flexible versions. The attributes after the type are optional. Each may appear once, in this order.
 /// </summary>
 internal sealed class FieldParser(SourceLine line, VersionRange parent)
 {

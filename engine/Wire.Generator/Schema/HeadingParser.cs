@@ -3,7 +3,8 @@ using System;
 namespace Testbed.Wire.Generator.Schema;
 
 /// <summary>
-/// Reads the lines above the fields:
+/// Parses the heading of a message schema file, which is the lines above the fields. The first line has the
+/// kind of message, its API key or record type (if any), and its name:
 /// <code>
 /// request 1 FetchRequest
 /// versions 4-18

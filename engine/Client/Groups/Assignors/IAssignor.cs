@@ -33,7 +33,7 @@ public interface IAssignor
 public sealed record MemberSubscription(string MemberId, string? InstanceId, IReadOnlyList<string> Topics)
 {
     /// <summary>
-    /// The partitions that the member keeps during a rebalance; empty unless it is cooperative.
+    /// The partitions that the member keeps during a rebalance; empty unless its assignors are cooperative.
     /// </summary>
     public IReadOnlyList<TopicPartition> Owned { get; init; } = [];
 
