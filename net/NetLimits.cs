@@ -56,12 +56,14 @@ internal static class NetLimits
     public const int DescriptorsPerKept = 8;
 
     /// <summary>
-    /// The minimum reserve, which covers sixteen logs being opened at once plus the runtime.
+    /// The minimum number of reserved file descriptors: enough to open sixteen logs at once, plus those for
+    /// the .NET runtime.
     /// </summary>
     public const int KeptDescriptorsMin = 16 + RuntimeDescriptors;
 
     /// <summary>
-    /// The maximum reserve. An operator has time to raise the limit before this many files are created.
+    /// The maximum number of reserved file descriptors. An operator has time to raise the process's limit
+    /// before the node opens this many more files.
     /// </summary>
     public const int KeptDescriptorsMax = 1_024;
 

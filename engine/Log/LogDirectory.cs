@@ -48,7 +48,8 @@ public sealed class LogDirectory
 
     /// <summary>
     /// For each log, the offset below which it may have gaps that the cleaner checkpoint does not cover. Such
-    /// gaps come from copying a compacted log or from an unfinished compaction.
+    /// gaps come from replicating a compacted log, moving it between log directories or an unfinished
+    /// compaction.
     /// </summary>
     public OffsetCheckpointFile CopiedGaps { get; }
 
@@ -113,8 +114,9 @@ public sealed class LogDirectory
         Offset.Max(CleanerOffsets.Of(partition), CopiedGaps.Of(partition));
 
     /// <summary>
-    /// Removes the cleaner checkpoint of a log that was restored from an older copy, which may contain
-    /// uncompacted records again. Preserves <see cref="GapsEnd"/>, because the copy may still have gaps.
+    /// Removes the cleaner checkpoint of a log whose files were replaced by an older copy, such as a backup.
+    /// That copy may contain uncompacted records. Preserves <see cref="GapsEnd"/>, because the copy may still
+    /// have gaps.
     /// </summary>
     public async EngineTask ForgetCompaction(TopicPartition partition)
     {

@@ -23,7 +23,8 @@ public sealed record LogOpening
     public bool IsClean { get; init; }
 
     /// <summary>
-    /// Other replicas have the missing records, so the log may end below its recovery point.
+    /// Whether to open the log even if it ends below its recovery point, as after restoring a backup. True if
+    /// the partition has other replicas, from which the missing records can be fetched.
     /// </summary>
     public bool MayLackRecords { get; init; }
 

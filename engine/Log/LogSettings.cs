@@ -69,7 +69,8 @@ public sealed record LogSettings(int SegmentBytes, int IndexIntervalBytes, bool 
     public long FileDeleteDelayMs { get; init; } = 60_000;
 
     /// <summary>
-    /// The bytes between recovery checkpoints within a segment. Applies only to logs that sync every write.
+    /// After this many bytes the log saves its indexes and a producer snapshot and advances its recovery
+    /// point, without a roll. This limits the scan after a crash. Applies only to logs that sync every write.
     /// </summary>
     public long RecoveredTailBytes { get; init; } = Limits.RecoveredTailBytes;
 

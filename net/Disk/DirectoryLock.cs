@@ -13,13 +13,13 @@ namespace Testbed.Net;
 /// </summary>
 /// <remarks>
 /// Unix has two independent kinds of locks. .NET uses flock(2), unless DOTNET_SYSTEM_IO_DISABLEFILELOCKING is
-/// set, and Java uses fcntl(2). This class takes both, so that neither Kafka nor an earlier Testbed release
-/// can use the directory at the same time.
+/// set, and Java uses fcntl(2). On Linux this class takes both, so that neither Kafka nor an earlier Testbed
+/// release can use the directory at the same time.
 /// </remarks>
 public sealed class DirectoryLock : IDisposable
 {
     /// <summary>
-    /// The same file name as in Kafka. <see cref="FileDisk"/> hides the file from the engine.
+    /// The same file name as in Kafka. <see cref="FileDisk"/> omits it from directory listings.
     /// </summary>
     public const string FileName = ".lock";
 

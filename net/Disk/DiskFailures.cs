@@ -31,7 +31,8 @@ internal static class DiskFailures
         error is IOException { HResult: SystemFilesErrno or ProcessFilesErrno or WindowsFiles };
 
     /// <summary>
-    /// Returns true for EXDEV, which means that a rename would cross file systems or is treated as if it did.
+    /// Returns true for EXDEV. A rename fails with it across file systems, and on an overlay file system for
+    /// a directory from the container image.
     /// </summary>
     public static bool IsOtherDevice(IOException error) => error.HResult == OtherDeviceErrno;
 

@@ -19,7 +19,8 @@ namespace Testbed.Net;
 /// </remarks>
 public sealed class FileDisk : IDisk, IWork
 {
-    private const FileShare Anyone = FileShare.ReadWrite | FileShare.Delete;    // .lock guards the directory
+    // Files need no locks of their own, because the .lock file keeps other brokers out of the directory.
+    private const FileShare Anyone = FileShare.ReadWrite | FileShare.Delete;
 
     private readonly ShardHost _shard;
     private readonly PathOperations _names;
@@ -160,7 +161,8 @@ public sealed class FileDisk : IDisk, IWork
 
     public EngineOp<string> FilesId()
     {
-        _kept ??= new KeptNumbers(this);    // creates .kept-numbers, which the id depends on
+        // The id includes the inode of the .kept-numbers file, so create that file first.
+        _kept ??= new KeptNumbers(this);
         return EnqueueName(() => _portable ? "" : FilesIdentity.Of(Name), null);
     }
 

@@ -9,14 +9,15 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Stores named numbers in a file in the log directory, so that they survive a process crash. Each fixed-size
-/// row holds a number followed by its name. Rows are written to the page cache on the shard thread and never
-/// synced. If the file is unusable, nothing is stored. A file that another program has overwritten is
-/// replaced with a new, empty file.
+/// Stores named numbers in a file in the log directory, so that they survive a process crash. The broker
+/// stores log end offsets here, to detect at the next start that a log has lost records. Each fixed-size row
+/// holds a number followed by its name. Rows are written to the page cache on the shard thread and never
+/// synced. Nothing is stored while the disk is slow or if the file is unusable. A file that another program
+/// has overwritten is replaced with a new, empty file.
 /// </summary>
 internal sealed class KeptNumbers : IDisposable
 {
-    /// <summary>This file is hidden from the engine, like <see cref="DirectoryLock.FileName"/>.</summary>
+    /// <summary><see cref="FileDisk"/> omits this file from directory listings.</summary>
     public const string FileName = ".kept-numbers";
 
     private const int NumberBytes = 8;
@@ -37,7 +38,8 @@ internal sealed class KeptNumbers : IDisposable
             var path = Path.Combine(disk.Name, FileName);
             if (FilesIdentity.IsCopiedInto(path))
             {
-                // Create the new file while the old file exists, so that it gets a different inode.
+                // Create the new file while the old file exists, so that it gets a different inode. The
+                // changed inode tells the broker that the directory was restored from a copy.
                 var other = path + ".new";
                 File.Create(other).Dispose();
                 File.Move(other, path, overwrite: true);

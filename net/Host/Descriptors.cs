@@ -5,9 +5,9 @@ namespace Testbed.Net;
 
 /// <summary>
 /// Reserves the last file descriptors below the process limit. Accepted connections must leave some for
-/// files, because a log stalls without its next segment, whereas a client can reconnect. Files must leave
-/// some for the .NET runtime, which aborts the process if it has none for a new thread. Linux allocates the
-/// lowest free number, so a new descriptor's number shows how many remain.
+/// files, because a log stalls if it cannot open its next segment, whereas a client can reconnect. Files must
+/// leave some for the .NET runtime, which aborts the process if it has none for a new thread. Linux allocates
+/// the lowest free number, so a new descriptor's number shows how many remain.
 /// </summary>
 internal sealed class Descriptors
 {

@@ -27,8 +27,9 @@ internal static class MountIdentity
         name.Length > 0 && !name.StartsWith(OfMount, StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns the id, or an empty string if the system provides none. The id is also empty on ZFS, because a
-    /// rollback changes the files of a mounted volume, including their timestamps.
+    /// Returns the id, or an empty string if the system provides none. Also returns an empty string on ZFS,
+    /// where the same mount does not imply the same data. A snapshot rollback reverts the files, including
+    /// their timestamps, without an unmount.
     /// </summary>
     public static string Of(string directory)
     {
@@ -53,7 +54,7 @@ internal static class MountIdentity
     {
         if (DeviceOf(status) is not { } device)
         {
-            return Btrfs.IdOf(directory) is { } id    // Btrfs can span devices, so it reports none
+            return Btrfs.IdOf(directory) is { } id    // Btrfs reports no single block device
                 ? LinuxFiles.StatusOf($"/sys/fs/btrfs/{id:D}", LinuxCalls.FileInode)
                 : null;
         }

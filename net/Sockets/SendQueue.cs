@@ -80,7 +80,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
 
     /// <summary>
     /// Sends the first pieces of a queue with one system call. All connections of a shard share one writer,
-    /// which reuses its segment list and scratch buffer, so that sending allocates nothing.
+    /// which reuses its ArraySegment list and scratch buffer, so that sending allocates nothing.
     /// </summary>
     internal sealed class SocketWriter(bool portable)
     {
@@ -155,7 +155,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         }
 
         /// <summary>
-        /// Extends the last segment if it ends where the scratch buffer's free space begins.
+        /// Extends the last ArraySegment if it ends where the scratch buffer's free space begins.
         /// </summary>
         private bool TryExtendScratch(int count)
         {

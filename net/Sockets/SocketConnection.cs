@@ -228,7 +228,8 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
             _sink.OnReceived(count);
             if (count < buffer.Length)
             {
-                return;    // the socket is drained; otherwise the poller reports it again
+                // A short read means that the socket is drained. The poller reports any further data.
+                return;
             }
         }
     }

@@ -36,7 +36,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
         new ConnectAttempt(shard, this, to, host, token, deadline).Begin();
     }
 
-    /// <summary>Hands a connected socket to the engine. This call counts as a separate work item.</summary>
+    /// <summary>Hands a connected socket to the engine, after clearing the shard's cached time.</summary>
     public void Open(Socket socket, NetworkAddress remote, IConnectionHost host, long token)
     {
         var connection = new SocketConnection(shard, this, socket, remote);

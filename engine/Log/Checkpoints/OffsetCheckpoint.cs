@@ -21,7 +21,9 @@ public static class OffsetCheckpoint
     public const string RecoveryPointFile = "recovery-point-offset-checkpoint";
     public const string HighWatermarkFile = "replication-offset-checkpoint";
     public const string CleanerFile = "cleaner-offset-checkpoint";
-    public const string CopiedGapsFile = "copied-gaps-offset-checkpoint";    // Kafka has no such file
+
+    // Stores the offset below which compaction, on any replica, may have left gaps. Kafka has no such file.
+    public const string CopiedGapsFile = "copied-gaps-offset-checkpoint";
     private const string Version = "0";
 
     public static string Format(SortedDictionary<TopicPartition, Offset> offsets)

@@ -16,7 +16,7 @@ public sealed class OffsetCheckpointFile
     private readonly SortedDictionary<TopicPartition, Offset> _offsets = [];
     private readonly Action<string> _fail;
     private readonly CheckpointWriter _writer;
-    private bool _isChanged;    // since the last write was requested
+    private bool _isChanged;    // an offset changed since the last write was requested
 
     /// <param name="shard">The shard that owns the file.</param>
     /// <param name="disk">The disk of the log directory.</param>

@@ -22,8 +22,8 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
     private readonly ByteBuffer _unpacked = new(buffers);
     private readonly List<Offset> _removedTombstones = [];
     private ulong[] _kept = new ulong[16];    // one bit per record of the current batch
-    private bool _keepsTombstone;             // in the current batch
-    private int _keptCount;                   // in the current batch
+    private bool _keepsTombstone;             // a tombstone remains in the current batch
+    private int _keptCount;                   // records that remain in the current batch
 
     /// <summary>The tombstones removed from the last batch because their delete horizon had passed.</summary>
     public IReadOnlyList<Offset> RemovedTombstones => _removedTombstones;

@@ -11,7 +11,8 @@ namespace Testbed.Log;
 /// <remarks>
 /// The last batch of an active producer is kept, even if empty, so that replaying the log gives the same
 /// sequences and epochs (KAFKA-5490). The last batch of the new segment is kept too, so that the segment ends
-/// where the replaced segments ended. Recovery uses that end offset to finish an interrupted swap.
+/// where the replaced segments ended. After a crash during the replacement, that end offset tells recovery
+/// which old segments to delete.
 /// </remarks>
 public static class BatchRetention
 {

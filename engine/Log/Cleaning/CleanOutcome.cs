@@ -30,8 +30,8 @@ public sealed record CleanOutcome
 }
 
 /// <summary>
-/// How a compaction ended. If it ended early, the segment groups that were already swapped in stay compacted
-/// and the other segments are unchanged.
+/// How a compaction ended. If it ended early, the segments that it had already replaced stay compacted and
+/// the other segments are unchanged.
 /// </summary>
 public enum CleanStatus
 {

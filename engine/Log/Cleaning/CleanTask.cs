@@ -18,10 +18,10 @@ public sealed record CleanTask
     /// </summary>
     public required IReadOnlyList<AbortedTransaction> AbortedBeyond { get; init; }
 
-    /// <summary>See <see cref="CleanableRange.FirstDirty"/>.</summary>
+    /// <summary>The first offset that has not been compacted yet.</summary>
     public required Offset FirstDirty { get; init; }
 
-    /// <summary>See <see cref="CleanableRange.Bound"/>.</summary>
+    /// <summary>The first uncleanable offset, which is the exclusive end of the dirty range.</summary>
     public required Offset Bound { get; init; }
 
     /// <summary>All producers for which the partition still has state.</summary>

@@ -16,10 +16,10 @@ internal sealed class CleanTotals
 
     public long MarkersRemoved { get; set; }
 
-    /// <summary>The removed tombstones. Collected only while the trace has a listener.</summary>
+    /// <summary>The removed tombstones. Collected only if trace events are enabled.</summary>
     public List<Offset> Tombstones { get; } = [];
 
-    /// <summary>The removed transaction markers. Collected only while the trace has a listener.</summary>
+    /// <summary>The removed transaction markers. Collected only if trace events are enabled.</summary>
     public List<RemovedMarker> Markers { get; } = [];
 
     public void Add(CleanTotals other)

@@ -39,7 +39,8 @@ public sealed class CleanedTransactions
         var aborted = open.Aborted;
         if (aborted is { } before && before.Last <= last)
         {
-            // The abort marker was already removed, so this batch belongs to a later transaction.
+            // An earlier compaction removed the abort marker, which was below this batch. The batch therefore
+            // belongs to a later transaction.
             aborted = null;
         }
         _open[producer.Value] = new EndedTransaction(true, aborted);

@@ -5,8 +5,9 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Filters the batches of a group of segments and appends the remaining ones to the new segment. The totals
-/// are reset for each group; the transaction state carries over to the next group.
+/// Filters the batches of a group, the consecutive segments that compaction merges into one. Appends the
+/// remaining batches to the new segment. The totals are reset for each group; the transaction state carries
+/// over to the next group.
 /// </summary>
 internal sealed class GroupFilter(
     IShard shard, CleanTask task, OffsetMap map, CleanedTransactions transactions, CleanSettings settings)
@@ -80,7 +81,9 @@ internal sealed class GroupFilter(
         _scratch.Release();
     }
 
-    /// <summary>Whether the batch is aborted data, or a marker that only lagging readers need.</summary>
+    /// <summary>
+    /// Whether the batch is aborted data, or a marker whose transaction has no records left.
+    /// </summary>
     private bool IsSettled(RecordBatch batch, ControlBatchKind? kind, EndedTransaction ended) => kind switch
     {
         null => batch.Attributes.IsTransactional

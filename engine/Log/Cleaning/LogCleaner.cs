@@ -138,7 +138,7 @@ public sealed class LogCleaner
         filter.Begin(output);
         var failure = await output.Open() ?? await Filter(group, filter, output) ?? await output.Finish();
 
-        // Once Claim succeeds the swap must follow, so there is no await between the two.
+        // A successful Claim locks the log's segments until the swap ends, so the swap must follow at once.
         var isChanged = group.Count > 1 || filter.HasChanged || HasLostAborted(group, output.Segment);
         var bases = group.ConvertAll(static source => source.Base);
         failure ??= isChanged ? Claim(bases) : null;

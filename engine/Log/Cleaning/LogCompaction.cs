@@ -28,7 +28,7 @@ public sealed class LogCompaction : ISegmentSwapper
         _times = new SegmentTimes(shard, log.Store, log.Loader);
     }
 
-    /// <summary>Whether compaction is paused because the log's files are being copied.</summary>
+    /// <summary>Whether compaction is paused while the log is copied to another log directory.</summary>
     public bool IsPaused { get; internal set; }
 
     /// <summary>
@@ -74,8 +74,8 @@ public sealed class LogCompaction : ISegmentSwapper
         _isRunning = true;
         if (range.Bound > _log.LogDir.GapsEnd(_log.Partition))
         {
-            // Record the possible offset gaps first, because a crash may leave compacted segments without an
-            // updated cleaner checkpoint.
+            // Record first that the log may have offset gaps below the bound. A crash may leave compacted
+            // segments without an updated cleaner checkpoint, and their gaps must not count as corruption.
             await _log.LogDir.CopiedGaps.Save(_log.Partition, range.Bound);
         }
         var outcome = _log.IsUsable && !IsPaused

@@ -5,9 +5,9 @@ namespace Testbed.Log;
 /// <summary>Decides when compaction may remove a tombstone or a transaction marker.</summary>
 /// <param name="NowMs">The start time of the compaction, in Unix milliseconds.</param>
 /// <param name="RemovableBelow">
-/// Tombstones and markers at or above this offset are kept even after their delete horizon. Otherwise a
-/// replica that missed them would keep the deleted or aborted records and could serve them again. With a
-/// single replica this is the maximum offset.
+/// The offset up to which all replicas have compacted; unlimited with a single replica. Tombstones and
+/// markers at or above it are kept even after their delete horizon. Otherwise a replica that missed them
+/// would keep the deleted or aborted records and could serve them again.
 /// </param>
 public readonly record struct RemovalRule(long NowMs, Offset RemovableBelow)
 {

@@ -11,7 +11,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
     /// <summary>Set to stop a running copy after its current chunk.</summary>
     public bool IsStopped { get; set; }
 
-    /// <summary>Set to ignore the throttle, because the partition is waiting for the copy.</summary>
+    /// <summary>Set to ignore the throttle for the final part of the copy, which blocks appends.</summary>
     public bool IsUnthrottled { get; set; }
 
     /// <summary>

@@ -91,7 +91,7 @@ public sealed class LogCopy
     {
         if (isReplaced)
         {
-            _ = _log.Retire();    // operations queued for the segment lock will find the log retired
+            _ = _log.Retire();    // operations waiting for the segment lock will not change the files
         }
         _log.Copy = null;
         _log.Compaction.IsPaused = false;

@@ -104,9 +104,9 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     }
 
     /// <summary>
-    /// Removes a leader epoch that starts at the log end, which this replica led without appending. That
-    /// epoch would block the new leader's records, which may have an older epoch. A follower keeps only the
-    /// epochs of its records.
+    /// Removes a leader epoch that starts at the log end, in which this replica was leader but appended
+    /// nothing. Otherwise the follower could not append fetched records of an older epoch, because epochs in
+    /// a log must not decrease.
     /// </summary>
     private async EngineTask<IoStatus> DropEpochAtEnd()
     {

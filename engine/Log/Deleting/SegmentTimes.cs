@@ -11,7 +11,7 @@ internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader l
 {
     /// <summary>
     /// Describes the current segments without I/O. Timestamps that are not loaded yet are reported as
-    /// long.MaxValue, so that the segment counts as too young. If no record has a timestamp, the file's
+    /// long.MaxValue, so that the segment does not count as expired. If no record has a timestamp, the file's
     /// modification time is used, as in Kafka.
     /// </summary>
     public List<SegmentFacts> Known()
@@ -55,7 +55,7 @@ internal sealed class SegmentTimes(IShard shard, LogStore store, SegmentLoader l
 /// <param name="SizeBytes">The size of the batches, without indexes.</param>
 /// <param name="MaxTimestampMs">
 /// The largest record timestamp, or the file's modification time if no record has one. In Unix milliseconds;
-/// -1 if unknown.
+/// long.MaxValue if not loaded yet.
 /// </param>
 /// <param name="FirstTimestampMs">The max timestamp of the first batch, or -1 if there is none.</param>
 public readonly record struct SegmentFacts(

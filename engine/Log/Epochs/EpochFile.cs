@@ -5,9 +5,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Writes a log's leader-epoch-checkpoint file. The file may lag, because recovery finds epochs in the
-/// batches that it scans, and a leader assigns an epoch without records again. The file must only be updated
-/// before the recovery point passes the first record of a new epoch.
+/// Writes a log's leader-epoch-checkpoint file. An epoch need not be saved until the recovery point is about
+/// to pass its first record, because recovery reads the epochs of later batches from the log. An epoch
+/// without records need not be saved either, because the replica adds its epoch whenever it becomes leader.
 /// </summary>
 internal sealed class EpochFile(LogStore store, LeaderEpochs epochs, IReadOnlyList<EpochStart> saved)
 {

@@ -13,9 +13,10 @@ namespace Testbed.Log;
 /// <param name="isExact">Whether the replay saw the full history, without gaps or corrupt batches.</param>
 /// <param name="mayLackTail">Whether the newest entries may not have been written yet.</param>
 /// <param name="end">
-/// The end offset of the replay. Entries at or above it were added later and are ignored.
+/// The end offset of the replay. Entries at or above it are ignored, because a running broker may have added
+/// them after the segment was read.
 /// </param>
-/// <param name="findings">Receives the findings.</param>
+/// <param name="findings">Collects the problems that the check reports to the user.</param>
 internal sealed class AbortedCheck(
     string file, bool isExact, bool mayLackTail, Offset end, FindingList findings)
 {

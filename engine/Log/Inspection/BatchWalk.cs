@@ -24,7 +24,7 @@ public sealed class BatchWalk(long sizeBytes, Offset firstOffset)
     private const int BatchMaxBytes = WindowMaxBytes - StoredBatch.HeaderBytes;
 
     private Offset _last = firstOffset - 1;                 // last offset of the last valid batch
-    private long _searchBytes = Limits.DamageScanMaxBytes;  // remaining budget for searching after corruption
+    private long _searchBytes = Limits.DamageScanMaxBytes;  // remaining bytes of candidate batches to check
 
     /// <summary>Where in the file the next step begins.</summary>
     public long Position { get; private set; }

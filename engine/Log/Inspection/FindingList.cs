@@ -3,8 +3,8 @@ using System.Collections.Generic;
 namespace Testbed.Log;
 
 /// <summary>
-/// Collects the findings of an inspection in order. Keeps at most <see cref="MaxPerFile"/> per file, because
-/// one corruption often causes many similar findings.
+/// Collects findings, the problems and harmless notes from checking a log's files, in order. Keeps at most
+/// <see cref="MaxPerFile"/> per file, because one corruption often causes many similar findings.
 /// </summary>
 public sealed class FindingList
 {

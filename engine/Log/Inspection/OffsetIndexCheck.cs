@@ -27,8 +27,8 @@ internal sealed class OffsetIndexCheck(OffsetIndex index, string file, FindingLi
     }
 
     /// <summary>
-    /// Reports the entries beyond the last valid batch. If the segment was still being written they are only
-    /// notes, because a crash can keep an entry and lose its batch.
+    /// Reports the entries beyond the last valid batch. If the segment was still being written, they are
+    /// reported as harmless, because a crash can keep an entry and lose its batch.
     /// </summary>
     public void OnEnd(bool isWritten) => PassBefore(long.MaxValue, isWritten);
 

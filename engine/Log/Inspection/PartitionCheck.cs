@@ -39,7 +39,7 @@ public sealed class PartitionCheck
     /// The offset below which compaction may have left gaps, or null if unknown.
     /// </param>
     /// <param name="snapshots">The producer snapshots of the directory.</param>
-    /// <param name="findings">Receives the findings.</param>
+    /// <param name="findings">Collects the problems and harmless notes to report to the user.</param>
     /// <param name="scratch">A buffer for decompressed records.</param>
     public PartitionCheck(
         bool isClosedCleanly,
@@ -153,7 +153,9 @@ public sealed class PartitionCheck
             _aborted.Add(completed.ToAborted());
         }
         _producers.OnHighWatermark(batch.EndOffset);
-        _isExact &= _producers.Count < Limits.ProducersPerPartition;    // no producer was evicted
+
+        // At this limit the replay evicts idle producers, so its state becomes incomplete.
+        _isExact &= _producers.Count < Limits.ProducersPerPartition;
         EndOffset = batch.EndOffset;
     }
 

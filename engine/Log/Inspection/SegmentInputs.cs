@@ -3,8 +3,8 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>The name, size and indexes of a segment to inspect.</summary>
-/// <param name="Name">The file name without suffix, as it appears in reported problems and notes.</param>
+/// <summary>The name, size and indexes of a segment whose files are checked for corruption.</summary>
+/// <param name="Name">The file name without suffix, as it appears in messages to the user.</param>
 /// <param name="BaseOffset">The base offset from the file name.</param>
 /// <param name="SizeBytes">The size of the `.log` file, measured after the indexes were read.</param>
 /// <param name="IsLast">Whether no other segment follows.</param>

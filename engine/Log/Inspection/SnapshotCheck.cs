@@ -93,7 +93,8 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
     {
         var here = SummaryOf(entry);
         var there = SummaryOf(state);
-        // A producer that expired and then wrote again has lost its coordinator epoch.
+        // If the broker expired a producer that then wrote again, the snapshot lacks its coordinator epoch.
+        // The replay still has that epoch, because it does not expire producers.
         var isSame = here == there || here == there with { CoordinatorEpoch = -1 };
         var isNewer = here.LastOffset >= there.LastOffset || here.Epoch > there.Epoch;
         var isFine = isExact ? isSame : isNewer;

@@ -33,9 +33,9 @@ internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList f
     }
 
     /// <summary>
-    /// Called after the last valid batch. If the segment was still being written, leftover entries are only
-    /// notes, because a crash can keep an entry and lose its batch. Any other segment must have an entry for
-    /// its largest timestamp.
+    /// Called after the last valid batch. If the segment was still being written, leftover entries are
+    /// reported as harmless, because a crash can keep an entry and lose its batch. Any other segment must
+    /// have an entry for its largest timestamp.
     /// </summary>
     public void OnEnd(bool isWritten)
     {

@@ -248,8 +248,8 @@ public sealed class ProducerStates
 
     /// <summary>
     /// Returns the state for an empty log that starts at <paramref name="end"/>. Drops the batches above that
-    /// offset, and the producers that had no other batches. Also drops open transactions, because the log
-    /// will contain only their future records.
+    /// offset, and the producers that had no other batches. Also drops open transactions, because the empty
+    /// log has none of their records.
     /// </summary>
     public ProducerStates Below(Offset end, Instant now)
     {

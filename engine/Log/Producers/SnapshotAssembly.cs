@@ -4,8 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Combines the producer rows of a snapshot with the batches in its extension. See
-/// <see cref="ProducerSnapshot"/> for the format.
+/// Combines the two parts of a <see cref="ProducerSnapshot"/> file. Kafka's part has one row per producer,
+/// with its last batch. Testbed appends rows for the producers' other recent batches.
 /// </summary>
 internal sealed class SnapshotAssembly
 {

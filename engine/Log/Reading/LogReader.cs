@@ -11,8 +11,8 @@ namespace Testbed.Log;
 internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, SegmentLoader loader)
 {
     /// <summary>
-    /// With a smaller byte limit, a slice ends at the last batch that fits. With a larger limit it may end at
-    /// the last index entry that fits, which avoids reading the headers.
+    /// If a fetch's byte limit is below this value, the returned range ends at the last batch that fits.
+    /// Otherwise it may end at the last index entry that fits, which avoids reading the headers.
     /// </summary>
     private const int ExactEndBytes = 16 * 1024;
 

@@ -44,7 +44,10 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
         return await Latest(search, start, bound) ?? TimeSearchResult.Nothing;
     }
 
-    /// <summary>Returns null if no record has the largest timestamp that the search reported.</summary>
+    /// <summary>
+    /// Returns null if the largest timestamp in the indexes and batch headers belongs to no record, because
+    /// compaction has removed that record.
+    /// </summary>
     private async EngineTask<TimeSearchResult?> Latest(LatestInSegment search, Offset start, Offset bound)
     {
         var latestMs = -1L;

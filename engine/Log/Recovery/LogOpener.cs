@@ -64,7 +64,10 @@ public static class LogOpener
             new(shard, new LogStore(shard, logDir, directory), contents, settings, opening, isClean);
     }
 
-    /// <summary>Creates an offline log without reading any file, for an untrusted directory.</summary>
+    /// <summary>
+    /// Creates an offline log without reading any file, for a partition whose directory the caller has found
+    /// unusable.
+    /// </summary>
     public static PartitionLog Offline(
         IShard shard,
         LogDirectory logDir,

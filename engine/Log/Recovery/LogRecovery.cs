@@ -43,15 +43,18 @@ internal sealed class LogRecovery
 
     public LogState State { get; }
 
-    /// <summary>Whether the files contradict each other in a way that a longer scan would miss.</summary>
+    /// <summary>
+    /// Whether a cleanly closed compacted log ends above its last producer snapshot. Recovery must not be
+    /// retried as after a crash, because that attempt skips this check and would accept the log.
+    /// </summary>
     public bool IsContradicted { get; private set; }
 
     /// <summary>Whether all batches are valid but the log ends below an offset it once reached.</summary>
     public bool IsShort { get; private set; }
 
     /// <summary>
-    /// Scans the batches above <paramref name="trusted"/>. Returns an error message, or null if the log is
-    /// usable.
+    /// Scans the batches from the newest usable producer snapshot at or below <paramref name="trusted"/>.
+    /// Returns an error message, or null if the log is usable.
     /// </summary>
     public async EngineTask<string?> Run(Offset trusted)
     {
@@ -234,8 +237,8 @@ internal sealed class LogRecovery
             return $"ends at offset {scan.Expected}, but the segment after it begins at {next}";
         }
         segment.Seal(next);
-        // Sync the indexes now. Recovery trusts them after the next recovery checkpoint, but that checkpoint
-        // syncs only the indexes of the active segment.
+        // Sync the indexes now. Recovery trusts them once the recovery point has passed this segment, but
+        // advancing the recovery point syncs only the indexes of the active segment.
         if (await _files.Save(segment, isSynced: true) != IoStatus.Ok)
         {
             return "has indexes that cannot be written";

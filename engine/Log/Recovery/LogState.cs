@@ -22,7 +22,7 @@ internal sealed class LogState(Offset startOffset)
     /// <summary>All batches below this offset are durable.</summary>
     public Offset RecoveryPoint { get; set; }
 
-    /// <summary>The log ended below its recovery point, so its files are an older copy.</summary>
+    /// <summary>Whether the log ended below its recovery point, as after restoring a backup.</summary>
     public bool LacksRecords { get; set; }
 
     /// <summary>Whether all recovered batches are synced.</summary>

@@ -37,8 +37,8 @@ internal sealed class RecoveryEnd(LogStore store, LogState state, LogSettings se
     /// <summary>
     /// Syncs the state that a killed process may have left only in the page cache. Always syncs the directory
     /// entry of the active segment. Syncs its data if the settings limit unsynced records, or if a truncation
-    /// may have been interrupted. A truncation first lowers the recovery point to the segment's base offset.
-    /// Older segments were synced when the log rolled.
+    /// may have been interrupted. A recovery point at or below the segment's base offset is the sign of that,
+    /// because a truncation first lowers it there. Older segments were synced when the log rolled.
     /// </summary>
     private async EngineTask<string?> MakeDurable(LogOpening opening)
     {

@@ -3,8 +3,9 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Finds the position in a segment at which recovery starts to scan. This is the last index entry below the
-/// trusted offset, or the start of the segment if its indexes are unusable.
+/// Finds the position in a segment at which recovery starts to scan, given the offset below which batches are
+/// trusted without a scan. The position is that of the last index entry below the trusted offset, or the
+/// start of the segment if its indexes are unusable.
 /// </summary>
 internal sealed class SegmentStart(
     IShard shard, IDisk disk, SegmentFiles files, Segment segment, LogSettings settings)

@@ -18,7 +18,8 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
 
     /// <summary>
     /// Verifies the transaction index of a loaded segment, and replaces the indexes if it does not match the
-    /// batches. The file has no checksum, and a lost file looks like a segment without aborted transactions.
+    /// batches. This is needed because a `.txnindex` file has no checksum, and a lost one looks like a
+    /// segment without aborted transactions.
     /// </summary>
     public EngineTask<IoStatus> Prove(Segment segment, bool isExact) =>
         Make(segment, segment.File!, new AbortedIndexVerifier(isExact));

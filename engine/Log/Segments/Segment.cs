@@ -19,7 +19,9 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
 
     public Offset BaseOffset { get; } = baseOffset;
 
-    /// <summary>The exclusive end of the written offsets, or the next segment's base offset.</summary>
+    /// <summary>
+    /// The exclusive end of the written offsets. For an inactive segment, the next segment's base offset.
+    /// </summary>
     public Offset EndOffset { get; private set; } = endOffset;
 
     /// <summary>The number of bytes written. Always a batch boundary.</summary>

@@ -5,7 +5,7 @@ namespace Testbed.Log;
 
 /// <summary>
 /// An LRU cache of the open but unpinned segments of one log directory. Limits their file descriptors and
-/// index memory. Closes all of them when the disk runs out of file descriptors.
+/// index memory. Closes all these segments when the process runs out of file descriptors.
 /// </summary>
 internal sealed class SegmentCache(IDisk disk) : IWork
 {

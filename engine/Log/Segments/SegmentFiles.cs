@@ -52,7 +52,8 @@ internal sealed class SegmentFiles(LogStore store)
     }
 
     /// <summary>
-    /// Reads the transaction index. Returns an empty index if the file is missing, and null if it is invalid.
+    /// Reads the transaction index. Returns an empty index if the file is missing or unreadable, and null if
+    /// its content is invalid.
     /// </summary>
     public async EngineTask<AbortedTransactionIndex?> ReadAborted(Segment segment)
     {
@@ -98,14 +99,15 @@ internal sealed class SegmentFiles(LogStore store)
         var kept = (int)Math.Min(savedBytes, file.Length);
         if (file.Length > kept && content.Length > 0)
         {
-            // The file has stale content. Replace it atomically, because recovery may trust its synced part.
+            // The file ends with stale entries. Replace it atomically, so that a crash cannot lose the
+            // entries below the recovery point, which recovery does not rebuild.
             store.Disk.Close(file);
             return await AtomicFile.Write(store.Disk, path, content);
         }
         var done = file.Length > kept ? await store.Disk.Truncate(file, kept) : new IoResult(IoStatus.Ok);
         if (done.IsOk && content.Length > kept)
         {
-            // The index may grow into a new array during this write, which leaves content unchanged.
+            // The bytes need no copy, because entries added during this write do not overwrite them.
             done = await store.Disk.Write(file, kept, [content[kept..]]);
         }
         if (done.IsOk && isSynced)

@@ -5,8 +5,9 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Computes the file operations that clean up after an interrupted compaction or deletion. Uses only the file
-/// names and the end offsets of the `.swap` segments. Afterwards only live files remain, with either the old
-/// or the new content. The result is the same even if crashes interrupt the cleanup.
+/// names and the end offsets of the `.swap` segments. Afterwards only live files remain, those without
+/// `.cleaned`, `.swap` or `.deleted`. They have either the old or the new content. The result is the same
+/// even if crashes interrupt the cleanup.
 /// </summary>
 /// <remarks>
 /// The rules are those of Kafka's LogLoader, so that Kafka and Testbed can open each other's directories:

@@ -3,7 +3,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Log;
 
-/// <summary>Flushes and closes a log while holding its segment lock.</summary>
+/// <summary>
+/// Flushes and closes a log. Holds the segment lock meanwhile, so that truncation, retention and compaction
+/// cannot change the segments.
+/// </summary>
 internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer)
 {
     private readonly LinkedListNode<PartitionLog> _directoryNode = log.LogDir.Add(log);
@@ -51,8 +54,8 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
     }
 
     /// <summary>
-    /// Queues a recovery checkpoint at the log end. Completes when all appended batches are durable, or with
-    /// false if the disk failed.
+    /// Asks the writer to sync all appended batches, their indexes and a producer snapshot, and to advance
+    /// the recovery point to the log end. Completes when that is done, or with false if the disk failed.
     /// </summary>
     public EngineOp<bool> QueueCheckpoint(bool beginsSegment)
     {

@@ -7,8 +7,9 @@ namespace Testbed.Log;
 /// <summary>
 /// Writes the queued batches of one log in order. Batches appended in one iteration of the shard's event loop
 /// form a group, which shares one write and, if the settings require it, one sync. Between groups the writer
-/// saves recovery checkpoints and creates new segments. After a failed write or sync it writes nothing more;
-/// a failed sync is never retried.
+/// creates new segments and saves recovery checkpoints. A checkpoint syncs the segment, its indexes and a
+/// producer snapshot, and advances the recovery point. After a failed write or sync the writer writes nothing
+/// more; a failed sync is never retried.
 /// </summary>
 internal sealed class LogWriter(
     IShard shard, PartitionLog log, LogStore store, EpochFile epochs, LogSettings settings)
@@ -145,9 +146,9 @@ internal sealed class LogWriter(
     }
 
     /// <summary>
-    /// Syncs everything below the checkpoint and begins the next segment, before any later batch is written.
-    /// Recovery relies on this order: a segment with a successor is synced, and a producer snapshot covers
-    /// only synced batches. A missing index is rebuilt.
+    /// Syncs everything below the checkpoint and, if the log rolls there, begins the next segment, before any
+    /// later batch is written. Recovery relies on this order: a segment with a successor is synced, and a
+    /// producer snapshot covers only synced batches. An index file that a crash loses is rebuilt later.
     /// </summary>
     private async EngineTask<IoStatus> SaveCheckpoint(RecoveryCheckpoint checkpoint)
     {
@@ -310,7 +311,7 @@ internal sealed class LogWriter(
 /// </summary>
 /// <param name="Span">The offsets, size and max timestamp of the batch.</param>
 /// <param name="Bytes">The batch.</param>
-/// <param name="Owner">The lease on the bytes, released after the write. Null if none is needed.</param>
+/// <param name="Owner">The pooled buffer with the bytes, released after the write. May be null.</param>
 /// <param name="Checkpoint">A recovery checkpoint to save before the batch is written. Usually null.</param>
 /// <param name="Reached">
 /// Set only for an entry without a batch. Completed when the checkpoint is saved or, without a checkpoint,

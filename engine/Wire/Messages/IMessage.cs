@@ -8,7 +8,8 @@ public interface IMessage
 {
     /// <summary>
     /// Writes the body, without header or length. Throws <see cref="InvariantException"/> if the version is
-    /// unsupported, or if it lacks a field that is set and not ignorable.
+    /// unsupported. Also throws if the version lacks a field that has a non-default value, unless the schema
+    /// marks that field as ignorable.
     /// </summary>
     void Write(WireWriter w, short version);
 }

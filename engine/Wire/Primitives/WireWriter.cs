@@ -9,9 +9,10 @@ namespace Testbed.Wire;
 
 /// <summary>
 /// Writes Kafka's primitive types into a pooled buffer that grows by doubling. File ranges and large
-/// <see cref="RecordData.Lent"/> records are not copied, so the output is a list of <see cref="Pieces"/>. A
-/// writer reused through <see cref="Reset"/> stops allocating once it has grown. See <see cref="WireReader"/>
-/// for `compact`. An invalid argument is a bug in the caller and fails an assertion.
+/// <see cref="RecordData.Lent"/> records are not copied but referenced (spliced in), so the output is a list
+/// of <see cref="Pieces"/>. A writer reused through <see cref="Reset"/> stops allocating once it has grown.
+/// `compact` selects the length encoding of flexible versions (KIP-482). An invalid argument is a bug in the
+/// caller and fails an assertion.
 /// </summary>
 public sealed class WireWriter(IBuffers buffers)
 {

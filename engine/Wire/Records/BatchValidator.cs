@@ -20,8 +20,8 @@ public static class BatchValidator
     private const short ZstdVersionMin = 7;    // first Produce version that allows zstd (KIP-110)
 
     /// <summary>
-    /// During streaming decompression, a record is buffered only up to the memory limit divided by this
-    /// value.
+    /// During streaming decompression, a record is buffered only if its size is at most
+    /// <see cref="ProduceRules.UnpackedAtOnceMaxBytes"/> divided by this value.
     /// </summary>
     private const int LargeRecordPart = 64;
 
@@ -345,7 +345,7 @@ internal enum RecordFlaw
     TimestampOutOfRange,
 
     /// <summary>
-    /// The producer set LogAppendTime, and the record's create time cannot be used instead.
+    /// The producer set LogAppendTime, and the topic uses it too or the record has no timestamp.
     /// </summary>
     TimestampTypeSet,
 }

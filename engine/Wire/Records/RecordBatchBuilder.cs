@@ -109,7 +109,9 @@ public sealed class RecordBatchBuilder(IBuffers buffers)
         _packed.Release();
     }
 
-    /// <summary>Sets the base timestamp from the first record, unless it holds a delete horizon.</summary>
+    /// <summary>
+    /// Takes the base timestamp from the first record, unless that header field holds a delete horizon.
+    /// </summary>
     private void Anchor(long timestampMs)
     {
         Invariant.Assert(_isBegun);

@@ -27,7 +27,7 @@ public static class RecordBatchPatch
         SetTimestamps(batch, TimestampType.CreateTime, maxTimestampMs);
 
     /// <summary>
-    /// Sets the timestamp type and max timestamp that validation determined, if they differ.
+    /// Sets the timestamp type and max timestamp that validation determined, if the header has other values.
     /// </summary>
     public static void Stamp(Span<byte> batch, in BatchFacts facts)
     {

@@ -11,8 +11,8 @@ namespace Testbed.Wire.Records;
 /// holds seven bits, lowest first, and all bytes but the last have the high bit set.
 /// </summary>
 /// <remarks>
-/// Redundant zero groups are accepted, as in Kafka. Bits beyond 32 or 64 are rejected. Kafka's reader drops
-/// such bits, so other readers could decode a different number.
+/// Encodings that are padded with zero bits to more bytes than needed are accepted, as in Kafka. Bits beyond
+/// 32 or 64 are rejected, although Kafka drops them, because clients could disagree about the number.
 /// </remarks>
 public static class ZigZagVarint
 {
