@@ -85,7 +85,8 @@ public sealed class Node
     /// <summary>
     /// Completes with a reason when this node must shut down. Either another process has registered with this
     /// broker's id, or the local metadata log has failed and the node would miss metadata changes. If the
-    /// quorum has only one voter, the node keeps serving after such a failure.
+    /// quorum has only one voter, a failed metadata log does not complete the task, and the node keeps
+    /// serving.
     /// </summary>
     public async EngineTask<string> WaitForFatalError()
     {

@@ -44,7 +44,7 @@ public static class DirectoryIdentity
 
     /// <summary>
     /// Returns the cluster id from meta.properties, else from cluster.id, else derived from
-    /// controller.quorum.voters. Returns null for a new standalone node, which generates an id.
+    /// controller.quorum.voters. Returns null if all three are absent; the caller then generates an id.
     /// </summary>
     public static string? ClusterId(NodeSettings settings, IReadOnlyList<MetaProperties?> found) =>
         found.FirstOrDefault(static meta => meta is not null)?.ClusterId

@@ -13,10 +13,10 @@ namespace Testbed.Node.Boot;
 /// directory until its volume is remounted or the operator accepts it.
 /// </summary>
 /// <remarks>
-/// A failure is recorded as an empty marker file, named after the directory id and a hash of the mount. Every
-/// log directory gets the marker, because the failed directory may reject it. A file system that rejects even
-/// a new name rejects all writes until it is remounted. The node cannot start on it before then, and the
-/// marker is obsolete afterwards.
+/// A failure is recorded as an empty marker file, named after the directory id and a hash of the machine's
+/// boot id and the volume's mount id. Every log directory gets the marker, because creating it in the failed
+/// directory may fail. A file system that cannot even create or rename a file needs no marker. It rejects all
+/// writes until it is remounted, so the node cannot start on it before then.
 /// </remarks>
 public sealed class FailedDirectories : ILogDirectoryListener, IWork
 {
@@ -62,7 +62,8 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             var isRecorded = usable.Exists(other => other.Names.Contains(record));
             if (isRecorded)
             {
-                // This deletion may have failed along with the fsync.
+                // The incarnation file would tell this startup that no writes were lost. The previous process
+                // tried to delete the file, but that may have failed along with the fsync.
                 await IncarnationFile.Delete(one.Disk);
             }
             if (isRecorded && !isAccepted)
@@ -99,8 +100,8 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
     }
 
     /// <summary>
-    /// Records failed syncs, but only for offline directories. If compaction fails to sync its new files, it
-    /// deletes them and the directory stays online.
+    /// Records failed syncs, but only for offline directories. A directory stays online if compaction fails
+    /// to sync its new files. That failure needs no marker, because compaction deletes those files.
     /// </summary>
     private void Remember()
     {
@@ -121,9 +122,8 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
     }
 
     /// <summary>
-    /// Creates the failure markers and deletes the <see cref="IncarnationFile"/> file, with which the next
-    /// incarnation would claim to have lost no data. The page cache keeps both changes even if the disk
-    /// rejects them.
+    /// Creates the failure markers and deletes the <see cref="IncarnationFile"/>, which would tell the next
+    /// startup that no writes were lost. The page cache keeps both changes even if the disk rejects them.
     /// </summary>
     private static async EngineTask Note(IDisk disk, List<string> records)
     {
@@ -137,7 +137,7 @@ public sealed class FailedDirectories : ILogDirectoryListener, IWork
             }
             else
             {
-                // A full disk may still allow a rename.
+                // A full disk may still allow a rename, so turn the incarnation file into the marker.
                 await disk.Rename(IncarnationFile.FileName, record);
             }
         }

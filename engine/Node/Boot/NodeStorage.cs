@@ -18,7 +18,9 @@ internal sealed class NodeStorage(NodeContext node)
     /// <summary>The metadata log directory; set by <see cref="Open"/>.</summary>
     public LogDirectory Metadata { get; private set; } = null!;
 
-    /// <summary>False if the metadata log directory was empty at the node's first start.</summary>
+    /// <summary>
+    /// False if the node initialized an empty metadata log directory itself, without `testbed format`.
+    /// </summary>
     public bool IsFormatted { get; private set; }
 
     /// <summary>

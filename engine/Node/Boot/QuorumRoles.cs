@@ -14,7 +14,10 @@ namespace Testbed.Node.Boot;
 /// </summary>
 internal static class QuorumRoles
 {
-    /// <summary>Returns the Raft replica's settings. A standalone node is its own only voter.</summary>
+    /// <summary>
+    /// Returns the Raft replica's settings. If no other controller is configured, this node is the only
+    /// voter.
+    /// </summary>
     public static QuorumSettings Of(NodeSettings settings, string clusterId, bool isFormatted) => new()
     {
         IsFormatted = isFormatted,

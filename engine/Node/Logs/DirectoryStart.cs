@@ -42,9 +42,10 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
     }
 
     /// <summary>
-    /// Reads the checkpoints, two of which are required. Without the log start offsets, deleted records would
-    /// reappear. Without the record of compaction gaps, recovery would truncate logs at such a gap. The other
-    /// files only save work.
+    /// Reads the checkpoint files. Any file may be missing, but two must be readable if they exist. Without
+    /// the log start offsets, deleted records would reappear. Without CopiedGaps, recovery would mistake
+    /// offset gaps left by compaction for corruption and truncate the log there. The other files only avoid
+    /// repeated work.
     /// </summary>
     private async EngineTask<string?> Read(LogDirectory directory)
     {
@@ -73,8 +74,8 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
 
     /// <summary>
     /// Deletes the clean shutdown marker. If this returns an error message, no log in the directory may be
-    /// opened. The marker is ignored if a running broker's <see cref="IncarnationFile"/> file also exists,
-    /// because old files must have been restored.
+    /// opened. The marker is ignored if the <see cref="IncarnationFile"/> also exists. A clean shutdown
+    /// deletes that file before writing the marker, so both exist only if old files were restored.
     /// </summary>
     private async EngineTask<string?> TakeMarker(LogDirectory directory)
     {

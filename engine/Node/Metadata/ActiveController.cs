@@ -67,8 +67,8 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         _ofQuorum.Add(api, ofQuorum);
 
     /// <summary>
-    /// Registers a step that runs after a request's records are committed. Its result replaces the response
-    /// and may be null.
+    /// Registers a step that runs after a request's records are committed. Its result replaces the response;
+    /// null means that this node is no longer the active controller.
     /// </summary>
     public void AddRest(ApiKey api, Func<IRequest, IResponse, EngineTask<IResponse?>> rest) =>
         _rest.Add(api, rest);
@@ -199,8 +199,9 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     }
 
     /// <summary>
-    /// Fences brokers whose sessions have expired. A new controller first waits briefly for the heartbeats of
-    /// affected partition leaders. Otherwise those would lose leadership only to regain it moments later.
+    /// Fences brokers whose sessions have expired. A partition loses its leader if fencing shrinks its ISR to
+    /// brokers that have not contacted this controller yet. In that case a new controller first waits briefly
+    /// for their heartbeats. Otherwise a live leader would lose leadership only to regain it moments later.
     /// </summary>
     private void FenceExpired(ControllerCore core)
     {

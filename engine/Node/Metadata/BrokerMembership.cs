@@ -23,7 +23,7 @@ public sealed class BrokerMembership(
 {
     private const long RetryMs = 100;
     private const long SilenceMaxMs = 1_500;       // most controller elections finish within this time
-    private const long PatienceMs = 3_000;         // then tell the operator that no controller responds
+    private const long PatienceMs = 3_000;         // registration wait before warning the operator
     private const long OtherJoinsMs = 1_000;
 
     private readonly long _heartbeatMs = self.HeartbeatMs;
@@ -78,8 +78,8 @@ public sealed class BrokerMembership(
             if (response is { ErrorCode: ErrorCode.None })
             {
                 _epoch = response.BrokerEpoch;
-                // The broker epoch is the offset of the registration record. Wait for that offset and not for
-                // the registration itself, because the next record may already remove it.
+                // The broker epoch is the offset of the registration record. Wait until that offset is
+                // applied. The image may never show the registration, because the next record may remove it.
                 await metadata.Until(() => metadata.Image.AppliedEnd.Value > _epoch);
                 await IncarnationFile.Begin(shard, directories, _epoch);
                 break;

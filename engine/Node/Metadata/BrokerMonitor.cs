@@ -4,14 +4,17 @@ using Testbed.Foundation;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// An idle connection with which the controller detects that a broker's process has died. It reconnects until
-/// a connection is refused. It also reconnects before the broker's idle timeout, because a close by the
-/// broker would look like a crash.
+/// An idle connection with which the controller detects that a broker's process has died. The monitor
+/// reconnects after every close, and reports the broker as dead when a connection is refused. It also
+/// reconnects before the broker's idle timeout, because a close by the broker would look like a crash.
 /// </summary>
 internal sealed class BrokerMonitor : IConnectionHost, IConnectionSink, IWork
 {
     private const long ConnectMaxMs = 2_000;
-    private const long RetryMinMs = 5;    // a dying process may close its listening socket last
+
+    // Pause before reconnecting, because a dying process may close its connections before its listening
+    // socket.
+    private const long RetryMinMs = 5;
     private const long RetryMaxMs = 1_000;
     private const long RenewMinMs = 10_000;
     private const long RenewMaxMs = 300_000;    // half of Kafka's connections.max.idle.ms

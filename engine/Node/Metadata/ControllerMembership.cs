@@ -27,8 +27,8 @@ public sealed class ControllerMembership(
     private const long RetryMs = 500;
 
     /// <summary>
-    /// Completes when the controller is registered. Never completes on a standalone node that has no voter
-    /// endpoint.
+    /// Completes when the controller is registered or the metadata log fails. Waits until the voter set lists
+    /// an endpoint for this node, which never happens on a single node without quorum settings.
     /// </summary>
     public async EngineTask Join(IShard shard)
     {

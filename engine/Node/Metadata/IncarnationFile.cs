@@ -8,11 +8,12 @@ using Testbed.Log;
 namespace Testbed.Node.Metadata;
 
 /// <summary>
-/// A file in each log directory that records the running broker's epoch, the machine's boot id, the mount id,
-/// and an id of the files. If these ids are known and unchanged after the broker is killed, the page cache
-/// has kept all its writes. The next incarnation then reports the previous epoch, as after a clean shutdown,
-/// and its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored backup changes
-/// an id and prevents that.
+/// A file in each log directory that shows whether a killed broker lost unsynced writes. It records the
+/// broker epoch, the machine's boot id, the volume's mount id, and an id that changes when the directory's
+/// files are replaced by copies. If these ids are known and unchanged after the kill, the page cache has kept
+/// all writes. The next incarnation then registers with the previous epoch, as after a clean shutdown, and
+/// its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored backup changes an
+/// id, so the shutdown counts as unclean.
 /// </summary>
 internal static class IncarnationFile
 {
@@ -70,8 +71,9 @@ internal static class IncarnationFile
         $"{shard.BootId} {disk.MountId} {await disk.FilesId()}";
 
     /// <summary>
-    /// Returns the file's epoch if its ids still match; otherwise -1. Files from older releases have only the
-    /// boot id. They are trusted, so that replicas stay eligible across an upgrade.
+    /// Returns the file's epoch if its ids still match; otherwise -1. Files from older Testbed releases have
+    /// only the epoch and the boot id. A matching boot id suffices for those files, so that replicas stay
+    /// eligible leaders across an upgrade.
     /// </summary>
     private static async EngineTask<long> EpochIn(string text, IShard shard, IDisk disk)
     {

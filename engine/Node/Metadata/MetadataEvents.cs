@@ -46,7 +46,9 @@ public readonly record struct BrokerChanged(NodeId Broker, long Epoch, bool IsAc
 
 /// <summary>This node is about to register as a broker.</summary>
 /// <param name="Incarnation">The incarnation id in the request.</param>
-/// <param name="PreviousEpoch">The previous broker epoch if no data was lost since; otherwise -1.</param>
+/// <param name="PreviousEpoch">
+/// The previous incarnation's broker epoch if none of its writes were lost; otherwise -1.
+/// </param>
 public readonly record struct BrokerRegistering(Uuid Incarnation, long PreviousEpoch) : ITraceEvent
 {
     public string Name => "broker-registering";

@@ -12,7 +12,7 @@ namespace Testbed.Node.Placement;
 /// <summary>
 /// Decides which topic owns a partition directory on a case-insensitive file system, where topic names that
 /// differ only in case collide. The controller rejects such names once a broker reports that file system, but
-/// older topics may exist.
+/// colliding topics may have been created before that.
 /// </summary>
 internal sealed class CaseCollisions(NodeContext node)
 {

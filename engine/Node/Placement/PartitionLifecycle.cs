@@ -17,7 +17,7 @@ namespace Testbed.Node.Placement;
 /// </summary>
 public sealed class PartitionLifecycle : IMetadataWatcher
 {
-    private const int OpenedTogether = 100;    // topics
+    private const int OpenedTogether = 100;    // most queued topics that are opened in one batch
 
     private readonly NodeContext _node;
     private readonly PartitionOpener _opener;

@@ -47,7 +47,8 @@ internal sealed class PartitionRemoval : IDeadlineSink<PendingPartitionDeletion>
         var isAway = renamed.Status is IoStatus.Ok or IoStatus.NotFound;
         if (!isAway)
         {
-            // The next startup recognizes the leftover by its topic id and renames it to "-stray".
+            // The partition directory stays. A later startup finds that it belongs to no replica in this log
+            // directory, and renames it to "-stray".
             log.LogDir.Fail($"{disk.Name}/{log.Directory} cannot be renamed");
         }
         _pending.Add(

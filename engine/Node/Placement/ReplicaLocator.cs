@@ -64,8 +64,9 @@ internal sealed class ReplicaLocator(NodeContext node, IReadOnlyList<LogDirector
         || IsLossAccepted(topicId, image, log);
 
     /// <summary>
-    /// Tracks whether the controller considers this offline log lost. Returns true the first time that it
-    /// does, if the log exists in an online log directory.
+    /// Tracks whether this offline log is lost, which means that the metadata assigns it to no online
+    /// directory of this broker. Returns true only when the log becomes lost although its files are in an
+    /// online log directory.
     /// </summary>
     public bool IsNewlyLost(Uuid topicId, PartitionImage image, PartitionLog log)
     {
@@ -109,8 +110,8 @@ internal sealed class ReplicaLocator(NodeContext node, IReadOnlyList<LogDirector
 
     /// <summary>
     /// True if the assigned directory no longer exists and other replicas have all committed records, so that
-    /// this replica can be copied again. The only complete copy is never replaced, because its disk may
-    /// return.
+    /// this replica can be copied again. A replica in the ISR or ELR is never replaced, because it may be the
+    /// only complete copy and its disk may return.
     /// </summary>
     private bool IsReplaced(PartitionImage image)
     {
@@ -123,8 +124,8 @@ internal sealed class ReplicaLocator(NodeContext node, IReadOnlyList<LogDirector
     }
 
     /// <summary>
-    /// True if an operator accepted the loss of this log. The log was in no online directory, and an unclean
-    /// election has made this replica the leader in an online directory.
+    /// True if an operator accepted the loss of this missing or unusable log. An unclean election has then
+    /// made this replica the leader and assigned it an online directory.
     /// </summary>
     private bool IsLossAccepted(Uuid topicId, PartitionImage image, PartitionLog log) =>
         image.IsRecovering

@@ -6,9 +6,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Executes the effects (I/O commands) of <see cref="RaftCore"/> in order. State writes, truncations and
-/// snapshot writes complete before the next effect starts; appends and reads for responses are not awaited.
-/// Results go back to the core through <paramref name="input"/>.
+/// Executes the effects (I/O commands) of <see cref="RaftCore"/> in order. Election state writes, truncations
+/// and snapshot writes complete before the next effect starts. Log appends are not awaited, nor are the disk
+/// reads that serve fetches. Results go back to the core through <paramref name="input"/>.
 /// </summary>
 internal sealed class EffectRunner(
     IShard shard,
@@ -127,8 +127,8 @@ internal sealed class EffectRunner(
     }
 
     /// <summary>
-    /// Emits the event once, and only after several withheld votes, so that a candidate that succeeds on its
-    /// next attempt causes no warning.
+    /// Counts the votes that this replica refused because it started on an empty disk. Warns once, and only
+    /// after several refusals, so that a candidate that succeeds on its next attempt causes no warning.
     /// </summary>
     private void OnVoteWithheld(NodeId candidate)
     {

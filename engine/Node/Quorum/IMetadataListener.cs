@@ -5,8 +5,8 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Receives committed metadata and leader changes from <see cref="MetadataQuorum"/>. Each call runs in its
-/// own unit of work on the shard, so the listener may append from inside the call.
+/// Receives committed metadata and leader changes from <see cref="MetadataQuorum"/>. Calls run on the node's
+/// event loop, but never in the middle of a Raft state change, so the listener may append from inside a call.
 /// </summary>
 public interface IMetadataListener
 {

@@ -19,8 +19,8 @@ public sealed record QuorumSettings
     public required VoterSet Voters { get; init; }
 
     /// <summary>
-    /// False if the directory was empty at its first start, so the node may have lost earlier votes and
-    /// records.
+    /// False if the node initialized an empty directory itself, without `testbed format`. The disk may then
+    /// be a replacement, so the node may have lost earlier votes and records.
     /// </summary>
     public bool IsFormatted { get; init; } = true;
 

@@ -44,8 +44,8 @@ internal sealed class BrokerIdSetting(SortedDictionary<string, string> given, Fu
     }
 
     /// <summary>
-    /// Whether the id is in controller.quorum.voters. If broker.id is, the node never ran under another id,
-    /// because earlier releases refused to start with that configuration.
+    /// Whether the id is in controller.quorum.voters. If broker.id is listed there, the node never ran under
+    /// the default node id. Earlier releases ignored broker.id and refused to start with that configuration.
     /// </summary>
     private bool IsVoter(int node) =>
         _values.List("controller.quorum.voters").Any(text => QuorumVoter.TryParse(text)?.Node.Value == node);

@@ -7,8 +7,8 @@ namespace Testbed.Node.Settings;
 
 /// <summary>
 /// Validates each configured setting and warns about those that the node ignores. A likely misspelling gets
-/// its own warning; other unknown or unimplemented settings are grouped. An unimplemented setting that would
-/// restrict access is an error.
+/// its own warning; other unknown or unimplemented settings share one warning per kind. An unimplemented
+/// setting that would restrict access is an error.
 /// </summary>
 internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 {
@@ -26,7 +26,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 
     private readonly SortedDictionary<string, string> _kept = new(StringComparer.Ordinal);
     private readonly List<string> _unused = [];
-    private readonly List<string> _unknown = [];    // and not similar to a known name
+    private readonly List<string> _unknown = [];    // unknown names that resemble no known name
     private readonly List<string> _ofSecureListeners = [];    // unimplemented SSL and SASL settings
 
     /// <summary>Returns the known settings whose values are valid.</summary>

@@ -56,12 +56,14 @@ public sealed class NodeSettings
     /// <summary>The advertised addresses of <see cref="ControllerListeners"/>, in the same order.</summary>
     public IReadOnlyList<Listener> AdvertisedControllers { get; init; } = [];
 
-    /// <summary>controller.quorum.voters; empty if not set, as on a standalone node.</summary>
+    /// <summary>
+    /// controller.quorum.voters; empty if not set, as with a single node or a dynamic quorum.
+    /// </summary>
     public IReadOnlyList<QuorumVoter> Voters { get; }
 
     /// <summary>
-    /// controller.quorum.bootstrap.servers, used to discover a dynamic quorum. If <see cref="Voters"/> is
-    /// also set, it supplies the initial voters, as in Kafka.
+    /// controller.quorum.bootstrap.servers, used to discover a dynamic quorum. If both settings are given,
+    /// the initial voters come from <see cref="Voters"/>, as in Kafka.
     /// </summary>
     public IReadOnlyList<NetworkAddress> QuorumBootstrap { get; init; } = [];
 

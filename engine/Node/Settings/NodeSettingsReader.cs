@@ -14,8 +14,9 @@ public static class NodeSettingsReader
     /// <param name="given">The raw names and values.</param>
     /// <param name="hostName">The host to advertise for a listener with a wildcard address.</param>
     /// <param name="ownerOf">
-    /// Returns the node id in a log directory, or null for a new directory. If omitted, all directories count
-    /// as new. Startup then rejects directories written by a release that ignored broker.id.
+    /// Returns the node id in a log directory, or null for a new directory. It lets a node keep the id from
+    /// an earlier Testbed release that ignored broker.id. If omitted, broker.id always applies, and startup
+    /// rejects directories with another node id.
     /// </param>
     public static SettingsReading Read(
         IEnumerable<KeyValuePair<string, string>> given,

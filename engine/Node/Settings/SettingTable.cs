@@ -35,7 +35,8 @@ public sealed class SettingTable
         _byName.TryGetValue(name, out definition!);
 
     /// <summary>
-    /// Returns the known name closest to a misspelled name; null if more than a third differs.
+    /// Returns the known name closest to a misspelled name; null if the edit distance exceeds both 2 and a
+    /// third of the name's length.
     /// </summary>
     public string? Nearest(string name)
     {

@@ -80,9 +80,9 @@ public sealed class SettingValues
     public string[] LogDirectories => List(IsGiven("log.dirs") ? "log.dirs" : "log.dir");
 
     /// <summary>
-    /// Parses a duration and clamps it to 2^52, about 140,000 years in milliseconds; Kafka allows 300 million
-    /// years. This prevents overflow when the value is added to a timestamp or converted from seconds to
-    /// milliseconds.
+    /// Parses a duration and clamps it to 2^52, about 140,000 years in milliseconds; Kafka allows
+    /// long.MaxValue. Clamping prevents overflow when the value is added to a timestamp or converted from
+    /// seconds to milliseconds.
     /// </summary>
     internal static long DurationOf(string text) =>
         Math.Clamp(long.Parse(text, CultureInfo.InvariantCulture), -DurationMax, DurationMax);

@@ -44,7 +44,8 @@ public static class BrokerHeartbeat
         }
         var hasDirectory = DropDirectories(draft, id, request);
 
-        // Store the session only after failed directories are dropped, because it makes the broker electable.
+        // Store the session only now, because it makes the broker electable. Recording cordoned or failed
+        // directories above runs elections, which must not pick a replica in a failed directory.
         sessions.Put(id, session);
         var mayStop = Move(draft, sessions, request, isCaughtUp && hasDirectory);
         if (isNews)
@@ -86,7 +87,8 @@ public static class BrokerHeartbeat
     }
 
     /// <summary>
-    /// Advances a controlled shutdown. Returns true once all active brokers know the new leaders.
+    /// Advances a controlled shutdown. Returns true once all brokers that are neither fenced nor shutting
+    /// down know the new leaders.
     /// </summary>
     private static bool ShutDown(MetadataDraft draft, BrokerSessions sessions, BrokerImage broker)
     {

@@ -54,9 +54,10 @@ public static class BrokerRegistration
     }
 
     /// <summary>
-    /// True if the broker reports a clean shutdown in its last registered epoch. The epoch before that also
-    /// counts if the last incarnation did nothing but register. Otherwise the broker may have lost unsynced
-    /// records, so its replicas are no longer eligible leaders (KIP-966).
+    /// True if PreviousBrokerEpoch shows that the broker lost no records. It must be the last registered
+    /// epoch, or the clean epoch that the last registration reported. The second case occurs if a process
+    /// crashes after registering but before saving its new epoch. In all other cases the broker may have lost
+    /// unsynced records, so its replicas are no longer eligible leaders (KIP-966).
     /// </summary>
     private static bool WasClean(
         BrokerImage? known, BrokerSessions sessions, BrokerRegistrationRequest request) =>

@@ -6,14 +6,15 @@ namespace Testbed.Node.Controller;
 
 /// <summary>
 /// Tracks broker liveness from heartbeats. This state is not in the metadata log, and a new controller starts
-/// without it. Wrong entries therefore may only cause delays.
+/// without it. Callers must therefore use it so that an inaccurate session can cause a delay, but no data
+/// loss.
 /// </summary>
 public sealed class BrokerSessions(long timeoutMs)
 {
     private readonly SortedDictionary<int, BrokerSession> _sessions = [];
 
     /// <summary>
-    /// Starts a full session for every registered broker when this controller becomes active.
+    /// Gives every registered broker a full session timeout when this controller becomes active.
     /// </summary>
     public void Begin(MetadataImage image, Offset logEnd, Instant now)
     {
@@ -33,7 +34,9 @@ public sealed class BrokerSessions(long timeoutMs)
     public bool IsAlive(NodeId broker, Instant now) =>
         _sessions.TryGetValue(broker.Value, out var session) && now < EndOf(session);
 
-    /// <summary>Whether the broker has contacted this controller since it became active.</summary>
+    /// <summary>
+    /// Whether the broker has a session and has contacted this controller in the current quorum epoch.
+    /// </summary>
     public bool HasHeard(NodeId broker) =>
         _sessions.TryGetValue(broker.Value, out var session) && !session.IsUnheard;
 
@@ -112,7 +115,8 @@ public sealed record BrokerSession(Instant LastContact, Offset AppliedOffset, Of
 
     /// <summary>
     /// The previous incarnation's broker epoch if it lost no records; otherwise -1. If this incarnation
-    /// crashes before saving its own epoch, the next reports the same PreviousBrokerEpoch.
+    /// crashes before saving its own epoch, the next incarnation reports this value again as
+    /// PreviousBrokerEpoch. That registration also counts as clean.
     /// </summary>
     public long Follows { get; init; } = -1;
 }

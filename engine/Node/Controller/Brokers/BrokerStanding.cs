@@ -73,9 +73,9 @@ public static class BrokerStanding
     }
 
     /// <summary>
-    /// True if fencing these brokers would leave an ISR with only brokers that have not contacted this
-    /// controller, including the leader. That partition would lose its leader, although the leader is not
-    /// fenced.
+    /// True if fencing these brokers would shrink an ISR that keeps its leader, but keeps no broker that has
+    /// contacted this controller. The controller empties such an ISR, because all remaining members may be
+    /// dead. The leader would therefore lose its leadership although it is not fenced.
     /// </summary>
     public static bool DeposesUnheard(
         MetadataImage image, BrokerSessions sessions, IReadOnlyCollection<NodeId> fenced) =>

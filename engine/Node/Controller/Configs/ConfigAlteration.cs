@@ -143,7 +143,8 @@ public static class ConfigAlteration
             }
             if (change.Apply(definition, before, out after) is { } badValue)
             {
-                // Kafka validates broker configs on the broker, which returns a different error code.
+                // Kafka returns INVALID_REQUEST for an invalid broker config, because there the broker
+                // validates the value before the controller does.
                 var isBroker = resource.Type == ConfigResourceType.Broker;
                 return new AdminError(
                     isBroker ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig, badValue);

@@ -112,7 +112,8 @@ internal static class ConfigRules
         {
             return null;
         }
-        // Kafka validates broker configs on the broker, which returns a different error code.
+        // Kafka returns INVALID_REQUEST for an invalid broker config, because there the broker validates the
+        // value before the controller does.
         var error = resource.Type == ConfigResourceType.Broker
             ? ErrorCode.InvalidRequest
             : ErrorCode.InvalidConfig;

@@ -22,7 +22,7 @@ public sealed record BrokerImage(
     IReadOnlyList<Uuid> Directories)
 {
     /// <summary>
-    /// True in controlled shutdown, when the broker loses its leaderships and gets none (KIP-841).
+    /// True in controlled shutdown, when the broker loses its leaderships and cannot be elected (KIP-841).
     /// </summary>
     public bool IsShuttingDown { get; init; }
 

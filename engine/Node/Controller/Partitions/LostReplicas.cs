@@ -11,8 +11,9 @@ namespace Testbed.Node.Controller;
 internal static class LostReplicas
 {
     /// <summary>
-    /// Assigns an online directory to the first replica on an active broker and elects that replica. Returns
-    /// the partition unchanged if there is no such replica.
+    /// Assigns an online directory to a replica and elects that replica. It picks the first replica whose
+    /// broker is unfenced, accepts new replicas and has contacted this controller. Returns the partition
+    /// unchanged if there is no such replica.
     /// </summary>
     public static PartitionImage Recreate(
         MetadataDraft draft, TopicImage topic, PartitionImage partition, PartitionRules rules)

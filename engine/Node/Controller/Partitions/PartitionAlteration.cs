@@ -84,8 +84,8 @@ public static class PartitionAlteration
         var refusal = Refusal(draft.Image, partition, sender, proposal);
         if (refusal == ErrorCode.IneligibleReplica)
         {
-            // After this error the leader commits without waiting for that replica. Bump the partition epoch,
-            // so that a delayed duplicate of the request fails even if the replica becomes eligible.
+            // After this error the leader commits without waiting for the replica that it tried to add. Bump
+            // the partition epoch, so that a delayed duplicate of the request cannot add that replica later.
             draft.Add(PartitionRecords.Renewal(topic.Id, partition));
         }
         if (refusal != ErrorCode.None)

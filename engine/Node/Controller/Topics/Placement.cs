@@ -33,7 +33,8 @@ public static class Placement
         var placed = new List<IReadOnlyList<int>>();
         for (var i = start + firstPartition; i < start + firstPartition + partitionCount; i++)
         {
-            // Shift the followers in each round of leaders, so that all brokers share a failed broker's load.
+            // After every active broker has become a leader once, pick followers one step further along the
+            // ring. A failed broker's leaderships then move to different brokers.
             var leader = leaders[i % leaders.Count];
             var distance = 1 + i / leaders.Count % int.Max(1, ring.Count - 1);
             placed.Add(Place(ring, leader, distance, replicationFactor));

@@ -52,8 +52,9 @@ internal static class ReplicaHosts
     }
 
     /// <summary>
-    /// Assigns directories to replicas that have none, but only on active brokers. A stopped broker may still
-    /// have an old copy of the partition, which it must first set aside as stray during startup.
+    /// Assigns directories to replicas that have none, unless their broker is fenced or shutting down. A
+    /// stopped broker may still have an old copy of the partition. While the replica has no directory, the
+    /// broker's startup renames that copy to "-stray" instead of opening it.
     /// </summary>
     public static PartitionImage WithDirectories(
         MetadataImage image, Uuid topicId, PartitionImage partition) => partition with

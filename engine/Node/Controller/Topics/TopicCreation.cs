@@ -89,8 +89,8 @@ public static class TopicCreation
     }
 
     /// <summary>
-    /// Builds the record of a new partition. All replicas on active brokers start in the ISR, because the log
-    /// is empty. The first of them leads in epoch 0.
+    /// Builds the record of a new partition. Because the log is empty, every replica starts in the ISR unless
+    /// its broker is fenced or shutting down. The first ISR member leads in epoch 0.
     /// </summary>
     internal static PartitionRecord NewPartition(
         MetadataImage image, Uuid topicId, int index, IReadOnlyList<int> replicas)
@@ -107,8 +107,8 @@ public static class TopicCreation
     }
 
     /// <summary>
-    /// Rejects a name that differs from another only in case. One broker with a case-insensitive file system
-    /// is enough for that, because any replica may be moved to it.
+    /// Rejects a name that differs from another topic's only in case, if any broker has a case-insensitive
+    /// file system. One such broker is enough, because any replica may be moved to it.
     /// </summary>
     private static string? CaseProblem(MetadataImage image, string name)
     {

@@ -102,8 +102,8 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     void IDeadlineSink<PeerRequest>.OnDeadline(PeerRequest row) => Close(CloseReason.Timeout);
 
     /// <summary>
-    /// Sends a request and starts its timeout. The timeout excludes connecting, because that also takes long
-    /// on a slow link.
+    /// Sends a request and starts its timeout. Connecting has a separate timeout, because on a slow link it
+    /// would use up much of the request's time.
     /// </summary>
     private void Send(PeerRequest pending)
     {
@@ -168,7 +168,10 @@ internal sealed class PeerRequest(QuorumCall call, IRequest request)
     public HeapHandle Deadline { get; set; }
 }
 
-/// <summary>Receives the responses to Raft requests, each in its own unit of work on the shard.</summary>
+/// <summary>
+/// Receives the responses to Raft requests on the node's event loop, never during the call that sends the
+/// request.
+/// </summary>
 internal interface IPeerResponseSink
 {
     /// <summary>

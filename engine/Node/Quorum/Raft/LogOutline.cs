@@ -75,8 +75,8 @@ public sealed class LogOutline
     }
 
     /// <summary>
-    /// Truncates the log. No flush may be pending, because its completion would be mistaken for that of new
-    /// records at the same offsets.
+    /// Truncates the log. No flush may be pending. Otherwise its completion would mark new, unflushed records
+    /// at the same offsets as durable.
     /// </summary>
     public void Truncate(Offset end)
     {

@@ -5,9 +5,9 @@ using Testbed.Wire;
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Replaces old log records with snapshots, in an order that leaves the records or the snapshot after any
-/// crash. It keeps the latest two snapshots and the log from the older one on, so that a slightly lagging
-/// replica can still fetch records.
+/// Replaces old log records with snapshots. A snapshot is written before the records that it covers are
+/// deleted, so that a crash cannot lose both. The latest two snapshots and all records after the older
+/// snapshot are kept, so that a slightly lagging replica can still fetch records.
 /// </summary>
 internal sealed class SnapshotKeeper(
     IShard shard, QuorumLog log, SnapshotStore store, Func<IMetadataRecord, short> versionOf)

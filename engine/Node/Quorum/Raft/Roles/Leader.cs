@@ -16,7 +16,9 @@ internal sealed class Leader : Role
     private readonly Replica _replica;
     private readonly Roles _roles;
     private readonly ReplicaTable _replicas;
-    private readonly SortedDictionary<int, ReplicaKey> _voters = [];    // by node id, from the last fetch
+
+    // Each voter's key with the directory id from its last fetch, by node id.
+    private readonly SortedDictionary<int, ReplicaKey> _voters = [];
     private readonly List<WaitingFetch> _waiting = [];    // at most one for each node
     private Instant _noticeAt;                            // next check for voters that do not fetch
 
@@ -37,8 +39,8 @@ internal sealed class Leader : Role
     public Offset EpochStart { get; }
 
     /// <summary>
-    /// The progress of the other replicas. Keys are looked up again, because the voter set may have gained
-    /// directory ids since the last fetch.
+    /// The progress of the other replicas. Each voter's key comes from the current voter set, because an
+    /// upgrade to a dynamic quorum may have added directory ids since the last fetch.
     /// </summary>
     public IReadOnlyCollection<ReplicaProgress> Progress =>
         [.. _replicas.All.Select(row => row with { Replica = _replica.NameOf(row.Replica) })];

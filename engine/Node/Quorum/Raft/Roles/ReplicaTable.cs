@@ -19,7 +19,8 @@ internal sealed class ReplicaTable(Instant epochBegan)
         {
             return new ReplicaProgress(replica, Offset.None, epochBegan, CaughtUpAt: null);
         }
-        // The voter set may have gained directory ids since the row was stored.
+        // Use the caller's key, because an upgrade to a dynamic quorum may have added the directory id since
+        // the row was stored.
         return row.Replica == replica ? row : row with { Replica = replica };
     }
 

@@ -114,7 +114,8 @@ internal sealed class Roles
 
     /// <summary>
     /// Starts a new epoch with a vote for itself after a won pre-vote. A replica that started on an empty
-    /// disk now counts as caught up, because no other voter has a more up-to-date log.
+    /// disk now counts as caught up. It needed the pre-votes of all voters, so no voter has a more up-to-date
+    /// log.
     /// </summary>
     public void BecomeCandidate()
     {

@@ -7,8 +7,9 @@ namespace Testbed.Node.Quorum;
 public static class CallRules
 {
     /// <summary>
-    /// The highest epoch accepted from another replica. Real elections never reach it, and it leaves space
-    /// for further ones. A higher epoch comes from a bug or an attack and would be stored permanently.
+    /// The highest epoch accepted from another replica. Real elections never reach it, and later elections
+    /// can still increment it without overflow. A higher epoch comes from a bug or an attack and would be
+    /// stored permanently.
     /// </summary>
     public static LeaderEpoch LatestEpoch => new(int.MaxValue / 2);
 

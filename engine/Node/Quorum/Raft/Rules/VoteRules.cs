@@ -12,8 +12,9 @@ namespace Testbed.Node.Quorum;
 public static class VoteRules
 {
     /// <summary>
-    /// A newcomer's response to a pre-vote that it would grant if it were allowed to vote. Another newcomer,
-    /// which needs all voters to agree, counts it as granted. Other replicas count it as rejected.
+    /// A newcomer's response to a pre-vote that it would grant if it were allowed to vote. A candidate that
+    /// is also a newcomer counts the response as granted, which is safe because it needs all voters to agree.
+    /// Other candidates count the response as rejected.
     /// </summary>
     public const ErrorCode Agrees = ErrorCode.IneligibleReplica;
 
@@ -45,8 +46,8 @@ public static class VoteRules
 
     /// <summary>
     /// True if the vote request includes the voter's directory id. The candidate then has the record that
-    /// added this directory, and so everything committed before the old disk was lost. A newcomer may vote
-    /// normally for such a candidate.
+    /// added this directory to the voters. That record was written after the voter lost its old disk, so the
+    /// candidate has everything committed before the loss. A newcomer may vote normally for such a candidate.
     /// </summary>
     /// <param name="asked">The voter's key in the vote request.</param>
     public static bool IsNamed(ReplicaKey asked) => !asked.Directory.IsZero;

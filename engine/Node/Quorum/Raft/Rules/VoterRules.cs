@@ -8,7 +8,8 @@ public static class VoterRules
 {
     /// <summary>
     /// Allows one change at a time, and only after a record of the leader's epoch is committed. Otherwise two
-    /// disjoint majorities could form (Raft 4.1, and the correction of 2015).
+    /// disjoint majorities could form (Ongaro's Raft dissertation, section 4.1, and his 2015 fix for
+    /// single-server membership changes).
     /// </summary>
     /// <param name="voters">The current voters.</param>
     /// <param name="votersAt">The offset of the current voters' batch; None if it is not in the log.</param>
