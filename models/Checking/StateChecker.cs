@@ -14,7 +14,9 @@ public sealed class StateChecker<TState, TStep>(ISpecification<TState, TStep> sp
     private const int EncodedMax = 1024;
 
     private readonly FingerprintSet _seen = new();
-    private readonly List<(int From, int Choice)> _origins = [];    // per state, in order of discovery
+
+    // For each state, in order of discovery: the index of its predecessor and of the step taken from there.
+    private readonly List<(int From, int Choice)> _origins = [];
     private readonly List<Transition<TState, TStep>> _steps = [];
     private readonly byte[] _bytes = new byte[EncodedMax];
 

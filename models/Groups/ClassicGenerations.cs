@@ -76,8 +76,8 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     }
 
     /// <summary>
-    /// Removes a member, whose process may keep running unaware. This also covers LeaveGroup, because a
-    /// member that leaves takes only a subset of those steps.
+    /// Removes a member, whose process may keep running unaware. LeaveGroup needs no step of its own, because
+    /// a member that has left behaves like a removed member that stays idle.
     /// </summary>
     private static void Drop(ClassicModelState state, int member, Steps steps)
     {

@@ -12,7 +12,10 @@ namespace Testbed.Models.Groups;
 /// <param name="Joined">The members that have joined the next generation.</param>
 /// <param name="Clients">The consumers' own views, indexed by member number.</param>
 /// <param name="Sent">The offset commit in flight, or null if there is none.</param>
-/// <param name="Acknowledged">For each partition, the number of the last acknowledged offset commit.</param>
+/// <param name="Acknowledged">
+/// For each partition, the number of the last acknowledged offset commit. Commits are numbered from 1 in send
+/// order, and the number stands in for the offset.
+/// </param>
 /// <param name="Commits">The number of offset commits sent so far.</param>
 public sealed record ClassicModelState(
     ImmutableArray<ClassicContent> Log,

@@ -5,8 +5,8 @@ namespace Testbed.Models.Groups;
 /// <param name="Member">The member involved, or -1 for a step of the coordinator alone.</param>
 /// <param name="Partition">The partition involved, or -1 for none.</param>
 /// <param name="Number">
-/// The commit number for Fetch, the count of surviving uncommitted records for Move, otherwise the
-/// generation.
+/// For Fetch, the number of the returned offset commit, counted from 1 in send order, or 0 for none. For
+/// Move, the count of surviving uncommitted records. Otherwise the generation.
 /// </param>
 public readonly record struct ClassicStep(ClassicStepKind Kind, int Member, int Partition, int Number)
 {

@@ -22,8 +22,8 @@ internal sealed class ConsumerCoordinator(GroupBounds bounds, ConsumerRules rule
     /// <summary>
     /// Moves a member toward its target assignment. The member stays in its epoch until it has revoked the
     /// partitions outside its target. It then enters the group epoch and gets the target partitions that no
-    /// other member owns. If it must revoke more by then, its epoch rises by one instead, which fences its
-    /// earlier offset commits.
+    /// other member owns. If the target has changed meanwhile and requires another revocation, the member
+    /// epoch rises by one instead. This fences the member's earlier offset commits.
     /// </summary>
     public ConsumerContent Reconcile(ConsumerContent content, int member, NumberSet held)
     {

@@ -29,8 +29,8 @@ public sealed class ClientHistory
     }
 
     /// <summary>
-    /// Adds one incarnation of a client; a restarted client must be added again. Its records must be stored
-    /// in send order within each partition, as for an idempotent producer.
+    /// Adds one run of a client process; a restarted client must be added again. The checks expect the broker
+    /// to store the client's records in send order within each partition, as for an idempotent producer.
     /// </summary>
     public HistoryClient AddClient(string name) => new(this, name);
 

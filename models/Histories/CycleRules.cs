@@ -4,12 +4,13 @@ using System.Text;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Finds dependency cycles between transactions, like Jepsen's checker Elle. A cycle of only write-read edges
-/// is a violation. It implies a poll of an uncommitted record, which is also reported as precommitted-read,
-/// but the cycle shows all transactions involved.
-/// Kafka allows cycles that need write-write edges: G0 (only such edges) and G1c (both kinds). There are no
-/// read-write edges, because a poll may stop at any offset. A transaction that did not poll a record
-/// therefore need not precede the record's writer.
+/// Finds dependency cycles between transactions, like Jepsen's checker Elle. A write-read edge leads from a
+/// record's writer to a transaction that polled the record. A write-write edge leads to the next writer of
+/// the same partition. A cycle of only write-read edges is a violation. It implies a poll of an uncommitted
+/// record, which <see cref="HistoryJudge"/> also reports as precommitted-read, but the cycle shows all
+/// transactions involved. Kafka allows cycles that need write-write edges, which Elle calls G0 (only such
+/// edges) and G1c (both kinds). There are no read-write edges, because a poll may stop at any offset. A
+/// transaction that did not poll a record therefore need not precede the record's writer.
 /// </summary>
 internal sealed class CycleRules(
     ClientHistory history, List<VersionOrder> orders, Findings broken, Findings allowed)

@@ -106,7 +106,9 @@ public sealed class GroupHistory
     public void OnCommitted(int partition, long offset, int generation) =>
         _partitions[partition].OnCommitted(offset, generation);
 
-    /// <summary>The coordinator has legitimately removed the partition's committed offset.</summary>
+    /// <summary>
+    /// The coordinator has removed the partition's committed offset, for example because it expired.
+    /// </summary>
     public void OnForgotten(int partition) => _partitions[partition].OnForgotten();
 
     /// <summary>The group no longer exists. A new group with the same id may reuse generation ids.</summary>

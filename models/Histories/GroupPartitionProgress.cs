@@ -5,10 +5,11 @@ namespace Testbed.Models.Histories;
 /// <summary>A consumer group's read and commit progress in one partition, as seen by its members.</summary>
 internal sealed class GroupPartitionProgress
 {
-    // Commits that were unresolved when the offset was removed.
+    // The offsets of commits whose result was unknown when the coordinator removed the committed offset.
+    // Their late acknowledgements are ignored, because the removal may have come after these commits.
     private readonly List<long> _forgotten = [];
     private long _committed;
-    private int _generation = -1;    // the generation of that commit
+    private int _generation = -1;    // the generation in which _committed was committed
 
     public long ReadEnd { get; set; }
 

@@ -6,7 +6,8 @@ namespace Testbed.Models.Histories;
 /// <summary>
 /// Checks a complete client history against Kafka's guarantees for read_committed consumers, using the rules
 /// of Jepsen's Kafka tests. It needs only the history, so it works with any broker. It takes linear time,
-/// apart from sorting offsets.
+/// apart from sorting offsets. In the final full read, a new consumer reads a whole partition at the end of
+/// the run. G0, G1a and G1c are Jepsen's names for isolation anomalies.
 /// <code>
 ///   unsent-read            a polled record was never sent to this partition
 ///   aborted-read           a record was polled although its send or transaction failed (G1a)
@@ -14,13 +15,13 @@ namespace Testbed.Models.Histories;
 ///   inconsistent-offsets   two records have the same offset
 ///   duplicate              one record has two offsets
 ///   lost-write             a stored record was not deleted, but the final full read lacks it
-///   unseen                 like lost-write, for a record at or above the end offset that was found
+///   unseen                 like lost-write, at or above the highest end offset that a consumer saw
 ///   poll-skip, nonmonotonic-poll, nonmonotonic-send        see <see cref="OrderRules"/>
 ///   int-poll-skip, int-nonmonotonic-poll, int-nonmonotonic-send     the same within one operation
 ///   cycle                  transactions polled each other's records in a cycle (G1c)
 /// </code>
-/// Records of concurrent transactions may interleave. Therefore int-send-skip is allowed, and so are cycles
-/// that depend on write order (G0 and some G1c).
+/// Records of concurrent transactions may interleave. Therefore other records may lie between two sends of
+/// one operation (int-send-skip), and cycles that depend on write order are allowed (G0 and some G1c).
 /// </summary>
 public sealed class HistoryJudge
 {

@@ -5,7 +5,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Models.Logs;
 
-/// <summary>A record batch in the reference model, as the real log must return it.</summary>
+/// <summary>
+/// A record batch in the reference model of a partition log. Tests expect the broker's log to return exactly
+/// this batch.
+/// </summary>
 /// <param name="BaseOffset">The offset of the first record at append time.</param>
 /// <param name="EndOffset">The offset after the last record at append time.</param>
 /// <param name="Epoch">The epoch of the leader that assigned the offsets.</param>

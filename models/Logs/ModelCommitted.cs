@@ -11,8 +11,8 @@ namespace Testbed.Models.Logs;
 public static class ModelCommitted
 {
     /// <summary>
-    /// Checks that the list makes a consumer of [from, end) skip exactly the aborted batches. Returns the
-    /// violation, or null.
+    /// Checks that <paramref name="aborted"/> makes a consumer of [from, end) skip exactly the aborted
+    /// batches. Returns the violation, or null.
     /// </summary>
     public static string? Problem(
         IReadOnlyList<ModelBatch> batches,

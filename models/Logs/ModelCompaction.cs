@@ -128,8 +128,9 @@ public sealed class ModelCompaction
     }
 
     /// <summary>
-    /// Returns the base offset of each producer's last data batch. For a producer without a known data batch,
-    /// returns those of its markers in its latest epoch.
+    /// Returns the base offsets of the batches that compaction must keep to preserve the producer state. For
+    /// each producer this is its last data batch or, if none is known, the transaction markers of its latest
+    /// epoch.
     /// </summary>
     private SortedSet<long> LastOfProducers(ModelProducers producers)
     {

@@ -21,7 +21,9 @@ internal sealed class ModelContent
     /// <summary>Whether compaction or retention may have removed batches.</summary>
     public bool IsThinned { get; private set; }
 
-    /// <summary>The base offset of the first segment, even if that segment is yet to be created.</summary>
+    /// <summary>
+    /// The base offset of the first segment, even if that segment's file does not exist yet.
+    /// </summary>
     public Offset Base { get; private set; }
 
     public Offset End => _batches.Count == 0 ? Base : _batches[^1].EndOffset;

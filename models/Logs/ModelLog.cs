@@ -20,7 +20,9 @@ public sealed class ModelLog
     private readonly SortedSet<(Offset Start, LeaderEpoch Epoch)> _begun = [];
     private ModelTruncation? _truncation;                   // the truncation in progress
     private ModelCompaction? _compaction;     // the compaction in progress
-    private Offset? _baseMost;                // the base offset that running retention may reach
+
+    // While a retention pass runs, the highest base offset that the first segment may have afterwards.
+    private Offset? _baseMost;
 
     public IReadOnlyList<ModelBatch> Batches => _content.Batches;
 
@@ -36,14 +38,16 @@ public sealed class ModelLog
     /// <summary>The offset below which the real log has reported everything as compacted.</summary>
     public Offset CleanedEnd { get; private set; }
 
-    /// <summary>The base offset of the first segment, even if that segment is yet to be created.</summary>
+    /// <summary>
+    /// The base offset of the first segment, even if that segment's file does not exist yet.
+    /// </summary>
     public Offset Base => _content.Base;
 
     /// <summary>The log start offset. Records below it are deleted.</summary>
     public Offset Start { get; private set; }
 
     /// <summary>
-    /// The last acknowledged log start offset. A crash must not bring back records below it.
+    /// The last log start offset that was saved durably. A crash must not bring back records below it.
     /// </summary>
     public Offset KeptStart { get; private set; }
 

@@ -28,7 +28,10 @@ public sealed class ModelProducer(ProducerId id)
     /// <summary>The latest data batches, at most five, oldest first.</summary>
     public IReadOnlyList<ModelSent> Last => _last;
 
-    /// <summary>Copies the real log's state, for use after batches were removed from the log.</summary>
+    /// <summary>
+    /// Copies the state that the log under test reports. The model cannot derive that state once compaction
+    /// or retention has removed batches.
+    /// </summary>
     public static ModelProducer Of(ModelKnown known)
     {
         var producer = new ModelProducer(known.Id)

@@ -38,8 +38,8 @@ internal sealed class ModelProducerRecovery(ModelHistory history, IReadOnlyList<
     /// </summary>
     private string? ProblemOfEnd(ModelProducer producer, ModelKnown? known)
     {
-        // The last batch may be missing. Compaction keeps only the batch that is last at the time, and a
-        // later truncation can remove that batch.
+        // The producer's last batch may be missing from the log. Compaction may have removed it while the
+        // producer had a newer batch, and a truncation may then have removed the newer batch.
         var last = producer.Last.Count > 0 ? producer.Last[^1].BaseOffset : Offset.None;
         if (left.Any(batch => batch.BaseOffset == last && batch.IsOf(producer.Id)))
         {

@@ -44,8 +44,8 @@ public sealed class ModelProducers
     }
 
     /// <summary>
-    /// Copies the real log's state, for use after batches were removed from the log. The copy has no
-    /// completed transactions.
+    /// Copies the state that the log under test reports. The model cannot derive that state once compaction
+    /// or retention has removed batches. The copy has no completed transactions.
     /// </summary>
     public static ModelProducers Of(IEnumerable<ModelKnown> known)
     {

@@ -15,9 +15,10 @@ namespace Testbed.Models.Logs;
 public sealed record ModelRead(Offset From, Offset Bound, int MaxBytes, bool AtLeastOne)
 {
     /// <summary>
-    /// Describes the violation, or returns null. A read may omit a batch that fits <see cref="MaxBytes"/> in
-    /// two cases. Either it already has <paramref name="coarseBytes"/> bytes, or <paramref name="mayEndIn"/>
-    /// is true for the previous batch's end offset and the omitted batch's base offset.
+    /// Describes the violation, or returns null. A read may stop before a batch that fits
+    /// <see cref="MaxBytes"/> in two cases. A read with at least <paramref name="coarseBytes"/> bytes may
+    /// stop anywhere, because the log ends large reads at an index entry. A read may also stop at the end of
+    /// a segment. <paramref name="mayEndIn"/> tells whether a segment ends between two offsets.
     /// </summary>
     public string? Problem(
         IReadOnlyList<ModelBatch> batches,

@@ -35,7 +35,8 @@ internal sealed class ModelRecordFate(
         {
             return ModelFate.Goes;
         }
-        // The key map may also contain some keys of the batch at which it became full.
+        // A newer record with this key exists outside the mapped range, and compaction may or may not have
+        // seen it. For example, the key map may contain some keys of the batch at which it became full.
         if (IsSuperseded(record, Offset.Zero, cleaning.Bound))
         {
             return ModelFate.Either;

@@ -7,8 +7,8 @@ namespace Testbed.Models.Logs;
 /// <param name="End">The log end offset after the truncation.</param>
 /// <param name="IsWhole">Whether the whole log is removed and restarts at <paramref name="End"/>.</param>
 /// <param name="KnowsProducers">
-/// Whether the removed batches count as deleted rather than rolled back, so that their producer state may
-/// survive.
+/// For a truncation of the whole log, whether the log may keep the producer state of the batches below
+/// <paramref name="End"/>, as it would after retention.
 /// </param>
 /// <param name="ChangesNothing">True if no batch is removed.</param>
 internal sealed record ModelTruncation(

@@ -9,7 +9,10 @@ public sealed record QuorumBounds(int Voters, int Epochs, int Entries)
 {
     public int Voters { get; } = Voters;    // read-only, because other properties are derived from it
 
-    /// <summary>The maximum number of crashes. Null means no limit, and states then omit the count.</summary>
+    /// <summary>
+    /// The maximum number of crashes. Null means no limit; crashes are then not counted, so that the state
+    /// space stays finite.
+    /// </summary>
     public int? Crashes { get; init; }
 
     /// <summary>Whether a pre-vote precedes each election. Safety does not depend on pre-votes.</summary>

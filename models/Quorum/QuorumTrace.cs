@@ -24,8 +24,10 @@ namespace Testbed.Models.Quorum;
 public sealed class QuorumTrace
 {
     private readonly List<TracedNode> _voters;
-    private readonly Dictionary<NodeId, TracedNode> _nodes = [];            // never enumerated
-    private readonly Dictionary<LeaderEpoch, TracedEpoch> _epochs = [];     // never enumerated
+
+    // The dictionaries are never enumerated, so hash order cannot affect results.
+    private readonly Dictionary<NodeId, TracedNode> _nodes = [];
+    private readonly Dictionary<LeaderEpoch, TracedEpoch> _epochs = [];
     private LeaderEpoch _committedIn = LeaderEpoch.None;
 
     public QuorumTrace(IEnumerable<NodeId> voters)

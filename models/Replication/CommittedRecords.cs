@@ -86,8 +86,9 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
         !_isLost && replica.Agreed < End ? replica.Agreed : null;
 
     /// <summary>
-    /// Returns the first offset below the end that is uncommitted or that the replica lacks, or null. After
-    /// an unclean election, the new leader may treat more records as committed than it has reported.
+    /// Returns the first offset below <paramref name="end"/> that is uncommitted or that the replica lacks,
+    /// or null. From an unclean election until the new leader's first commit, uncommitted records are
+    /// accepted too. That leader may treat them as committed before an event reports its high watermark.
     /// </summary>
     public Offset? FirstUnknown(TracedReplica replica, Offset end)
     {
@@ -96,8 +97,8 @@ internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> repl
     }
 
     /// <summary>
-    /// Commits the leader's records below the end. Returns the first offset at which they conflict with
-    /// records committed earlier, or null.
+    /// Commits the leader's records below <paramref name="end"/>. Returns the first offset at which they
+    /// conflict with records committed earlier, or null.
     /// </summary>
     public Offset? Commit(TracedReplica leader, Offset end)
     {

@@ -47,9 +47,9 @@ internal static class DecisionRules
 
     /// <summary>
     /// Checks that a replica that joins the ISR has caught up with the leader, unless it is elected from the
-    /// ELR. It may join and become leader in one change, if that completes a reassignment that removes the
-    /// old leader. A leaderless partition is exempt, because without ELR it keeps former ISR members for the
-    /// next election.
+    /// ELR. The replica may join and become leader in one change, if the change completes a reassignment that
+    /// removes the old leader. A leaderless partition is exempt. With the ELR feature disabled, its ISR lists
+    /// former members as candidates for the next election.
     /// </summary>
     private static BrokenPromise? JudgeNewcomers(
         PartitionDecision before, PartitionDecision next, TracedTerm term)

@@ -17,8 +17,8 @@ public sealed record ReplicationBounds(int Epochs, int Records, int MinInSync)
     public const int Replicas = 3;
 
     /// <summary>
-    /// The maximum number of crashes, each of which may lose unflushed records. Null means no limit, and
-    /// states then omit the count.
+    /// The maximum number of crashes, each of which may lose unflushed records. Null means no limit; crashes
+    /// are then not counted, so that the state space stays finite.
     /// </summary>
     public int? Crashes { get; init; }
 

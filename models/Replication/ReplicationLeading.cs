@@ -28,8 +28,8 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
 
     /// <summary>
     /// The broker applies the latest partition state, and may skip earlier ones. Applying an outdated state
-    /// needs no step of its own. The broker could have done the same before the newer change, because the
-    /// controller never looks at logs.
+    /// needs no step of its own, because it is equivalent to applying that state before the controller's next
+    /// change. The order does not matter, because the controller's decisions do not depend on the logs.
     /// </summary>
     private void Learn(ReplicationState state, NodeId id, Steps steps)
     {
@@ -69,8 +69,8 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// Commits the records that the whole maximal ISR has (KIP-497), but only if the ISR has at least
-    /// min.insync.replicas members (KIP-966).
+    /// Commits the records that all members of the current and the proposed ISR have (KIP-497), but only if
+    /// the current ISR has at least min.insync.replicas members (KIP-966).
     /// </summary>
     private void Commit(ReplicationState state, NodeId id, ReplicationLeader leading, Steps steps)
     {

@@ -32,7 +32,8 @@ public sealed class ReplicationSpecification(ReplicationBounds bounds, Replicati
     private readonly ReplicationEncoding _encoding = new();
 
     /// <summary>
-    /// Initially all replicas are in the ISR, and node 0 is about to learn that it is the leader.
+    /// Initially all replicas are in the ISR. The controller has made node 0 the leader, but no broker knows
+    /// that yet.
     /// </summary>
     public ReplicationState Start { get; } = new(
         new ReplicationPartition(

@@ -11,7 +11,7 @@ namespace Testbed.Models.Replication;
 /// <param name="Partition">The partition's state at the controller.</param>
 /// <param name="Nodes">The brokers, indexed by node id.</param>
 /// <param name="Fenced">
-/// The brokers that the controller considers down, or that have not caught up yet.
+/// The brokers that the controller considers down, or that have not caught up with the metadata log yet.
 /// </param>
 /// <param name="Committed">All records that any leader has committed.</param>
 /// <param name="Crashes">The number of crashes so far. Counted only if crashes are limited.</param>
@@ -32,7 +32,8 @@ public sealed record ReplicationState(
 /// <param name="Leader">The leader, or None if no replica can be elected.</param>
 /// <param name="LeaderEpoch">Increases with each leader change, including a change to no leader.</param>
 /// <param name="Decision">
-/// The partition epoch, which increases with each change. It is only compared and has no limit.
+/// The partition epoch, which increases with each change. The model needs no limit for it, because an encoded
+/// state only records whether a leader knows the latest value.
 /// </param>
 /// <param name="Isr">The in-sync replicas, including the leader.</param>
 /// <param name="Eligible">

@@ -35,7 +35,9 @@ namespace Testbed.Models.Replication;
 public sealed class ReplicationTrace
 {
     private readonly SortedDictionary<int, TracedReplica> _replicas = [];
-    private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];    // never enumerated
+
+    // Never enumerated, so hash order cannot affect results.
+    private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];
     private readonly CommittedRecords _committed;
     private PartitionDecision? _decision;
 
@@ -226,8 +228,9 @@ public sealed class ReplicationTrace
 
     /// <summary>
     /// Checks that the leader has waited for all ISR and ELR members of the latest partition state in its
-    /// epoch. This holds even if it has not seen that state. Replicas join only at its request, and it waits
-    /// for a leaving replica until the removal is confirmed.
+    /// epoch. This must hold even if the leader has not seen that state. A replica joins the ISR only at the
+    /// leader's request, and the leader waits for a leaving replica until the controller confirms the
+    /// removal.
     /// </summary>
     private BrokenPromise? JudgeCounted(TracedReplica leader, Offset end)
     {

@@ -34,7 +34,8 @@ internal sealed class TracedReplica(NodeId id)
     public Offset? Differs { get; set; }
 
     /// <summary>
-    /// Below this offset the log has every committed record. It may exceed the committed end.
+    /// The log has every committed record below this offset. The offset may be above the last committed
+    /// record, because it is the log end offset if nothing differs.
     /// </summary>
     public Offset Agreed => Differs ?? Log.End;
 

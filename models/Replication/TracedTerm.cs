@@ -6,7 +6,8 @@ namespace Testbed.Models.Replication;
 /// <summary>Tracks a partition's state and its followers' fetch offsets during one leader epoch.</summary>
 internal sealed class TracedTerm
 {
-    private readonly Dictionary<NodeId, Offset> _fetched = [];    // never enumerated
+    // Never enumerated, so hash order cannot affect results.
+    private readonly Dictionary<NodeId, Offset> _fetched = [];
 
     /// <summary>The latest partition state in this epoch, or null if none was reported.</summary>
     public PartitionDecision? Decision { get; set; }

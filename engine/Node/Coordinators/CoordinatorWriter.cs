@@ -20,7 +20,9 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
     private readonly Partition _partition;
     private readonly RecordBatchBuilder _builder;
     private readonly Queue<CoordinatorWrite> _pending = new();
-    private readonly SortedDictionary<int, List<Action<ErrorCode>>> _uncommitted = [];    // by tag
+
+    // The callbacks of uncommitted batches, keyed by the tag that the partition passes back to OnCommitted.
+    private readonly SortedDictionary<int, List<Action<ErrorCode>>> _uncommitted = [];
     private Offset _end;    // the end offset of the records loaded or appended so far
     private int _lastTag;
     private bool _isPosted;

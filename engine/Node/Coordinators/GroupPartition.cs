@@ -27,8 +27,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     private readonly WireWriter _scratch;
     private bool _isClosed;
 
-    // Set while timers and topic changes are skipped, during loading or while writes are blocked. Before the
-    // next write, all groups must then restart their timeouts and apply the topic changes.
+    // True if the groups may have missed timers and topic changes, because the log was loading or too few
+    // replicas were in sync. Before the next write, all groups must then restart their timeouts and apply the
+    // topic changes.
     private bool _needsCatchUp = true;
 
     public GroupPartition(NodeContext node, Partition partition, GroupCoordinatorConfig terms)
@@ -110,9 +111,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
 
-        // OnDeadline starts all groups' timers, and retries while too few replicas are in sync. The empty
-        // group id is a placeholder. A real group with that id is unaffected, because its timeouts have only
-        // just started.
+        // OnDeadline calls MayChange, which starts all groups' timers, and retries while too few replicas are
+        // in sync. OnDeadline needs a group id, so "" serves as a placeholder. A real group with the id "" is
+        // unaffected, because its timeouts have only just started.
         OnDeadline("");
     }
 

@@ -45,7 +45,8 @@ internal sealed class FollowedPartition(
         && !Log.IsOffline;
 
     /// <summary>
-    /// True when <see cref="IsFollowed"/> is true and no truncation or move has locked the log.
+    /// True when <see cref="IsFollowed"/> is true and the log is not locked for a truncation or for a move to
+    /// another log directory.
     /// </summary>
     public bool IsCurrent => IsFollowed && !partition.IsLocked;
 
@@ -153,7 +154,8 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// Saves the log start offset if it lies inside a segment. Returns false on a disk error.
+    /// Saves the log start offset in a checkpoint file if it lies inside a segment. Otherwise the first
+    /// segment's base offset already gives it after a restart. Returns false on a disk error.
     /// </summary>
     private async EngineTask<bool> SaveLogStart() => !Log.IsStartWithinSegment
         || await Log.LogDir.LogStarts.Save(partition.Name, Log.StartOffset);
@@ -202,9 +204,10 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>
-    /// Records in a checkpoint file that this log has offset gaps, before batches of a compacted log are
-    /// appended. Otherwise the gaps would look like data loss after compaction is turned off. The entry
-    /// extends to the leader's high watermark, to cover gaps not fetched yet. Returns false on a disk error.
+    /// Before fetched batches with offset gaps from compaction are appended, saves in a checkpoint file the
+    /// offset below which gaps are expected. Otherwise the gaps would look like data loss after compaction is
+    /// turned off. The saved offset is at least the leader's high watermark, to cover gaps not fetched yet.
+    /// Returns false on a disk error.
     /// </summary>
     private async EngineTask<bool> ExpectGaps(ReadOnlyMemory<byte> records, Offset committed)
     {
@@ -247,8 +250,8 @@ internal sealed class FollowedPartition(
 
     /// <summary>
     /// Appends complete batches, and returns false at the first invalid one. A partial batch at the end is
-    /// fetched again. A batch of a later epoch is invalid: the sender lost leadership, and its log was
-    /// rewritten while it sent the response (KAFKA-18723).
+    /// fetched again. A batch whose leader epoch is later than <see cref="Epoch"/> is invalid. Its sender has
+    /// lost the leadership, and the sender's log was rewritten while the response was sent (KAFKA-18723).
     /// </summary>
     private bool Append(Memory<byte> bytes)
     {

@@ -15,8 +15,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private const short FirstVersionWithTopicIds = 13;
     private const long RetryMs = 10;
 
-    // The longest time for which the partition list of a fetch is reused. A rebuilt list tells the leader
-    // about local compaction and deletion.
+    // The longest time for which the partition list of a fetch is reused. Only a rebuilt list tells the
+    // leader each replica's current log start offset and how far the replica has compacted its log.
     private const long SpecsMaxAgeMs = 5_000;
 
     private readonly SortedDictionary<(Uuid Topic, int Index), FollowedPartition> _partitions = [];
@@ -123,8 +123,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     }
 
     /// <summary>
-    /// Returns the time after <paramref name="otherwiseMs"/>, or the end of a partition's backoff if that is
-    /// earlier.
+    /// Returns the current time plus <paramref name="otherwiseMs"/>, or the end of a partition's backoff if
+    /// that is earlier.
     /// </summary>
     private Instant RetryAt(long otherwiseMs)
     {

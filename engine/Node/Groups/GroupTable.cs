@@ -150,8 +150,9 @@ public sealed class GroupTable
     }
 
     /// <summary>
-    /// Called after a group has changed. Downgrades the group to the classic protocol if due. Then removes
-    /// the group if it has no state left, or schedules its next timer.
+    /// Called after a group has changed. Downgrades a consumer group that has only classic members left, if
+    /// the migration policy allows it. Then removes the group if it has no state left, or schedules its next
+    /// timer.
     /// </summary>
     internal void Settle(Group group)
     {

@@ -42,8 +42,9 @@ public interface IGroupMembers
     IReadOnlySet<string>? Subscribed();
 
     /// <summary>
-    /// Called after the group is loaded or migrated, and when blocked writes resume. Restarts all sessions,
-    /// because the members may have been unable to renew them.
+    /// Called after the group is loaded or migrated, and when enough replicas of its __consumer_offsets
+    /// partition are in sync again. Restarts all sessions, because the members may have been unable to renew
+    /// them.
     /// </summary>
     void OnLoaded();
 

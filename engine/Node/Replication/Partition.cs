@@ -16,7 +16,9 @@ public sealed class Partition : ILogListener
 {
     private readonly ReplicaIdentity _self;
     private Offset _highWatermark;    // used only while this node is not the leader
-    private Offset _compactedByAll;   // all replicas are compacted below; at most the log end
+
+    // All replicas have compacted their logs below this offset. It never exceeds the log end offset.
+    private Offset _compactedByAll;
     private Assignment? _next;        // a leadership that begins when the log is unlocked
     private IKeptNumber? _end;        // the log end, saved to detect lost records after a restart
 
@@ -191,7 +193,8 @@ public sealed class Partition : ILogListener
 
     /// <summary>
     /// Stores the leader's value of the offset below which all replicas have compacted. The value is capped
-    /// at the local log end, because this replica would write new records above it if it became leader.
+    /// at the local log end. Otherwise, if this replica became leader, its new records would count as
+    /// compacted already.
     /// </summary>
     public void OnCompactedByAll(Offset end) =>
         _compactedByAll = Offset.Max(_compactedByAll, Offset.Min(end, Log.EndOffset));
@@ -221,7 +224,8 @@ public sealed class Partition : ILogListener
 
     /// <summary>
     /// Called before the log is truncated. Lowers the high watermark, so that the removed records are no
-    /// longer read. Also lowers the compacted offset, because their replacements are not compacted.
+    /// longer read. Also lowers the offset below which all replicas have compacted, because new, uncompacted
+    /// records will reuse the removed offsets.
     /// </summary>
     public void OnTruncating(Offset to)
     {
@@ -303,8 +307,9 @@ public sealed class Partition : ILogListener
     }
 
     /// <summary>
-    /// Saves the log end. While a loss is unreported the old value stays, so that the loss is detected again
-    /// after another restart.
+    /// Saves the log end offset, so that a shorter log is detected after a restart. While
+    /// <see cref="LacksRecords"/> is true the old value stays, so that another restart detects the same loss
+    /// again.
     /// </summary>
     private void KeepEnd()
     {

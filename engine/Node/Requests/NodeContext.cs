@@ -17,7 +17,9 @@ public sealed class NodeContext
 {
     private readonly SortedDictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
     private BrokerValues? _values;
-    private IReadOnlyDictionary<string, string>? _own;      // _values was built from _own and _ofAll
+
+    // The dynamic configs that _values was built from: per-broker in _own, cluster-wide in _ofAll.
+    private IReadOnlyDictionary<string, string>? _own;
     private IReadOnlyDictionary<string, string>? _ofAll;
 
     internal NodeContext(IShard shard, NodeSettings settings)
@@ -105,8 +107,8 @@ public sealed class NodeContext
         Image.Topic(id) is { } topic && Visibility.IsVisible(topic) ? topic : null;
 
     /// <summary>
-    /// Returns the local replica, or null. The name is resolved through the metadata image, because the table
-    /// may still contain replicas of a deleted topic with the same name.
+    /// Returns the local replica, or null. The name is resolved through the metadata image, because
+    /// <see cref="Partitions"/> may still contain replicas of a deleted topic with the same name.
     /// </summary>
     public Partition? Find(string topic, int index) =>
         Image.Topic(topic) is { } known ? Partitions.Find(known.Id, index) : null;

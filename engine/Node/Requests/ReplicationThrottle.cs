@@ -11,7 +11,8 @@ namespace Testbed.Node.Requests;
 public sealed class ReplicationThrottle(NodeContext node, string setting)
 {
     /// <summary>
-    /// How far replication may run ahead of the rate. A fetch that gets no records waits about this long.
+    /// Replication pauses only when it is this far ahead of the rate. A throttled fetch gets no records and
+    /// so waits about this long (the default of replica.fetch.wait.max.ms).
     /// </summary>
     private const long AheadMs = 500;
 

@@ -17,7 +17,9 @@ namespace Testbed.Node.Requests;
 public sealed class RequestServer : IWork, IDeadlineSink<ServerConnection>
 {
     private const int WritersKept = 256;
-    private const int ProduceOverheadBytes = 4096;    // response entries and unused buffer space
+
+    // Added to the backlog for each Produce request, to account for its response and unused buffer space.
+    private const int ProduceOverheadBytes = 4096;
 
     private readonly Stack<WireWriter> _writers = new();
     private readonly Queue<ServerConnection> _toStart = new();

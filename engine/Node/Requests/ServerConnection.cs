@@ -59,8 +59,9 @@ public sealed class ServerConnection : IConnectionSink
     internal bool IsStartScheduled { get; set; }
 
     /// <summary>
-    /// The position in the queue of connections that the server's full Produce backlog has blocked, or 0. The
-    /// connection keeps its position until one of its Produce requests starts.
+    /// The connection's position in the queue of those that wait because the server has too many unwritten
+    /// Produce bytes; 0 if it does not wait. The connection keeps its position until one of its Produce
+    /// requests starts.
     /// </summary>
     internal long ProduceTurn { get; set; }
 

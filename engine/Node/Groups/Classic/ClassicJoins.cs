@@ -121,8 +121,9 @@ public sealed class ClassicJoins(
         group.Rename(member, memberId);
         if (!isSame)
         {
-            // Persist the new member id, or the next coordinator would accept the old process. Reuse the last
-            // record, because the stored assignment belongs to the old subscription.
+            // Persist the new member id, or the next coordinator would accept the old process. Change only
+            // the id in the group's last record. A record of the current state could pair the stored
+            // assignment with a subscription that it was not computed for.
             if (ClassicRecords.Rename(group, formerId, memberId) is { } record)
             {
                 host.Write([record], static _ => { });

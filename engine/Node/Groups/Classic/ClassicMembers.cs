@@ -201,8 +201,8 @@ public sealed class ClassicMembers : IGroupMembers
     public ErrorCode CheckFetch(string memberId, int epoch) => ErrorCode.None;
 
     /// <summary>
-    /// Moves a group without members and offsets to generation 1, so that it continues to exist. Returns the
-    /// record to write.
+    /// Moves a group without members and offsets to generation 1, because in generation 0 such a group counts
+    /// as nonexistent and is dropped. Returns the record to write.
     /// </summary>
     public GroupRecord Keep()
     {

@@ -28,8 +28,8 @@ public sealed class Rebalance(ClassicGroup group, GroupCoordinatorConfig terms, 
             var next = Instant.Min(_joinBy, _syncBy);
             foreach (var member in group.Members)
             {
-                // A member that waits for a response gets a new session with it. No other timer covers that
-                // session, so schedule its earliest end here.
+                // A waiting member's session restarts when its JoinGroup or SyncGroup response is sent, which
+                // may happen without a new timer being set. Use the earliest possible end of that session.
                 next = Instant.Min(
                     next, member.IsWaiting ? host.Now.PlusMs(member.SessionTimeoutMs) : member.Deadline);
             }

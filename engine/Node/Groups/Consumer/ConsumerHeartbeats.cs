@@ -141,7 +141,7 @@ internal sealed class ConsumerHeartbeats(
         if (request.MemberEpoch == HeartbeatCommand.Joins)
         {
             // A process may rejoin with its own member id. A classic static member can always be replaced,
-            // because it sends no LeaveGroup when it restarts to upgrade to this protocol.
+            // because it sends no LeaveGroup when it restarts to upgrade to the KIP-848 protocol.
             return known is null
                 || known == request.MemberId
                 || group.Find(known)!.Classic is not null

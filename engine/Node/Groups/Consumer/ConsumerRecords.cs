@@ -105,7 +105,7 @@ public static class ConsumerRecords
         ConsumerGroupTargetAssignmentMemberKey of => of.GroupId,
         ConsumerGroupCurrentMemberAssignmentKey of => of.GroupId,
         ConsumerGroupRegularExpressionKey of => of.GroupId,
-        // This includes ConsumerGroupPartitionMetadata, where Kafka before 4.1 stored topic metadata.
+        // ConsumerGroupPartitionMetadata is ignored too. Kafka before 4.1 stored topic metadata in it.
         _ => null,
     };
 

@@ -44,7 +44,8 @@ public sealed record HeartbeatCommand
     public SortedSet<TopicIdPartition>? Owned { get; init; }
 
     /// <summary>
-    /// Whether this is a full heartbeat, which a member sends when it joins or may have missed a response.
+    /// Whether the heartbeat repeats the member's whole state instead of only the changes. A member sends
+    /// such a heartbeat when it joins or may have missed a response.
     /// </summary>
     public bool IsFull =>
         MemberEpoch == Joins

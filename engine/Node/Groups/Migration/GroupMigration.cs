@@ -69,8 +69,9 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
     }
 
     /// <summary>
-    /// Downgrades a consumer group that has no records, or that has only classic members left if the
-    /// migration policy allows it.
+    /// Called after a group has changed. Converts a consumer group to a classic group if only classic members
+    /// are left and group.consumer.migration.policy allows it. A consumer group without any records is always
+    /// converted.
     /// </summary>
     public void Settle(Group group)
     {

@@ -55,7 +55,8 @@ internal static class MemberConversion
     /// </summary>
     public static ClassicGroup ToClassic(ConsumerGroup group, IGroupHost host)
     {
-        // The removal of the last KIP-848 member incremented the group epoch, hence Epoch - 1 below.
+        // The removal of the last KIP-848 member incremented the group epoch. The remaining members have not
+        // seen that epoch, hence Epoch - 1 below.
         var reached = group.Members.Max(member => group.AssignmentOf(member.Id).Epoch);
         var classic = new ClassicGroup(group.Id)
         {

@@ -42,8 +42,8 @@ public sealed record CommittedOffset(
     long Offset, int Epoch, string Metadata, long CommittedMs, Uuid TopicId)
 {
     /// <summary>
-    /// The wall-clock expiry time if an old client sent its own retention time; -1 for the broker's
-    /// retention.
+    /// The wall-clock expiry time if the OffsetCommit request had a retention time (versions 2 to 4); -1 if
+    /// offsets.retention.minutes applies.
     /// </summary>
     public long ExpiresMs { get; init; } = -1;
 }

@@ -7,8 +7,8 @@ namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
 /// Creates the unknown topics that Metadata requests name (auto.create.topics.enable). Each name has at most
-/// one pending creation, and their total is limited. Failures are not reported; clients repeat the Metadata
-/// request until the topic exists.
+/// one pending creation, and the number of pending creations is limited. Failures are not reported; clients
+/// repeat the Metadata request until the topic exists.
 /// </summary>
 public sealed class AutoCreation(AdminContext admin)
 {

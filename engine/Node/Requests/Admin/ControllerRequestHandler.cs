@@ -12,8 +12,8 @@ namespace Testbed.Node.Requests.Admin;
 /// <param name="admin">Provides the connection to the controller.</param>
 /// <param name="timeoutMs">Returns the timeout of a request.</param>
 /// <param name="needsTime">
-/// If true, a request with a timeout of 0 or less fails without being forwarded, as in Kafka. All other
-/// requests get at least one second.
+/// If true, a request with a timeout of 0 or less fails without being forwarded, as in Kafka. The timeout of
+/// every forwarded request is raised to at least one second.
 /// </param>
 public sealed class ControllerRequestHandler<TRequest>(
     AdminContext admin, Func<TRequest, int> timeoutMs, bool needsTime) : RequestHandler<TRequest>

@@ -59,7 +59,8 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
     public IReadOnlyList<AbortedTransaction> Aborted { get; set; } = [];
 
     /// <summary>
-    /// The point where the client's log diverges from this one. If set, no records are sent.
+    /// The epoch and offset at which the client's log diverges from the local log. If set, no records are
+    /// sent.
     /// </summary>
     public FetchResponseEpochEndOffset? Diverging { get; set; }
 

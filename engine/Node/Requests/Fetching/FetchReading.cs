@@ -30,8 +30,8 @@ internal sealed class FetchReading(
     public bool IsReplica => _replica >= 0;
 
     /// <summary>
-    /// True if the last read returned records of an older segment. The response is then not delayed, because
-    /// new records go to a later segment and would not be included.
+    /// True if the last read returned records of a segment other than the active one. The response then does
+    /// not wait for MinBytes, because a read covers only one segment and new records go to the active one.
     /// </summary>
     public bool HasOlderSegment { get; private set; }
 
@@ -125,7 +125,8 @@ internal sealed class FetchReading(
 
     /// <summary>
     /// Reports a follower's fetch offsets to the partitions whose logs do not diverge, which may advance
-    /// their high watermarks. Does so once per request. Returns true if this call resolved all partitions.
+    /// their high watermarks. Does so once per request. Returns true if this call did so, in which case it
+    /// has also called <see cref="Resolve"/> for every partition.
     /// </summary>
     private bool Report()
     {
@@ -178,9 +179,9 @@ internal sealed class FetchReading(
 
     /// <summary>
     /// Sets <see cref="FetchPart.Diverging"/> to the client's truncation point: the end of the largest epoch
-    /// that both logs may share (KIP-595). Leaves it null if the client's log is a prefix of this one, or the
-    /// request has no LastFetchedEpoch. Returns OFFSET_OUT_OF_RANGE if this log has no end offset for that
-    /// epoch.
+    /// that both logs may share (KIP-595). Leaves it null if the client's log is a prefix of the local log,
+    /// or the request has no LastFetchedEpoch. Returns OFFSET_OUT_OF_RANGE if the local log has no end offset
+    /// for LastFetchedEpoch.
     /// </summary>
     private static ErrorCode FindDivergence(FetchPart part, PartitionLog log)
     {

@@ -28,7 +28,7 @@ internal sealed class PendingProduce(
 
     private readonly ProduceResponse _response = new();
 
-    // The response entry of each accepted batch. The index is the tag that the partition's callbacks receive.
+    // The response entry of each accepted batch. OnWritten and OnCommitted get the index as their tag.
     private readonly List<ProduceResponsePartitionProduceResponse> _answers = [];
     private readonly List<bool> _isWaiting = [];    // by tag: the append has no result yet
     private int _missing;                 // the number of appends without a result
@@ -88,8 +88,9 @@ internal sealed class PendingProduce(
     }
 
     /// <summary>
-    /// Removes a fully written request from the server's backlog of unwritten bytes. This happens before the
-    /// commit, so that slow followers delay no other client.
+    /// Called when one batch is written. After the last batch, removes the request from the server's backlog
+    /// of unwritten bytes, which blocks all Produce requests when it is full. This happens before the commit,
+    /// so that slow followers delay no other client.
     /// </summary>
     public void OnWritten(int tag, ErrorCode error)
     {

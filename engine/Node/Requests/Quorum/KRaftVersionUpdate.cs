@@ -16,8 +16,8 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
     public QuorumLevel Level => new(quorum.KRaftVersion, Obstacle);
 
     /// <summary>
-    /// The reason why the level cannot be raised, or null. Every voter needs an endpoint, and a single node
-    /// may have no controller listener.
+    /// The reason why the level cannot be raised, or null. Level 1 stores an endpoint for every voter, but a
+    /// single-node cluster can run without a controller listener.
     /// </summary>
     private string? Obstacle =>
         quorum.Voters.Voters.Any(static voter => voter.Endpoints.Count == 0)

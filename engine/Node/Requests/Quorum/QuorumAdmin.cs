@@ -82,8 +82,8 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
             return result;
         }
         result.HighWatermark = quorum.HighWatermark.Value;
-        // Prefer this node's key from the voter set, because statically configured voters have no directory
-        // id.
+        // Take this node's key (node id and directory id) from the voter set if it is there. A statically
+        // configured voter is then reported without a directory id, as in the voter set.
         var key = quorum.Voters.Find(quorum.Self.Node)?.Key ?? quorum.Self;
         var self = new ReplicaProgress(key, quorum.LogEnd, shard.Now, shard.Now);
         foreach (var replica in quorum.Progress.Append(self))

@@ -74,7 +74,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
             return;
         }
 
-        // Evaluate this together with the bound, because the high watermark may advance during a search.
+        // Compute isBehind and bound from the same high watermark, which may advance during the awaits below.
         var isBehind = IsBehind(partition!, request);
         var bound = request.ReplicaId >= 0 ? partition!.Log.WrittenEnd    // the sender is a follower
             : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition!.LastStableOffset
