@@ -11,8 +11,9 @@ namespace Testbed.Sim;
 /// only on the options and on the calls made between steps, never on the host machine.
 /// </summary>
 /// <remarks>
-/// A world is single-threaded; all calls come from within a step or between steps. Each purpose and entity
-/// has its own random stream, so one component's random draws never change another's.
+/// A world is single-threaded. A step runs one event, and all calls come from within a step or between steps.
+/// Each use of randomness, such as the delays of one disk, has its own random stream. One component's random
+/// draws therefore never change another's.
 /// </remarks>
 public sealed class World
 {
@@ -171,8 +172,8 @@ public sealed class World
     public void Fail(BrokenPromise promise, NodeId node) => Violation ??= new Violation(promise, node, Now);
 
     /// <summary>
-    /// Creates the random stream for one purpose and entity. Keep the result, because each call restarts the
-    /// sequence.
+    /// Creates the random stream for one purpose and entity, such as "node-clock" and a node id. Keep the
+    /// result, because each call restarts the sequence.
     /// </summary>
     public Prng Stream(string purpose, long entity = 0, long detail = 0, long ordinal = 0) =>
         new(KeyOf(purpose, entity, detail, ordinal));
@@ -220,7 +221,8 @@ public sealed class World
     }
 
     /// <summary>
-    /// Tells the search of event orders that the running event uses a connection or another node.
+    /// Reports that the running event uses a connection or another node, so that the simulator can find
+    /// events that race.
     /// </summary>
     internal void Touch(ulong thing) => _touches?.OnTouched(thing);
 

@@ -4,8 +4,8 @@ namespace Testbed.Sim;
 
 /// <summary>
 /// The queue that decides which simulated event runs next. <see cref="TimeOrderedQueue"/> orders by due time
-/// and insertion. An exploring queue may reorder events, but must keep the order of one shard's posts and of
-/// events that share a work object.
+/// and insertion. Other implementations may reorder events to find races. They must keep the order of the
+/// work that a shard posts to itself, and of events with the same IWork object.
 /// </summary>
 public interface IEventQueue
 {
@@ -25,8 +25,8 @@ public interface IEventQueue
     bool TryPop(out Instant due, out SimEvent next);
 
     /// <summary>
-    /// Postpones all earlier events of a paused shard to <paramref name="until"/>. The events keep their
-    /// order and their handles.
+    /// Postpones a paused shard's events that are due before <paramref name="until"/> to that time. The
+    /// events keep their order and their handles.
     /// </summary>
     void PostponeOf(SimShard shard, Instant until);
 

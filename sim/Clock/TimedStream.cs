@@ -3,10 +3,10 @@ using Testbed.Foundation;
 namespace Testbed.Sim;
 
 /// <summary>
-/// A random stream for one purpose and one entity that is reseeded every millisecond of virtual time. Its
-/// numbers depend on the time, not on how many were drawn in earlier milliseconds. Removing a fault from a
-/// plan therefore leaves other random delays unchanged, so a failure usually still reproduces while the plan
-/// is shrunk.
+/// A random stream that is reseeded every millisecond of virtual time. Each use, such as the delays of one
+/// disk, has its own stream. Its numbers depend on the time, not on how many were drawn in earlier
+/// milliseconds. Removing a fault from a plan therefore leaves other random delays unchanged, so a failure
+/// usually still reproduces while the plan is minimized.
 /// </summary>
 public sealed class TimedStream
 {

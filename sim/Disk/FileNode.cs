@@ -143,7 +143,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
             }
         }
         ExpectedLength = Length;
-        IsSyncBroken = false;    // the pages wrongly marked clean are lost with the page cache
+        IsSyncBroken = false;    // a power cut drops the pages that a failed sync left unwritten
         Sync();
     }
 

@@ -6,8 +6,8 @@ namespace Testbed.Sim;
 
 /// <summary>
 /// One incarnation's access to a simulated log directory. Validates requests and submits them to the
-/// <see cref="SimDisk"/>. Requests made after a crash never complete. Operations are ordered by the files
-/// that their paths name at submission.
+/// <see cref="SimDisk"/>. Requests made after a crash never complete. An operation waits for earlier
+/// operations on the file or directory that its path names at submission.
 /// </summary>
 internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 {
@@ -23,7 +23,9 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 
     public IWork? SyncFailed { get; set; }
 
-    /// <summary>Never posted, because the simulator does not run out of file descriptors.</summary>
+    /// <summary>
+    /// The callback that closes idle files. It never runs, because simulated file descriptors are unlimited.
+    /// </summary>
     public IWork? IdleCloser { get; set; }
 
     public EngineOp<OpenedFile> Open(string path, OpenMode mode, long reserveBytes = 0)
@@ -181,7 +183,8 @@ internal sealed class ShardDisk(SimShard shard, SimDisk disk) : IDisk
 }
 
 /// <summary>
-/// A number stored in a disk's page cache. It survives a process crash, but not a power cut.
+/// A number, such as a log end offset, that a process leaves in the page cache for the node's next start. It
+/// survives a process crash, but not a power cut.
 /// </summary>
 internal sealed class SimKeptNumber(SimShard shard, SimDisk disk, string name) : IKeptNumber
 {

@@ -73,7 +73,9 @@ public sealed class SimDisk
     /// <summary>How often the log directory was replaced by a copy on the same volume.</summary>
     public int Copies { get; private set; }
 
-    /// <summary>The numbers that a process leaves in the page cache for its successor, by name.</summary>
+    /// <summary>
+    /// Named numbers, such as log end offsets, that a process leaves in the page cache for the next start.
+    /// </summary>
     internal SortedDictionary<string, long> Kept { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Identifies this disk in the keys of random streams.</summary>

@@ -200,9 +200,9 @@ public readonly record struct OrderPick(long At, int Take);
 internal static class EventOrder
 {
     /// <summary>
-    /// Returns true for two posts of one shard, two timers of one shard, events that share a work object, and
-    /// two actions of the simulator. All other pairs may be swapped: completions on different disks or files,
-    /// arrivals on different connections, or a crash and any of these.
+    /// Whether the two events must keep their order. This holds for two posts of one shard, two timers of one
+    /// shard, events that share a work object, and two actions of the simulator. Other pairs may be swapped,
+    /// such as completions on different files or arrivals on different connections.
     /// </summary>
     public static bool IsKept(in SimEvent one, in SimEvent other) =>
         ReferenceEquals(one.Work, other.Work)

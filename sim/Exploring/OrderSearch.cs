@@ -6,8 +6,8 @@ namespace Testbed.Sim.Exploring;
 
 /// <summary>
 /// Searches all orders of events that can make a difference, depth first, with source sets and sleep sets
-/// (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014). After each run it finds the events that raced. A later
-/// run begins in the same way and takes the other event first.
+/// (Abdulla, Aronis, Jonsson and Sagonas, POPL 2014). In each run it finds the pairs of events that raced. A
+/// later run repeats the events before such a pair, and then reverses the pair.
 /// </summary>
 /// <param name="lateTicksMax">The longest delay of an event. Must match the bounds of the queue.</param>
 /// <remarks>

@@ -20,7 +20,7 @@ internal sealed class SearchState(IReadOnlyList<ulong> ready)
     /// <summary>The id of the event that the current run takes in this state.</summary>
     public ulong Chosen { get; private set; }
 
-    /// <summary>The step of <see cref="Chosen"/>; null until that event has finished.</summary>
+    /// <summary>The record of how <see cref="Chosen"/> ran; null until that event has finished.</summary>
     public SearchStep? Step { get; set; }
 
     public void Choose(ulong id)

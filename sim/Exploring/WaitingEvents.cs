@@ -47,7 +47,8 @@ internal sealed class WaitingEvents
     }
 
     /// <summary>
-    /// Postpones a shard's earlier events to <paramref name="until"/>, keeping their order.
+    /// Postpones a shard's events that are due before <paramref name="until"/> to that time, keeping their
+    /// order.
     /// </summary>
     public void Postpone(SimShard shard, Instant until)
     {

@@ -55,7 +55,7 @@ public sealed class FaultDraw(
     /// <summary>Picks the kind of disk operation that fails while a node starts.</summary>
     public DiskRequestKind OperationOfStart() => OperationsOfStart[random.Below(OperationsOfStart.Length)];
 
-    /// <summary>Picks a file name suffix; two times in three that of log segments.</summary>
+    /// <summary>Picks a file name suffix, which is ".log" two times in three.</summary>
     public string FileSuffix()
     {
         var (isSegment, other) = (random.Chance(2, 3), random.Below(Suffixes.Length));

@@ -119,9 +119,9 @@ public sealed class FaultInjector
         Cluster.Damaged?.Invoke(disk, kind);
 
     /// <summary>
-    /// Applies a fault to a disk's operations for a while. With <paramref name="needsRestart"/> the machine
-    /// reboots afterwards, which brings an offline log directory back. Returns false if the fault is skipped
-    /// because the topics could not tolerate it.
+    /// Applies a fault to a disk's operations for a while. With needsRestart the machine reboots afterwards,
+    /// which brings an offline log directory back. Returns false if the fault is skipped because it would
+    /// leave a partition without an intact in-sync replica.
     /// </summary>
     internal bool Trouble(
         Fault fault, int node, string disk, long forMs, DiskTrouble trouble, bool needsRestart = false)

@@ -5,8 +5,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// Lists all kinds of faults. Kinds that damage disks permanently are generated only for plans that check
-/// safety alone.
+/// Lists all kinds of faults. Kinds that damage disks permanently are generated only for plans that allow
+/// data loss (PromiseScope.Safety).
 /// </summary>
 public static class FaultKinds
 {
@@ -74,13 +74,15 @@ public static class FaultKinds
 /// <summary>Describes a kind of fault: its name in plans and how to generate a random instance.</summary>
 /// <param name="Name">The name in kebab-case.</param>
 /// <param name="Type">The record type that holds the parameters.</param>
-/// <param name="Weight">The relative frequency in search modes with fixed weights; 0 for never.</param>
+/// <param name="Weight">
+/// The relative frequency in generated plans; 0 for never. SearchMode.Swarm uses random weights instead.
+/// </param>
 /// <param name="Draw">Creates a fault with random parameters.</param>
 public sealed record FaultKind(string Name, Type Type, int Weight, Func<FaultDraw, Fault> Draw)
 {
     /// <summary>
     /// True if the fault can destroy a replica's synced data. Such faults are generated only for plans that
-    /// check safety alone.
+    /// allow data loss (PromiseScope.Safety).
     /// </summary>
     public bool IsDamage { get; init; }
 

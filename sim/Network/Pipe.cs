@@ -24,7 +24,7 @@ internal sealed class Pipe : IWork
     private readonly ByteRing _bytes = new();       // arrived bytes, followed by bytes in flight
     private readonly Queue<TcpSegment> _segments = [];
     private readonly int _windowBytes;
-    private readonly int _senderPowerCuts;          // the count when the connection was opened
+    private readonly int _senderPowerCuts;          // the sender's power cuts before the connection opened
     private int _unacknowledged;                    // bytes read whose ACK is blocked by a cut reverse link
     private int _retransmits;                       // failed attempts to deliver the first segment
     private Instant _blockedSince;    // time of the first failed attempt; valid while _retransmits > 0
@@ -97,7 +97,9 @@ internal sealed class Pipe : IWork
         }
     }
 
-    /// <summary>Tells the search of event orders that the running event uses this connection.</summary>
+    /// <summary>
+    /// Reports that the running event uses this connection, so that the simulator can find events that race.
+    /// </summary>
     public void Touch() => _world.Touch(Connection);
 
     /// <summary>Sends the client's final ACK of the handshake.</summary>
@@ -303,7 +305,7 @@ internal sealed class Pipe : IWork
     }
 
     /// <summary>
-    /// Resets the connection after a failed file read, unless the disk fault crashed the sender.
+    /// Resets the connection after a file being sent could not be read, unless the sender has crashed.
     /// </summary>
     private void BreakUnlessDead()
     {

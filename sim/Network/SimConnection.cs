@@ -159,7 +159,7 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     /// <summary>
-    /// Schedules the call that asks the host for a sink. Data that arrives meanwhile is buffered.
+    /// Schedules the call that asks the listening server for a sink. Data that arrives meanwhile is buffered.
     /// </summary>
     public void AcceptBy(IConnectionHost host)
     {

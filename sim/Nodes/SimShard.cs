@@ -9,8 +9,9 @@ namespace Testbed.Sim;
 /// drops its pending work, ignores and counts further calls, and keeps no reference to engine objects.
 /// </summary>
 /// <remarks>
-/// Random streams are keyed by (seed, node, start time, use). A restarted node therefore gets new numbers,
-/// which random ids require. The numbers do not depend on the node's earlier history.
+/// Random streams are keyed by (seed, node, start time, use). A restarted node therefore gets new numbers;
+/// otherwise it would generate the same random ids again. The numbers do not depend on the node's earlier
+/// history.
 /// </remarks>
 public sealed class SimShard : IShard
 {

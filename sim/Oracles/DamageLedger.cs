@@ -68,6 +68,6 @@ public enum DamageKind
     /// <summary>One bit was flipped.</summary>
     OneBit,
 
-    /// <summary>Unsynced data may be lost in a situation where it should have survived.</summary>
+    /// <summary>Unsynced data may be lost, possibly on more replicas than the topics tolerate.</summary>
     Unsynced,
 }

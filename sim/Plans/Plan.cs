@@ -137,8 +137,8 @@ public enum SearchMode
     Edge,
 
     /// <summary>
-    /// Adds bit rot, misdirected writes, ignored syncs and wiped disks. A replica cannot survive these, so
-    /// only safety is checked.
+    /// Adds bit rot, misdirected writes, ignored syncs and wiped disks. These destroy synced data, so the run
+    /// allows data loss (<see cref="PromiseScope.Safety"/>).
     /// </summary>
     Damage,
 }

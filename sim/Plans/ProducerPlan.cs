@@ -58,7 +58,8 @@ public sealed record TopicLifePlan : ProducerPlan
     public int RecordsMax { get; init; } = 100;
 
     /// <summary>
-    /// The initial partition count. While the client produces, the topic grows to the count in its own plan.
+    /// The initial partition count. While the client produces, the topic grows to
+    /// <see cref="TopicPlan.Partitions"/>.
     /// </summary>
     public int PartitionsAtFirst { get; init; } = 1;
 }

@@ -23,8 +23,8 @@ public sealed record TopicPlan
 
     /// <summary>
     /// How many crashes that lose unsynced data a partition tolerates until its replicas have caught up. Null
-    /// means unlimited with durability=fsync or flush.messages=1, and 0 otherwise. Further crashes keep the
-    /// unsynced data, because no guarantee would be left to check.
+    /// means unlimited with durability=fsync or flush.messages=1, and 0 otherwise. In further crashes the
+    /// simulator preserves unsynced data, because losing acknowledged records would then be legal.
     /// </summary>
     public int? LossyCrashesMax { get; init; }
 

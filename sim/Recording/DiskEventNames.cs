@@ -2,7 +2,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>The event names of disk operations in a recording.</summary>
+/// <summary>The event names of disk operations in the HTML timeline of a simulated run.</summary>
 internal static class DiskEventNames
 {
     public static string Of(DiskRequestKind kind) => kind switch

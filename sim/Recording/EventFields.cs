@@ -6,7 +6,10 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Collects the fields of the event being recorded. One instance is reused for all events.</summary>
+/// <summary>
+/// Collects the fields of an event that is recorded for the HTML timeline of a simulated run. One instance is
+/// reused for all events.
+/// </summary>
 internal sealed class EventFields(TextPool texts) : ITraceFields
 {
     /// <summary>

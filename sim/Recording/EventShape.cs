@@ -2,7 +2,10 @@ using System.Collections.Generic;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>The schema of one kind of recorded event. An event's values are stored in field order.</summary>
+/// <summary>
+/// The schema of one kind of event that is recorded for the HTML timeline of a simulated run. An event's
+/// values are stored in field order.
+/// </summary>
 public sealed record EventShape(EventGroup Group, string Name, IReadOnlyList<EventField> Fields);
 
 /// <summary>
@@ -16,13 +19,16 @@ public enum EventGroup
     /// <summary>A trace event that a broker, controller or client emitted.</summary>
     Fact,
 
-    /// <summary>A node started, booted or crashed.</summary>
+    /// <summary>A node started or crashed.</summary>
     Node,
 
     /// <summary>A fault began or ended.</summary>
     Fault,
 
-    /// <summary>A message was sent or received. The field is its index in the recording's messages.</summary>
+    /// <summary>
+    /// A message was sent or received. The event's only field is an index into
+    /// <see cref="RunRecording.Messages"/>.
+    /// </summary>
     Message,
 
     /// <summary>A disk completed an operation.</summary>

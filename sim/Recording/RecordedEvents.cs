@@ -4,7 +4,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>The events of a recording in order, stored as append-only columns.</summary>
+/// <summary>
+/// The events of a simulated run in order, stored as append-only columns for the run's HTML timeline.
+/// </summary>
 public sealed class RecordedEvents
 {
     private readonly List<long> _steps = [];
@@ -34,7 +36,8 @@ public sealed class RecordedEvents
     public IReadOnlyList<int> Partitions => _partitions;
 
     /// <summary>
-    /// The field values of all events, concatenated. An event has one per field of its shape.
+    /// The field values of all events, concatenated. An event has one value per field of its schema
+    /// (<see cref="EventShape"/>).
     /// </summary>
     public IReadOnlyList<long> Values => _values;
 

@@ -4,7 +4,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>Numbers the partitions of a recording in order of first appearance.</summary>
+/// <summary>
+/// Numbers the partitions of a simulated run in order of first appearance, for the run's HTML timeline.
+/// </summary>
 internal sealed class RecordedPartitions
 {
     /// <summary>Stands for no partition.</summary>

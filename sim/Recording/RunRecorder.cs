@@ -6,7 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Recording;
 
 /// <summary>
-/// Records a simulated run for the viewer. Recording does not affect the run or its trace hash.
+/// Records a simulated run for the HTML timeline that `testbed sim show` writes. Recording does not affect
+/// the run or its trace hash.
 /// </summary>
 public sealed class RunRecorder : IOracle, IDiskWatcher, IMessageWatcher, IStepWatcher
 {

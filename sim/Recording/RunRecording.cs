@@ -3,7 +3,9 @@ using Testbed.Foundation;
 
 namespace Testbed.Sim.Recording;
 
-/// <summary>A compact recording of a run, from which the viewer can show every event.</summary>
+/// <summary>
+/// All events of a simulated run in compact form. `testbed sim show` turns them into an HTML timeline.
+/// </summary>
 /// <param name="Report">How the run ended.</param>
 /// <param name="Nodes">The nodes, ordered by id.</param>
 /// <param name="Texts">The strings that text fields refer to by index.</param>

@@ -11,7 +11,10 @@ namespace Testbed.Sim.Runs;
 /// <summary>The simulated brokers and controllers of a plan. Each runs the production node code.</summary>
 internal sealed class Cluster
 {
-    /// <summary>A running node records a failed sync within this time, even on a slow disk.</summary>
+    /// <summary>
+    /// Within this time after a failed sync, even on a slow disk, a running node writes a marker file. The
+    /// marker keeps the node's next process from trusting the page cache.
+    /// </summary>
     private const long NotedWithinMs = 2_000;
 
     private readonly SortedDictionary<int, BrokerMachine> _machines = [];
@@ -67,8 +70,8 @@ internal sealed class Cluster
 
     /// <summary>
     /// Crashes a node. If the topics cannot tolerate a power cut, only the process dies and the page cache is
-    /// flushed, unless the plan checks safety alone. A process crash soon after a failed sync counts as a
-    /// power cut, because the node had no time to record the failure.
+    /// flushed, unless the plan allows data loss. A process crash soon after a failed sync counts as a power
+    /// cut. Otherwise the next process could find no marker of the failure and trust the page cache.
     /// </summary>
     public void Crash(SimNode machine, CrashKind kind, CrashDamage damage = CrashDamage.Drawn)
     {
@@ -110,8 +113,9 @@ internal sealed class Cluster
 
     /// <summary>
     /// Kills a node and calls <paramref name="lose"/> to drop unsynced data from one disk. If the topics
-    /// cannot tolerate the loss, the volume is remounted cleanly instead. If they cannot even tolerate a
-    /// broker that reports a possible loss, the volume stays mounted.
+    /// cannot tolerate the loss, the volume is remounted cleanly instead. After any remount the controller
+    /// assumes that the killed broker lost data. The volume therefore stays mounted if a partition would be
+    /// left without an intact in-sync replica.
     /// </summary>
     public void KillAndLose(SimNode machine, SimDisk disk, Action<SimDisk> lose)
     {

@@ -37,8 +37,8 @@ internal sealed class LossBudget(Cluster cluster)
     }
 
     /// <summary>
-    /// Whether a disk of this machine may fail now. Afterwards the broker reports a possible loss, even if it
-    /// lost nothing, and the controller stops relying on it. Another intact replica must therefore exist.
+    /// Whether a disk of this machine may fail now. The broker's next start then counts as unclean, even if
+    /// it lost nothing, so it leaves the ISR and ELR. Another intact replica must therefore exist.
     /// </summary>
     public bool TryDoubt(SimNode machine)
     {
@@ -66,7 +66,7 @@ internal sealed class LossBudget(Cluster cluster)
     public bool TryLose(SimNode machine, TopicPartition partition)
     {
         var open = StillOpen(partition, machine.Id);
-        // A topic with one replica has another one only while it is reassigned.
+        // A second replica of a topic with replication factor 1 does not count, because it is temporary.
         var isBearable = TopicOf(partition) is not { Replicas: 1 }
             && open.Count < (MaxOf(TopicOf(partition)) ?? int.MaxValue)
             && HasAnother(partition, machine.Id, open);
@@ -126,7 +126,7 @@ internal sealed class LossBudget(Cluster cluster)
     {
         if (cluster.Machine(id).DiskTroubles > 0)
         {
-            return false;    // the broker will report a possible loss
+            return false;    // the broker's next start will count as unclean
         }
         var members = cluster.World.Node(new NodeId(id)).View?.Find(partition)?.InSync ?? "";
         return $",{members},".Contains($",{id},", System.StringComparison.Ordinal);

@@ -94,8 +94,8 @@ public sealed class PlanRun
     }
 
     /// <summary>
-    /// Relaxes the checks for a damaged disk if the plan checks safety alone. In other plans, the damage is
-    /// meant to cause a violation.
+    /// Relaxes the checks for a damaged disk if the plan allows data loss (PromiseScope.Safety). In other
+    /// plans, the damage is meant to cause a violation, which tests the oracles.
     /// </summary>
     private void OnDamaged(SimDisk disk, DamageKind kind)
     {
@@ -154,7 +154,7 @@ public sealed class PlanRun
 
     /// <summary>
     /// Runs until all given clients meet the condition. Missing the deadline is a violation, unless the plan
-    /// checks safety alone.
+    /// does not require the cluster to recover (PromiseScope.Safety).
     /// </summary>
     private void Converge(List<int> clients, Predicate<int> isReady, string promise, Instant deadline)
     {

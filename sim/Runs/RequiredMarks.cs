@@ -44,7 +44,8 @@ public static class RequiredMarks
     ];
 
     /// <summary>
-    /// The additional marks for sweeps that alternate between the fixed, swarm and edge modes.
+    /// The additional marks for default sweeps, whose seeds alternate between three ways to choose faults
+    /// (SearchMode.Fixed, Swarm and Edge).
     /// </summary>
     private static ImmutableArray<RequiredMark> InPortfolio { get; } =
     [
@@ -70,7 +71,7 @@ public static class RequiredMarks
         new("epochs-read-from-log", 10_000),
     ];
 
-    /// <param name="mode">The search mode of the sweep; null if the modes alternate.</param>
+    /// <param name="mode">How the sweep chooses faults; null if the modes alternate.</param>
     public static IReadOnlyList<RequiredMark> Of(SearchMode? mode) =>
     [
         .. FaultKinds.All.Where(kind => mode == SearchMode.Damage || !kind.IsDamage)

@@ -10,9 +10,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// A property in a plan's JSON that the shrinker may remove or reduce. Properties are found by name, so new
-/// kinds of faults and clients need no change here. A number whose name ends in a unit or in Max is a
-/// quantity; other numbers are ids.
+/// A property in a plan's JSON that may be removed or reduced to minimize a failing plan. Properties are
+/// found by name, so new kinds of faults and clients need no change here. A number whose name ends in a unit
+/// or in Max is a quantity. Other numbers, such as ids, are never reduced.
 /// </summary>
 internal sealed class PlanValue
 {

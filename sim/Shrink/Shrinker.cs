@@ -7,9 +7,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// Minimizes a failing plan while it still fails in the same way. It tries no event reordering, then fewer
-/// faults, topics, clients and nodes, a shorter duration, default values, and small round numbers. It repeats
-/// these steps until none helps.
+/// Minimizes a failing plan while it still fails in the same way. It first turns event reordering off. Then
+/// it tries fewer faults, topics, clients and nodes, a shorter duration, default values, and small round
+/// numbers. It repeats these steps until none helps.
 /// </summary>
 /// <remarks>
 /// Lists are reduced as in delta debugging (Zeller and Hildebrandt, 2002): remove all elements, then halves,

@@ -3,8 +3,9 @@ using System.Linq;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// Bounds of the times that the brokers' wall clocks may have shown. Replicas adopt decisions that another
-/// broker made by its clock, so a record counts as old if any clock says so.
+/// Bounds of the times that the brokers' wall clocks may have shown. A follower adopts deletions that its
+/// leader decided by the leader's clock, so a record counts as expired if any clock says so. The bounds also
+/// cover the clocks of clients, because every simulated machine has a disk.
 /// </summary>
 internal static class BrokerWallClocks
 {

@@ -164,7 +164,9 @@ internal sealed class ConsumerProgram : IConsumingClient
             await OnFetchError(partition, poll);
             return;
         }
-        if (poll.Records.Count > 0 && !_client.Expected.IsDamaged)    // the batch CRC does not cover offsets
+
+        // Disk damage can change offsets unnoticed, because the batch CRC does not cover the base offset.
+        if (poll.Records.Count > 0 && !_client.Expected.IsDamaged)
         {
             CheckBound(partition, poll.Records[^1].Offset, poll.ReadableEnd);
         }
@@ -218,7 +220,7 @@ internal sealed class ConsumerProgram : IConsumingClient
         var expected = _next[partition];
         _next[partition] = record.Offset.Value + 1;
 
-        // A damaged log may be truncated.
+        // After disk damage a log may have lost records, so gaps are allowed.
         if (record.Offset.Value != expected && !_client.Expected.IsDamaged)
         {
             var words = $"offsets are not consecutive: read {record.Offset}, expected {expected}";

@@ -13,10 +13,10 @@ namespace Testbed.Sim.Workloads;
 /// exceeds its poll interval. After the plan's duration it stays in the group.
 /// </summary>
 /// <remarks>
-/// Two members with the same group.instance.id fence each other, and convert the group each time if their
-/// protocols differ. As in Kafka, a conversion restarts all sessions, so crashed members never expire and
-/// their partitions stay unread. To end this, a member fenced after the plan's duration rejoins without an
-/// instance id.
+/// Two members with the same group.instance.id fence each other. If one uses the classic protocol and the
+/// other KIP-848, the coordinator converts the group each time. As in Kafka, a conversion restarts all
+/// sessions, so crashed members never expire and their partitions stay unread. To end this, a member fenced
+/// after the plan's duration rejoins without an instance id.
 /// </remarks>
 internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic topic, GroupMemberPlan plan)
     : IConsumingClient, IRebalanceListener
@@ -59,7 +59,7 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
 
-            // A lost group restarts its generations.
+            // Disk damage may erase the group's records, and its generation numbers then repeat.
             client.Check(client.Expected.IsDamaged ? null : broken);
             client.Shard.Trace.Mark("client.partition-assigned");
         }
@@ -160,8 +160,8 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
         var result = await _consumer.CommitAsync();
         if (result.IsOk && offsets.Count > 0 && generation < 0)
         {
-            // The coordinator treats a commit without a generation as one from a consumer with manual
-            // assignment.
+            // A member must not commit without a generation. The coordinator cannot fence such a commit,
+            // because it looks like a commit from a consumer with manual assignment.
             client.Check(new BrokenPromise("G4", $"a non-member committed offsets for group {plan.Group}"));
         }
         foreach (var (partition, next) in offsets)

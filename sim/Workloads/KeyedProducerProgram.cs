@@ -20,7 +20,7 @@ internal sealed class KeyedProducerProgram : IProduceListener
     private readonly KeyedProducerPlan _plan;
     private readonly Prng _random;
     private readonly Producer _producer;
-    private readonly List<(long Key, long Number)> _sent = [];    // by token
+    private readonly List<(long Key, long Number)> _sent = [];    // indexed by the token of OnProduced
     private readonly long _firstKey;
 
     public KeyedProducerProgram(ClientContext client, ExpectedTopic topic, KeyedProducerPlan plan)

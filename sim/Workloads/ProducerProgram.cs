@@ -21,7 +21,7 @@ internal sealed class ProducerProgram : IProduceListener
     private readonly ProducerPlan _plan;
     private readonly Prng _random;
     private readonly Producer _producer;
-    private readonly List<SentRecord> _sent = [];    // by token
+    private readonly List<SentRecord> _sent = [];    // indexed by the token of OnProduced
     private readonly long _number;
     private bool _hasGivenUp;    // a send failed, so later batches may be rejected for a sequence gap
 

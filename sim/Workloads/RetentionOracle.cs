@@ -8,8 +8,8 @@ namespace Testbed.Sim.Workloads;
 
 /// <summary>
 /// Checks promise R1: retention deletes no record that is younger than retention.ms by all brokers' clocks.
-/// Exceptions are records that a client deleted, and logs that still have retention.bytes afterwards. Also
-/// removes deleted records from the expected state.
+/// Exceptions are records that a client deleted, and logs whose size is still at least retention.bytes
+/// afterwards. Also removes deleted records from the expected state.
 /// </summary>
 internal sealed class RetentionOracle(ExpectedState expected) : IOracle
 {

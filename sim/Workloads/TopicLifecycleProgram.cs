@@ -6,8 +6,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Workloads;
 
 /// <summary>
-/// A workload that repeatedly creates, fills, reads and deletes a topic with the same name. Each incarnation
-/// of the topic has its own history, so a record of an earlier incarnation is a violation.
+/// A workload that repeatedly creates, fills, reads and deletes a topic with the same name. Each new topic
+/// has its own history, so reading a record of a deleted predecessor is a violation.
 /// </summary>
 internal sealed class TopicLifecycleProgram(ClientContext client, TopicPlan topic, TopicLifePlan plan)
 {
@@ -24,7 +24,7 @@ internal sealed class TopicLifecycleProgram(ClientContext client, TopicPlan topi
         client.Expected.Done.Add(client.Node.Value);
     }
 
-    /// <summary>Creates, fills and reads one incarnation of the topic. Returns its topic id.</summary>
+    /// <summary>Creates, fills and reads the topic once. Returns its topic id.</summary>
     private async EngineTask<Uuid> UseOnce()
     {
         var id = await Make();

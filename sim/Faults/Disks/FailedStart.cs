@@ -6,8 +6,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Faults;
 
 /// <summary>
-/// A node is shut down, and one disk operation fails during its next start. If the node comes up without that
-/// disk, it is shut down again. Then the machine reboots.
+/// A node is shut down, and one disk operation fails during its next start. If the node starts despite the
+/// failure, it is shut down again. Then the machine reboots.
 /// </summary>
 /// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>
@@ -60,7 +60,7 @@ public sealed record FailedStart(
             });
             var isHit = scene.Trouble(this, Node, Disk, DownMs + RepairMs, trouble, needsRestart: true);
             scene.Crash(this, Node, CrashKind.Process, DownMs);
-            if (isHit)    // only then does a reboot follow that starts the node again
+            if (isHit)    // if the disk fault was skipped, no reboot would restart the node
             {
                 scene.Later(DownMs + (RepairMs / 2), machine.BeginStop);
             }

@@ -32,7 +32,8 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
     internal override bool Waits => true;
 
     /// <summary>
-    /// Prefers a short downtime, because after a long one the controllers no longer rely on the replica.
+    /// Picks random parameters. Prefers a short downtime, because a long one removes the replica from the ISR
+    /// anyway.
     /// </summary>
     internal static Fault Draw(FaultDraw draw) => new RestoredPartition(
         draw.Broker(),
@@ -59,8 +60,9 @@ public sealed record RestoredPartition(int Node, string Disk, int PlaceMillionth
     }
 
     /// <summary>
-    /// Returns the name and size of the newest segment. A node cannot detect a copy that ends where its log
-    /// ends. Such a copy differs from the log only by compaction.
+    /// Returns the name and size of the newest segment. The fault is skipped if these are equal in the copy
+    /// and the current log. A node detects a restored copy by its log end offset, so it would miss such a
+    /// copy. That copy differs from the log only by compaction.
     /// </summary>
     private static (string Name, int Bytes)? NewestSegment(SortedDictionary<string, byte[]>? files) => files?
         .Where(static file => file.Key.EndsWith(SegmentNames.Suffix, StringComparison.Ordinal))

@@ -10,8 +10,8 @@ namespace Testbed.Sim.Faults;
 
 /// <summary>
 /// A request between brokers or controllers is delayed for seconds, with all later traffic on its connection.
-/// The sender times out and retries on another connection. A second fault happens meanwhile, so both requests
-/// arrive after the state they were based on has changed.
+/// The sender times out and retries on another connection. A second fault happens meanwhile, so the request
+/// and its retry arrive after the state they were based on has changed.
 /// </summary>
 /// <param name="Node">The sender of the request.</param>
 /// <param name="Api">

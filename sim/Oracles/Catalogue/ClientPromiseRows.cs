@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Guarantees about the responses and records that clients receive. The ids are Jepsen's names where it has
-/// one.
+/// Guarantees about the responses and records that clients receive. If Jepsen's Kafka tests have a name for a
+/// violation, that name is the id.
 /// </summary>
 internal static class ClientPromiseRows
 {

@@ -77,7 +77,7 @@ public sealed class LogInspection : IOracle, IDiskWatcher
     {
         if (HasSwap(directory) || _replaced.Contains((node.Value, partition)))
         {
-            return;    // a compacted segment is being swapped in, or a restored copy has truncated records
+            return;    // segments may overlap during a swap; a restored copy may hold records since removed
         }
         var isCompacted = _compacted.Contains(partition.ToString());
         var reading = new LogReading(Of(node, partition), isCompacted);

@@ -47,8 +47,8 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
             _synced[(node.Id.Value, opened.Partition)] = groups;
         }
         var lost = groups.Ends.RemoveAll(one => one > end);
-        // Each flipped bit may have hit the batches of a different sync. A disk that loses synced data
-        // excuses any loss, because its logs may be recreated on another disk.
+        // Each flipped bit excuses the loss of one sync's batches. If any disk of the node may lose synced
+        // data, every loss is excused, because this log may have been recreated after that disk lost it.
         var isExcused = StoredLogLocation.Find(node, opened.Partition) is not { } place
             || node.Disks.Any(world.Damage.Forgets)
             || lost <= world.Damage.BitsRotten(place.Disk);

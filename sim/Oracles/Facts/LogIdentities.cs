@@ -30,9 +30,9 @@ public sealed class LogIdentities
     public void OnReplaced(TopicPartition partition, NodeId node) => _left.Add((partition, node.Value));
 
     /// <summary>
-    /// Returns a string that changes only if the log was legitimately replaced. It includes the directory
-    /// only for a replica that was reassigned away or replaced. For other replicas, a missing directory is
-    /// data loss.
+    /// Returns a string that changes only if the log was legitimately replaced. The string has the topic id
+    /// and, for a replica that was reassigned away or replaced, the inode number of its directory. Other
+    /// replicas keep their identity in a new directory, so that oracles report the missing records.
     /// </summary>
     public string Of(SimNode node, TopicPartition partition)
     {

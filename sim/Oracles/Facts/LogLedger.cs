@@ -9,7 +9,10 @@ internal sealed class LogLedger(EpochLedger epochs, string identity)
     /// <summary>The partition's leader epochs, shared by the ledgers of all nodes.</summary>
     public EpochLedger Epochs => epochs;
 
-    /// <summary>The identity from <see cref="LogIdentities"/>, or empty until it is known.</summary>
+    /// <summary>
+    /// Distinguishes this log from the node's earlier logs with the same partition name; empty until it is
+    /// known. See <see cref="LogIdentities"/>.
+    /// </summary>
     public string Identity => identity;
 
     /// <summary>False until the log was opened.</summary>

@@ -71,7 +71,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
         Of(node, partition).OnDeleted(begin);
 
     /// <summary>
-    /// Discards the tracked state if the opened log has a new identity, or if its node has a damaged disk.
+    /// Discards the tracked state if the topic or replica was recreated, or if the node has a damaged disk.
     /// </summary>
     private void ResetIfReplaced(World world, SimNode node, TopicPartition partition)
     {

@@ -32,8 +32,8 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
     public LoggedGroup Of(string group) => _groups.GetValueOrDefault(group) ?? LoggedGroup.Empty;
 
     /// <summary>
-    /// Applies the loaded records. Only each final offset counts as known to the node, not the values that it
-    /// replaced.
+    /// Applies the records that the node loaded. The node may serve only the last committed offset of each
+    /// group and partition, so earlier commits are not remembered.
     /// </summary>
     public void Load(IEnumerable<LoggedRecord> records)
     {
@@ -97,7 +97,7 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
             }
             if (offsets[i].At < since)
             {
-                return false;    // older values were replaced before the request
+                return false;    // older values were replaced before the time in question
             }
         }
         return false;

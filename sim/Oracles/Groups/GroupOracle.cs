@@ -129,7 +129,8 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     }
 
     /// <summary>
-    /// Tries all ledgers of the node. At most one has the group, because a group maps to one partition.
+    /// Checks an accepted commit against each __consumer_offsets partition that the node has loaded. At most
+    /// one of these partitions has the group.
     /// </summary>
     private void Judge(World world, NodeId node, in OffsetCommitAccepted accepted)
     {

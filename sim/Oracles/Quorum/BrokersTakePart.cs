@@ -8,8 +8,8 @@ using Testbed.Node.Controller;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks the brokers and partitions of each metadata image against the previous image, when the first node
-/// reaches it.
+/// Checks the brokers and partitions of each metadata image against the previous image. An image is checked
+/// once, on the first node that applies it.
 /// </summary>
 /// <remarks>
 /// <code>

@@ -17,8 +17,8 @@ public sealed class LeaderIsReached(IReadOnlyList<NodeId> voters) : IOracle
     public const string PromiseId = "K14";
 
     /// <summary>
-    /// Resigning takes three seconds with Kafka's timeouts. The rest allows for slow disks, because the
-    /// leader saves its resignation before it reports it.
+    /// The time within which the leader must resign. Kafka's timeouts account for three seconds. The rest
+    /// allows for slow disks, because the leader saves its resignation before it emits the trace event.
     /// </summary>
     private const long LimitMs = 10_000;
 

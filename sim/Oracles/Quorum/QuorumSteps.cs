@@ -56,7 +56,7 @@ public sealed class QuorumSteps(IEnumerable<NodeId> voters) : IOracle
     private BrokenPromise? Tell(NodeId node, ITraceEvent happened) => happened switch
     {
         QuorumStateSaved saved => TellOfState(node, saved.State),
-        // The node may have crashed after saving its vote but before reporting it.
+        // The node may have crashed after saving its vote but before emitting the trace event.
         QuorumStateRead read => TellOfVote(node, read.State),
         QuorumRoleChanged { Role: not RaftRole.Leader } => _trace.OnResigned(node),
         QuorumCommitted committed => _trace.OnCommitted(node, committed.End),

@@ -9,8 +9,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that voters are added or removed one at a time, and that each change is committed before the next
-/// starts (KIP-853). The leader must first commit a record of its own epoch, which avoids the Raft membership
-/// bug found in 2015.
+/// starts (KIP-853). The leader must first commit a record of its own epoch. Otherwise changes by two
+/// successive leaders could create disjoint majorities (the Raft membership bug found in 2015).
 /// </summary>
 public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
 {

@@ -23,7 +23,9 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
     /// <summary>Appears in the path of a replica that is being moved to another log directory.</summary>
     private const string Move = "-future/";
 
-    /// <summary>A node must learn of a failure within the delay of this many posted work items.</summary>
+    /// <summary>
+    /// A node must learn of a failure within this many times the longest delay of one posted unit of work.
+    /// </summary>
     private const int PostsMax = 16;
 
     // For each failed disk, the time by which its node must know of the failure.

@@ -52,8 +52,8 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
         world.Fail(new BrokenPromise(PromiseId, $"uncommitted records are readable: {problem}"), broker);
 
     /// <summary>
-    /// The directory is named topic-partition, or topic-partition.UUID-future during a move between log
-    /// directories.
+    /// Whether the path is a segment of a topic that syncs before it acknowledges. The segment's directory is
+    /// named topic-partition, or topic-partition.UUID-future during a move between log directories.
     /// </summary>
     private bool IsSyncedLog(string path)
     {

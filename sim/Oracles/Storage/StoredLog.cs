@@ -26,7 +26,8 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
         (offset < _lostEnd && now < _lostUntil) || _walk.Reaches(offset);
 
     /// <summary>
-    /// Notes the written offset that the node reports. It is used only to excuse a later loss.
+    /// Notes the written end offset that the node reports. After a legal loss, such as a power cut without
+    /// syncs, records below this offset count as stored while responses may be in flight.
     /// </summary>
     public void OnWritten(Offset end) => _writtenEnd = end;
 

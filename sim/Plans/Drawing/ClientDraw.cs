@@ -77,7 +77,9 @@ internal static class ClientDraw
         var count = random.Chance(1, 3) ? (int)random.Between(1, GroupMembersMax) : 0;
         var isCooperative = random.Chance(1, 2);
         var passing = topics.FirstOrDefault(static topic => topic.Name == TopicDraw.PassingName)?.Name;
-        var consumersOf4 = random.Below(5);    // 1 to 3 can mix protocols, which converts the group
+
+        // Each member's chance out of 4 to use the KIP-848 protocol; mixed protocols convert the group.
+        var consumersOf4 = random.Below(5);
         for (var i = 0; i < count; i++)
         {
             yield return new GroupMemberPlan

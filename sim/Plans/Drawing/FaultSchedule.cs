@@ -6,8 +6,9 @@ using Testbed.Sim.Faults;
 namespace Testbed.Sim.Plans;
 
 /// <summary>
-/// Generates the random faults of a plan according to its search mode. Each fault has its own random stream,
-/// so changing the number of faults does not change the first ones.
+/// Generates the random faults of a plan. The plan's <see cref="SearchMode"/> sets how often each kind
+/// occurs. Each fault has its own random stream, so changing the number of faults does not change the first
+/// ones.
 /// </summary>
 internal static class FaultSchedule
 {
@@ -15,7 +16,9 @@ internal static class FaultSchedule
     private const long MsPerFault = 900;
     private const long LastingMsMax = 4_000;
     private const int SwarmWeightMax = 16;
-    private const int HeldWeight = 100;    // in edge mode, this and LateWeight give about 60% of the faults
+
+    // SearchMode.Edge favours faults that delay a message. These two weights make them about 60% of all.
+    private const int HeldWeight = 100;
     private const int LateWeight = 50;
     private const int SuspensionWeight = 12;    // for plans with a group, whose offsets may then expire
 

@@ -16,7 +16,8 @@ public static class PlanDraw
 
     /// <param name="seed">Any number.</param>
     /// <param name="mode">
-    /// The search mode. Null uses fixed, swarm and edge for a third of the seeds each.
+    /// How the kinds of faults are chosen. Null uses SearchMode.Fixed, Swarm and Edge for a third of the
+    /// seeds each.
     /// </param>
     /// <param name="durationMs">How long the workload runs; random if null.</param>
     /// <param name="replicasMax">
@@ -56,7 +57,7 @@ public static class PlanDraw
     }
 
     /// <summary>
-    /// Returns a random stream for one purpose and entity, independent of all other streams.
+    /// Returns an independent random stream for one purpose and entity, such as "client" and the client's id.
     /// </summary>
     internal static Prng Stream(ulong seed, string purpose, long entity = 0)
     {
