@@ -8,7 +8,8 @@ namespace Testbed.Runner;
 
 /// <summary>
 /// Runs a command's validators, which compare flags with each other, after each flag has been validated.
-/// System.CommandLine would run them first, and throws if they read a missing or invalid value.
+/// System.CommandLine would run a command's validators first, and throws if a validator reads a missing or
+/// invalid value.
 /// </summary>
 internal sealed class CommandChecks
 {
@@ -36,7 +37,10 @@ internal sealed class CommandChecks
         return [.. command.Errors.Select(static error => error.Message)];
     }
 
-    /// <summary>Returns the name of a path that is empty, as from an unset shell variable, or null.</summary>
+    /// <summary>
+    /// Returns the name of the flag or argument if its value is an empty path; otherwise null. An unset shell
+    /// variable produces such a value.
+    /// </summary>
     private static string? EmptyPath(SymbolResult given) => given switch
     {
         _ when given.Tokens.All(static token => token.Value.Length > 0) => null,

@@ -11,8 +11,8 @@ public sealed class CommandException(string message, int exitCode = ExitCode.Fai
     public int ExitCode => exitCode;
 
     /// <summary>
-    /// Creates a failure with the usage exit code, for a command that could not run. Simulation commands use
-    /// it, because for them <see cref="ExitCode.Failed"/> means that a check has failed.
+    /// Creates a failure with the usage exit code (2), for a simulation that could not run. Simulation
+    /// commands use exit code 1 for a run that violated a checked guarantee.
     /// </summary>
     public static CommandException NothingRun(string message) => new(message, Runner.ExitCode.Usage);
 }

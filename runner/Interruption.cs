@@ -8,7 +8,7 @@ namespace Testbed.Runner;
 /// <summary>
 /// Turns Ctrl-C, SIGTERM and SIGHUP into a cancellation token. The first signal asks the command to stop,
 /// with no time limit. A later SIGINT or SIGTERM terminates the process. Signals within 500 ms of the first
-/// are ignored, because `timeout` signals the process and then its process group.
+/// are ignored, because the `timeout` utility sends its signal twice: to the process and to its group.
 /// </summary>
 internal sealed class Interruption : IDisposable
 {
@@ -48,7 +48,7 @@ internal sealed class Interruption : IDisposable
     {
         var firstAt = Interlocked.CompareExchange(ref _firstAt, Stopwatch.GetTimestamp(), 0);
         // Cancel suppresses the default action, which terminates the process. SIGHUP is always suppressed,
-        // because both the kernel and the shell send it.
+        // because closing the terminal delivers it twice: from the kernel and from the shell.
         signal.Cancel = firstAt == 0
             || signal.Signal == PosixSignal.SIGHUP
             || Stopwatch.GetElapsedTime(firstAt) < EchoMax;

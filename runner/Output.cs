@@ -76,8 +76,8 @@ public sealed class Output : IDisposable
     }
 
     /// <summary>
-    /// Prints lines immediately, for a server command. Does not throw if standard output is closed or full,
-    /// so the server keeps running.
+    /// Prints lines immediately, for `testbed start` and `testbed cluster`. Does not throw if the write
+    /// fails, as with a closed pipe or a full disk, so that the nodes keep running.
     /// </summary>
     public void Announce(string lines)
     {

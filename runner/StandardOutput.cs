@@ -41,8 +41,9 @@ internal sealed class StandardOutput : Stream
         OperatingSystem.IsWindows() ? Console.OpenStandardOutput() : new StandardOutput();
 
     /// <summary>
-    /// Whether the process was started with this standard descriptor closed. The runtime then reuses the
-    /// number for a pipe of its own, with a close-on-exec flag that no inherited descriptor has.
+    /// Whether the process was started with this standard descriptor closed. The .NET runtime may then have
+    /// reused the number for a pipe of its own. Such a pipe is recognized by its close-on-exec flag, which an
+    /// inherited descriptor never has.
     /// </summary>
     public static bool WasClosed(int descriptor) =>
         !OperatingSystem.IsWindows() && fcntl(descriptor, GetFlags) != 0;

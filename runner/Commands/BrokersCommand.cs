@@ -55,8 +55,8 @@ internal sealed class BrokersCommand
 
     /// <summary>
     /// Finds the leader of the metadata quorum. In a KRaft cluster, DescribeCluster may name any broker as
-    /// the controller, because all brokers forward requests. That value is used only if DescribeQuorum is
-    /// unsupported.
+    /// the controller, because all brokers forward requests. The controller id from DescribeCluster is
+    /// therefore used only if DescribeQuorum is unsupported.
     /// </summary>
     private static async Task<NodeId> Controller(
         ClientSession session, ClusterDescription cluster, CancellationToken cancel)

@@ -48,7 +48,10 @@ internal sealed class ConsumeCommand
         _timeoutMs = parsed.GetValue(flags.TimeoutMs);
     }
 
-    /// <summary>Whether a flag sets an end. If not, Ctrl-C is the normal way to stop the command.</summary>
+    /// <summary>
+    /// Whether --exit-at-end or --max-messages was given. Without them, Ctrl-C is the normal way to stop the
+    /// command, and the exit code is 0.
+    /// </summary>
     private bool HasEnd => _exitsAtEnd || _countMax < long.MaxValue;
 
     public static Command Build(Output output)

@@ -7,7 +7,7 @@ using Testbed.Node.Boot;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed log accept`: lets an operator return a log directory to service after a failed sync.
+/// `testbed log accept`: lets an operator return a log directory to service after a failed fsync.
 /// </summary>
 internal static class LogAcceptCommand
 {

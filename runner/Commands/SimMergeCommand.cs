@@ -3,7 +3,10 @@ using Testbed.Runner.Sim.Sweeping;
 
 namespace Testbed.Runner.Commands;
 
-/// <summary>`testbed sim merge`: combines the summaries of several sweeps into one verdict.</summary>
+/// <summary>
+/// `testbed sim merge`: combines the summaries of several sweeps (simulations of many seeds) into one summary
+/// and exit code.
+/// </summary>
 internal static class SimMergeCommand
 {
     public static Command Build(Output output)

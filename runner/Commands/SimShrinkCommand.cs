@@ -60,7 +60,7 @@ internal sealed class SimShrinkCommand
         return command;
     }
 
-    /// <summary>Checks --output first, so that a bad path does not waste the shrinking work.</summary>
+    /// <summary>Checks --output before shrinking starts, so that a bad path cannot lose the result.</summary>
     private static void ValidateTarget(OptionResult result)
     {
         var path = result.Tokens[0].Value;

@@ -75,7 +75,8 @@ internal sealed class StartCommand
         }
         await using (node)
         {
-            // A full pipe blocks the announcement, and a signal must still stop the node.
+            // Print on another thread, because the write blocks if standard output is a full pipe. A signal
+            // must still stop the node in that case.
             var announcing = Task.Run(() => Announce(settings, node), CancellationToken.None);
             await Task.WhenAny(announcing, node.Failure, Task.Delay(Timeout.Infinite, stop));
             return await Serve(node, stop);

@@ -98,8 +98,8 @@ internal sealed class TopicsCommand
         }
         finally
         {
-            // Print even if the controllers are unreachable. Only reassignments need them, and the rest may
-            // help the operator to recover the cluster.
+            // Print even if the controllers are unreachable, because only the reassignments come from them.
+            // The leaders and ISRs may help the operator to recover the cluster.
             _printer.Print(_filter.Choose(whole, configs), _filter.Lines);
         }
     }

@@ -59,10 +59,10 @@ internal sealed class ConfigsFlags
         command.Validators.Add(Validate);
     }
 
-    /// <summary>Returns the config resource that the flags select.</summary>
+    /// <summary>Returns the topic, broker, group or client metrics resource that the flags select.</summary>
     public ConfigEntity Entity(ParseResult parsed) => _entity.Read(parsed.CommandResult);
 
-    /// <summary>Returns the selected quota entity; empty if the flags select a config resource.</summary>
+    /// <summary>Returns the selected user, client id or IP; empty for entity types without quotas.</summary>
     public IReadOnlyList<QuotaPart> Quotas(ParseResult parsed) => _entity.ReadQuotas(parsed.CommandResult);
 
     /// <summary>Returns the changes of --delete-config, followed by those of --add-config.</summary>

@@ -67,7 +67,7 @@ internal sealed class EntityFlags
         : result.GetValue(_default) ? ConfigEntity.BrokerDefaults
         : new(ConfigTypeNames.Kind(Types(result)[0]), Names(result).FirstOrDefault());
 
-    /// <summary>Returns the selected quota entity; empty if the flags select a config resource.</summary>
+    /// <summary>Returns the selected user, client id or IP; empty for entity types without quotas.</summary>
     public IReadOnlyList<QuotaPart> ReadQuotas(CommandResult result)
     {
         var (types, names) = (Types(result), Names(result));

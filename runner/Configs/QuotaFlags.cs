@@ -23,7 +23,7 @@ internal sealed class QuotaFlags
     public IEnumerable<Option> All =>
         _flags.SelectMany(static flag => new Option[] { flag.Name, flag.Default });
 
-    /// <summary>Returns the entity parts that the shorthand flags select; empty if none was given.</summary>
+    /// <summary>Returns the user, client id or IP that each given shorthand flag selects.</summary>
     public IReadOnlyList<QuotaPart> Read(CommandResult result)
     {
         var parts = new List<QuotaPart>();
@@ -41,7 +41,7 @@ internal sealed class QuotaFlags
         return parts;
     }
 
-    /// <summary>Adds an error to the result if the entity parts cannot be combined.</summary>
+    /// <summary>Adds an error if an entity type repeats, or if an IP is combined with another type.</summary>
     public static void Validate(CommandResult result, IReadOnlyList<QuotaPart> parts)
     {
         if (parts.DistinctBy(static part => part.Type).Count() != parts.Count)

@@ -95,7 +95,8 @@ internal sealed class ConsumeFlags
     };
 
     /// <summary>
-    /// Returns the start offset, <see cref="OffsetFinder.Earliest"/> or <see cref="OffsetFinder.Latest"/>.
+    /// Returns where to start reading: either the number in --offset, or one of the special values
+    /// <see cref="OffsetFinder.Earliest"/> and <see cref="OffsetFinder.Latest"/>.
     /// </summary>
     public long Begin(ParseResult parsed) => (parsed.GetValue(Offset), parsed.GetValue(FromBeginning)) switch
     {

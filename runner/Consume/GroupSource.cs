@@ -20,10 +20,10 @@ internal sealed class GroupSource : IConsumeSource
     private readonly ClientSession _session;
     private readonly GroupConsumer _consumer;
 
-    // The first offset of the last poll. Used only on the shard's thread.
+    // The offset of the first record that the last poll returned. Only the client's event loop uses it.
     private (TopicPartition Partition, Offset Next)? _polled;
 
-    // The offset after the last record printed since that poll. Used only by the command, not the shard.
+    // The offset after the last record printed since that poll. The event loop never accesses this field.
     private (TopicPartition Partition, Offset Next)? _printed;
 
     private GroupSource(

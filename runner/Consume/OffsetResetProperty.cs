@@ -9,7 +9,9 @@ internal static class OffsetResetProperty
     public const string Values = "earliest, latest, none or by_duration:PT1H";
     private const string Duration = "by_duration:";
 
-    /// <summary>Returns null if the text is not one of the <see cref="Values"/>.</summary>
+    /// <summary>
+    /// Returns the strategy, and for by_duration its duration; null if the text is invalid.
+    /// </summary>
     public static (OffsetReset Reset, long AgeMs)? Read(string text) => text.ToLowerInvariant() switch
     {
         "earliest" => (OffsetReset.Earliest, 0),

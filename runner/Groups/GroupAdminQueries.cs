@@ -38,7 +38,8 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
     }
 
     /// <summary>
-    /// Returns the progress of each partition that is assigned or has a committed offset, in sorted order.
+    /// Returns the committed offset and lag of each partition that is assigned or has a committed offset,
+    /// sorted by partition.
     /// </summary>
     public async Task<IReadOnlyList<GroupProgress>> Progress(GroupDescription group)
     {

@@ -200,7 +200,10 @@ internal sealed class GroupsFlags
         }
     }
 
-    /// <summary>Returns all actions given as a word or a flag; empty if the word is unknown.</summary>
+    /// <summary>
+    /// Returns all actions given as an argument (`list`) or as a flag (`--list`); empty if the argument is
+    /// not a known action.
+    /// </summary>
     private List<GroupsVerb> Verbs(CommandResult result)
     {
         var word = result.GetValue(_word);

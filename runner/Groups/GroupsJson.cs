@@ -5,7 +5,7 @@ using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Prints groups as JSON: one array of objects.</summary>
+/// <summary>Prints the result of `testbed groups` as a JSON array with one element per group.</summary>
 internal sealed class GroupsJson(Output output)
 {
     public void PrintList(IReadOnlyList<GroupListing> groups) => output.WriteJson(json =>

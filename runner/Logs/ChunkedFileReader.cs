@@ -40,7 +40,7 @@ internal sealed class ChunkedFileReader : IDisposable
         return _buffer.AsSpan((int)(position - _start), (int)(_start + _count - position));
     }
 
-    /// <summary>Reads a whole file. Returns null if it is larger than the maximum read window.</summary>
+    /// <summary>Reads a whole file. Returns null if it is larger than 1 GiB.</summary>
     public static byte[]? ReadWhole(string path)
     {
         using var reader = new ChunkedFileReader(path);

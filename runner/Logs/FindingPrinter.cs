@@ -3,7 +3,10 @@ using Testbed.Log;
 
 namespace Testbed.Runner.Logs;
 
-/// <summary>Prints the findings of a log verification, one per line, as text or JSON.</summary>
+/// <summary>
+/// Prints the findings of a log verification, one per line, as text or JSON. A finding is either a problem
+/// (corrupt or inconsistent files) or a note (harmless, such as a state that is normal after a crash).
+/// </summary>
 internal sealed class FindingPrinter(Output output, bool isJson)
 {
     public void Print(in Finding finding)
@@ -25,7 +28,7 @@ internal sealed class FindingPrinter(Output output, bool isJson)
         });
     }
 
-    /// <summary>Prints the verdict, which is always the last line.</summary>
+    /// <summary>Prints the last line: whether the files are ok or damaged, and the totals.</summary>
     public void PrintEnd(LogDirectoryVerifier done, FindingList findings)
     {
         if (!isJson)

@@ -13,7 +13,7 @@ namespace Testbed.Runner.Logs;
 /// Decodes records of Kafka's internal topics to JSON, with Kafka's type names:
 /// `{"type":"OffsetCommitKey","data":{"group":"billing",...}}`.
 /// </summary>
-/// <param name="log">The coordinator log that contains the records; null for the metadata log.</param>
+/// <param name="log">The internal topic that contains the records; null for the metadata log.</param>
 internal sealed class InternalRecords(CoordinatorLog? log)
 {
     private static readonly JsonSerializerOptions Style = new()

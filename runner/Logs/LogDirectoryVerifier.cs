@@ -75,8 +75,9 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
     }
 
     /// <summary>
-    /// Checks that no checkpointed offset is above its log end offset. Without a clean shutdown this is only
-    /// a note, because a crash may have shortened the log or the broker may still be appending.
+    /// Checks that no checkpointed offset is above its partition's log end offset. Without a clean shutdown,
+    /// a higher offset is reported as harmless (a note). A crash may have shortened the log, or the broker
+    /// may still be appending.
     /// </summary>
     private void CheckOffsets(string path)
     {

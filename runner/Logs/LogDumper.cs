@@ -101,7 +101,8 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
             }
             if (step.Kind is WalkKind.NoBatch or WalkKind.DamagedBatch)
             {
-                // The text must equal that of DamageRegion, or --verify reports the problem twice.
+                // --verify reports the same bytes through DamageRegion. The two texts must be equal, because
+                // duplicates are recognized by their text.
                 _findings.Problem(
                     Shown(path),
                     $"bytes {position} to {walk.Position - 1} are not a valid batch: {step.Reason}");
@@ -111,7 +112,8 @@ internal sealed class LogDumper(RowPrinter rows, FindingPrinter printer, bool wi
     }
 
     /// <summary>
-    /// Adds the findings for the dumped files, except problems that the dump already found.
+    /// Runs the checks of `testbed log verify` and collects the problems and harmless notes about the dumped
+    /// files. Skips problems that the dump has already found.
     /// </summary>
     private void Verify(string path)
     {

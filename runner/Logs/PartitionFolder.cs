@@ -53,13 +53,14 @@ internal sealed class PartitionFolder : ISnapshotSource
     public bool IsAside => Array.Exists(AsideSuffixes, Name.EndsWith);
 
     /// <summary>
-    /// Returns the offset up to which this replica, or the replica it was copied from, has compacted the log.
-    /// Gaps below that offset are expected. Returns null for a deleted, stray or future replica, if a .swap
-    /// file exists, or if the parent directory has no meta.properties.
+    /// Returns the offset below which compaction may have left offset gaps, on this replica or on the replica
+    /// that it fetched from. Returns null if that offset is unknown. This applies to deleted, stray and
+    /// future replicas, to a directory with a .swap file, and if the parent directory has no meta.properties.
     /// </summary>
     public Offset? GapsEnd()
     {
-        // An interrupted compaction may already have removed segments. Opening the log completes the swap.
+        // A .swap file means an unfinished compaction, which may have removed segments above the checkpointed
+        // offset. The .swap file replaces those segments when the broker opens the log.
         var isBeingSwapped = _files.Exists(
             static file => file.Name.EndsWith(SwapSuffix, StringComparison.Ordinal));
         if (IsAside || isBeingSwapped || !File.Exists(BesideIt(MetaProperties)))

@@ -8,8 +8,8 @@ using Testbed.Log;
 namespace Testbed.Runner.Logs;
 
 /// <summary>
-/// Feeds the files of a partition directory to a <see cref="PartitionCheck"/>, without changing them. A file
-/// that a running broker truncates or deletes during the check is reported as a note.
+/// Reads the files of a partition directory and verifies them with a <see cref="PartitionCheck"/>. A file
+/// that a running broker truncates or deletes meanwhile is reported as harmless (a note), not as a problem.
 /// </summary>
 internal sealed class PartitionVerifier(PartitionFolder folder, FindingList findings)
 {
@@ -59,8 +59,9 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     }
 
     /// <summary>
-    /// Reads the offset and time indexes before the segment, and the transaction index after it. In this
-    /// order, appends by a running broker cause no false findings.
+    /// Reads the offset and time indexes before the segment, and the transaction index after it. A running
+    /// broker may append meanwhile. In this order, no offset or time index entry points past the bytes read,
+    /// and the transaction index covers the abort markers read.
     /// </summary>
     private void CheckSegment(PartitionCheck check, LogFileName segment, bool isLast)
     {
@@ -129,8 +130,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     }
 
     /// <summary>
-    /// Runs the check of one file. A file that disappears or shrinks is only a note, because a running broker
-    /// causes that. Any other read error is a problem.
+    /// Runs the check of one file. A file that disappears or shrinks is reported as harmless, because a
+    /// running broker deletes and truncates files. Any other read error is reported as a problem.
     /// </summary>
     private void Guarded(string file, Action work)
     {

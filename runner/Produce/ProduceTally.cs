@@ -4,7 +4,8 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Counts stored and failed records. Only the shard's thread uses it until all records have a result.
+/// Counts stored and failed records. It needs no lock, because only the client's event loop updates it, and
+/// the command reads it after all records have a result.
 /// </summary>
 internal sealed class ProduceTally : IProduceListener
 {

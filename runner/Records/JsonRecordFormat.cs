@@ -60,7 +60,8 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     }
 
     /// <summary>
-    /// Reads the property NAMEBase64, or else the text property NAME; null if neither exists.
+    /// Reads the Base64 property (such as keyBase64), or else the text property (such as key). Returns null
+    /// if neither exists.
     /// </summary>
     private static ReadOnlyMemory<byte>? Bytes(JsonElement owner, string name, long number)
     {

@@ -5,8 +5,8 @@ using System.IO;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Splits a byte stream into lines and returns the available lines, up to one block per call. A line ends
-/// with LF, CR LF or the end of the stream. The buffer grows only for a line longer than a block.
+/// Splits a byte stream into lines. Each call returns the complete lines in the buffer. A line ends with LF,
+/// CR LF or the end of the stream. The buffer has 256 KiB and grows only for a longer line.
 /// </summary>
 public sealed class LineReader(Stream stream, int lineBytesMax)
 {

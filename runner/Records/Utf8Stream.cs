@@ -19,7 +19,10 @@ public sealed class Utf8Stream(Stream input) : Stream
     private Decoder? _wide;    // null for UTF-8
     private ReadOnlyMemory<byte> _converted;    // converted bytes not returned yet
 
-    /// <summary>Converts only after a byte-order mark, because other input may be binary.</summary>
+    /// <summary>
+    /// If true, only input that starts with a byte-order mark is converted. Set it for input that may be
+    /// binary, in which a zero byte could be mistaken for UTF-16.
+    /// </summary>
     public bool NeedsMark { get; init; }
 
     public override bool CanRead => true;

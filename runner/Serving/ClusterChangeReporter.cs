@@ -15,7 +15,7 @@ internal sealed class ClusterChangeReporter
 {
     private const int NamesMax = 3;
 
-    private readonly List<PartitionChanged> _changes = [];    // changes of the current controller decision
+    private readonly List<PartitionChanged> _changes = [];    // changes of the current metadata batch
     private NodeId _controller = NodeId.None;    // the last known active controller
     private bool _isLost;                        // no controller is active
 
@@ -56,8 +56,9 @@ internal sealed class ClusterChangeReporter
     }
 
     /// <summary>
-    /// Collects the partition changes of one controller decision and reports them together. Skips partitions
-    /// with one replica, because the line about their broker implies the change.
+    /// Collects the partition changes of one batch of metadata records and reports them together. Skips
+    /// partitions with one replica, because the line that says their broker joined or left implies the
+    /// change.
     /// </summary>
     private string[] OfPartitions(PartitionChanged change)
     {

@@ -25,7 +25,8 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ClusterChangeReporter _news = new();
 
-    // The reason for the last log directory failure. The warning is not repeated for each partition.
+    // The reason for the last log directory failure. Partitions that go offline for the same reason get no
+    // warning of their own.
     private string? _failure;
 
     public void OnEvent<T>(in T happened)

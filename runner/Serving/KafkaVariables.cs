@@ -25,8 +25,8 @@ public static class KafkaVariables
     ];
 
     /// <summary>
-    /// Returns true if a variable defines the node's role. Otherwise the KAFKA_ variables may be meant for
-    /// other programs and must not configure the broker.
+    /// Returns true if KAFKA_PROCESS_ROLES or KAFKA_ZOOKEEPER_CONNECT is set. Otherwise the KAFKA_ variables
+    /// may be meant for other programs and must not configure the broker.
     /// </summary>
     public static bool AreForNode(IReadOnlyDictionary<string, string> environment) =>
         environment.ContainsKey("KAFKA_PROCESS_ROLES") || environment.ContainsKey("KAFKA_ZOOKEEPER_CONNECT");
@@ -54,7 +54,7 @@ public static class KafkaVariables
     }
 
     /// <summary>
-    /// Derives the default listeners as the images do: the advertised ports on all interfaces.
+    /// Derives the default listeners as Kafka's container images do: the advertised ports on all interfaces.
     /// </summary>
     private static string OnEveryAddress(string advertised) =>
         Regex.Replace(advertised, "://[^:]*:", "://0.0.0.0:", RegexOptions.NonBacktracking);

@@ -32,8 +32,9 @@ public sealed class StartSettings(
     public string? Notice { get; private set; }
 
     /// <summary>
-    /// The flags of `testbed format` for new log directories: STORAGE_FORMAT_ARGS, which Kafka's container
-    /// image passes to kafka-storage.sh, plus the overrides. Empty if that variable is unset or not used.
+    /// The flags of `testbed format` for new log directories: the variable STORAGE_FORMAT_ARGS, which Kafka's
+    /// container image passes to kafka-storage.sh, plus the overrides. Empty if that variable is unset, or if
+    /// the settings do not come from the KAFKA_ variables.
     /// </summary>
     public IReadOnlyList<string> FormatFlags =>
         file is null && KafkaVariables.AreForNode(environment)
@@ -78,8 +79,8 @@ public sealed class StartSettings(
             Notice = variables.Count == 0 ? null
                 : $"{variables.Count} settings in KAFKA_ variables of the environment are not read, because "
                     + "KAFKA_PROCESS_ROLES is not set";
-            // Keep security settings such as authorizer.class.name, so that the start fails instead of
-            // ignoring them.
+            // Keep unsupported security settings such as authorizer.class.name. The node then refuses to
+            // start, instead of running without the protection that the user expects.
             var protective = variables.Where(static one =>
                 ProtectiveSettings.Problem(one.Key, one.Value.Trim()) is not null).ToList();
             return protective.Count == 0 ? QuickStart : [.. QuickStart, .. protective];

@@ -45,8 +45,8 @@ internal sealed class NoWaitContext : SynchronizationContext
     public override SynchronizationContext CreateCopy() => this;
 
     /// <summary>
-    /// Returns true if the thread waits in Monitor.Enter. The stack cannot show which code takes the lock,
-    /// because library methods may be inlined into their callers.
+    /// Returns true if the thread waits in Monitor.Enter. Does not check that the caller is .NET library
+    /// code, because inlined library methods do not appear on the stack.
     /// </summary>
     private static bool IsMonitor() => new StackTrace().GetFrames()
         .Select(static frame => frame.GetMethod())

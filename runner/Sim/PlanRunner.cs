@@ -22,7 +22,7 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
     /// <param name="plan">The plan to run.</param>
     /// <param name="replay">The command line that reproduces the run.</param>
     /// <param name="until">Virtual time at which to stop; null for the whole run.</param>
-    /// <param name="choice">Chooses the event order; null to use the plan's strategy.</param>
+    /// <param name="choice">Chooses which event runs next; null to order events as the plan says.</param>
     public SimRunResult Run(Plan plan, string replay, Instant? until = null, IEventChoice? choice = null)
     {
         var watch = Stopwatch.StartNew();
@@ -44,9 +44,7 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
 /// <summary>The result of one simulated run.</summary>
 /// <param name="World">The simulation in its final state.</param>
 /// <param name="Replay">The command line that reproduces the run.</param>
-/// <param name="AcknowledgedCount">
-/// The number of records that were acknowledged and therefore checked.
-/// </param>
+/// <param name="AcknowledgedCount">The number of records acknowledged to producers.</param>
 /// <param name="Wall">The wall-clock duration of the run.</param>
 internal sealed record SimRunResult(World World, string Replay, long AcknowledgedCount, TimeSpan Wall)
 {
@@ -54,7 +52,7 @@ internal sealed record SimRunResult(World World, string Replay, long Acknowledge
 
     public bool IsOk => Report.Violation is null;
 
-    /// <summary>The plan of the run, including any event order choices that a strategy made.</summary>
+    /// <summary>The plan of the run. If events were reordered, it lists the choices that were made.</summary>
     public required Plan Plan { get; init; }
 
     /// <summary>True if the run was stopped early, so that the end-of-run checks were skipped.</summary>

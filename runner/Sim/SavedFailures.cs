@@ -27,7 +27,8 @@ internal sealed class SavedFailures(string folder)
     }
 
     /// <summary>
-    /// Saves a plan with its outcome. Replaces a file for the same seed, mode and event order.
+    /// Saves a plan with its outcome. Overwrites an earlier file with the same seed, the same --mode and the
+    /// same seed for the event order.
     /// </summary>
     /// <returns>The command line that replays the plan.</returns>
     public string Save(Plan plan, PlanOutcome outcome)

@@ -9,9 +9,10 @@ namespace Testbed.Runner.Sim;
 /// number of runs in sequence.
 /// </summary>
 /// <remarks>
-/// The guard makes three checks. Blocking throws immediately. Code that moves to another thread is detected
-/// through its execution context. If the process only simulates, the thread pool and timer counts must not
-/// change. Work still in progress when a run ends is attributed to the next run.
+/// The guard makes three checks. First, a blocking wait throws an exception. Second, an AsyncLocal detects
+/// simulated code that continues on another thread. Third, if the process only simulates, the numbers of
+/// completed thread pool items and of active timers must not change. A thread pool item that is still running
+/// when a run ends is attributed to the next run.
 /// </remarks>
 public sealed class SimulationGuard
 {

@@ -58,7 +58,7 @@ internal sealed class TopicAdminQueries(ClientSession session, CancellationToken
     }
 
     /// <summary>
-    /// Adds the adding and removing replicas of running reassignments, which only the controller can report.
+    /// Fills in the replicas that running reassignments add or remove. Only the controller can report them.
     /// </summary>
     public Task<IReadOnlyList<TopicDescription>> AddReassignments(IReadOnlyList<TopicDescription> topics) =>
         session.Query(admin => admin.AddReassignments(topics, QueryTimeoutMs), cancel);

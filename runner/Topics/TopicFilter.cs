@@ -7,7 +7,9 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>Selects the topics and partitions that `testbed topics` shows, as kafka-topics.sh does.</summary>
-/// <param name="Troubles">Selects partitions with any of these problems. None selects all partitions.</param>
+/// <param name="Troubles">
+/// Selects partitions with any of these problems. The value None turns this filter off.
+/// </param>
 /// <param name="OverriddenOnly">Selects only topics with non-default settings.</param>
 /// <param name="ExcludeInternal">Omits internal topics.</param>
 public sealed record TopicFilter(PartitionTrouble Troubles, bool OverriddenOnly, bool ExcludeInternal)

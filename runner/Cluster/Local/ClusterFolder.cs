@@ -74,7 +74,8 @@ internal sealed class ClusterFolder(string path)
     }
 
     /// <summary>
-    /// Generates an id of 22 characters. It never starts with a dash, because it would look like a flag.
+    /// Generates a cluster id of 22 characters. Skips ids that start with a dash, because they look like a
+    /// flag on a command line.
     /// </summary>
     private static string NewId()
     {

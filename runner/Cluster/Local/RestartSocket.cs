@@ -57,8 +57,8 @@ internal sealed class RestartSocket : IDisposable
     }
 
     /// <summary>
-    /// Serves requests concurrently, because a starting node may have to wait for the node of the next
-    /// request. <paramref name="restart"/> returns the result text, or throws.
+    /// Serves requests concurrently, because a restarted node may lack a quorum majority until a later
+    /// request restarts another node. <paramref name="restart"/> returns the result text, or throws.
     /// </summary>
     public async Task Serve(Func<int, Task<string>> restart, CancellationToken stop)
     {
@@ -139,8 +139,8 @@ internal sealed class RestartSocket : IDisposable
     }
 
     /// <summary>
-    /// Chooses a socket path within the length limit. The name is a hash of the cluster's directory, which
-    /// may be too long itself. Uses /tmp if TMPDIR is too long as well.
+    /// Chooses a socket path in TMPDIR, or in /tmp if that path would exceed the length limit. The file name
+    /// contains a hash of the cluster directory's path, because a path inside that directory may be too long.
     /// </summary>
     private static string PathOf(string directory)
     {

@@ -18,7 +18,7 @@ internal sealed class Exploration(Output output, bool isJson)
     private readonly SimRunPrinter _printer = new(output, isJson);
     private readonly ProgressLine _progress = new(output);
     private readonly SortedSet<string> _broken = new(StringComparer.Ordinal);    // ids of broken promises
-    private readonly HashSet<ulong> _orders = [];    // trace hashes; equal hashes mean identical runs
+    private readonly HashSet<ulong> _orders = [];    // a hash of the events of each distinct run
     private readonly Stopwatch _watch = new();
     private OrderSearch? _search;
     private int _runs;

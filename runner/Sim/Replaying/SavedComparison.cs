@@ -5,8 +5,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Replaying;
 
 /// <summary>
-/// Compares a replay with the saved failure. If they differ, the program or plan has changed, or the run is
-/// not deterministic. Running the plan in two new processes distinguishes these cases.
+/// Compares the replay of a simulation plan with the outcome saved in the plan's file. If they differ, the
+/// program or plan has changed, or the run is not deterministic. Running the plan in two new processes
+/// distinguishes these cases.
 /// </summary>
 /// <param name="Lines">The explanation to print; empty if the replay matches.</param>
 /// <param name="IsDeterministic">False if two processes of this build also differ from each other.</param>
@@ -40,7 +41,8 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsDeter
     }
 
     /// <summary>
-    /// Returns a message with the saved verdict if the new verdict differs; otherwise null.
+    /// Returns a message if the two runs broke different promises (checked guarantees), or only one run broke
+    /// a promise. Returns null otherwise, or if no outcome was saved.
     /// </summary>
     public static string? OtherVerdict(PlanOutcome? saved, string? promise) =>
         saved is null || saved.Promise == promise ? null : $"differs from the saved run ({Verdict(saved)})";

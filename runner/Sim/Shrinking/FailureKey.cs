@@ -4,8 +4,9 @@ using Testbed.Sim;
 namespace Testbed.Runner.Sim.Shrinking;
 
 /// <summary>
-/// Computes a key that is equal for failures of the same bug. The key is the id of the broken promise. All
-/// assertions share one id, as do all exceptions, so their key includes the message without its numbers.
+/// Computes a key by which `testbed sim shrink` recognizes that a reduced plan still fails in the same way.
+/// The key is the id of the broken promise (checked guarantee). All failed assertions share one id, as do all
+/// exceptions, so their key also includes the message without its numbers.
 /// </summary>
 internal static partial class FailureKey
 {

@@ -4,7 +4,7 @@ using Testbed.Sim.Shrink;
 
 namespace Testbed.Runner.Sim.Shrinking;
 
-/// <summary>Generates the source of a regression test that runs a plan and expects no violation.</summary>
+/// <summary>Generates the source of a test that runs a simulation plan and expects it to pass.</summary>
 internal static class PlanTest
 {
     private const string Indent = "        ";

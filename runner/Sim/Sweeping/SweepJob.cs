@@ -66,7 +66,10 @@ internal sealed class SeedQueue(SeedRange range)
 /// <summary>The result of one seed of a sweep.</summary>
 /// <param name="Plan">The plan that was run.</param>
 /// <param name="Response">The response of the worker process.</param>
-/// <param name="Difference">The events in which a second process diverged; null if none diverged.</param>
+/// <param name="Difference">
+/// With --twice, the event range in which the two runs of the plan first differ; otherwise null. Also null if
+/// the runs match.
+/// </param>
 internal sealed record SeedResult(Plan Plan, WorkerResponse Response, EventRange? Difference)
 {
     public static SeedResult Of(Plan plan, IReadOnlyList<WorkerResponse> answers)

@@ -82,7 +82,8 @@ internal static class SweepMerge
         same.Min(static mark => mark.FirstSeed));
 
     /// <summary>
-    /// Takes the highest seed threshold, because builds may differ in when they require a mark.
+    /// Takes the highest number of seeds within which the mark must be reached. Reports from different builds
+    /// may disagree on that number.
     /// </summary>
     private static RequiredMark Latest(IEnumerable<RequiredMark> same) =>
         same.MaxBy(static mark => mark.SeedsMax)!;

@@ -10,9 +10,10 @@ using Testbed.Wire;
 namespace Testbed.Runner.Sim.View;
 
 /// <summary>
-/// Writes a recorded run for the HTML page, as one JSON object with an array per column. Columns named delta*
-/// contain the difference from the previous value. Times are ticks of 100 ns. Texts, shapes (event types with
-/// their fields), partitions and messages are referenced by index.
+/// Writes the events, messages and replica changes of a simulated run as JSON for `testbed sim show`. Each of
+/// these three tables is an object with one array per column. Columns named delta* contain the difference
+/// from the previous value. Times are ticks of 100 ns. Texts, shapes (event types with their fields),
+/// partitions and messages are referenced by index.
 /// </summary>
 internal sealed class RecordingWriter(Utf8JsonWriter json, RunRecording recording)
 {
@@ -133,8 +134,8 @@ internal sealed class RecordingWriter(Utf8JsonWriter json, RunRecording recordin
     }
 
     /// <summary>
-    /// Returns the replica's role. A replica that disappears is "down" if its node crashed in that step, and
-    /// "deleted" otherwise.
+    /// Returns the replica's role. A replica that disappears is "down" if its node crashed in the same
+    /// iteration of the simulator's event loop, and "deleted" otherwise.
     /// </summary>
     private static string RoleOf(ReplicaChange change, HashSet<(long Step, int Node)> crashes) =>
         change.View?.Role ?? (crashes.Contains((change.Step, change.Node.Value)) ? "down" : "deleted");

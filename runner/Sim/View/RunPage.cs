@@ -10,8 +10,8 @@ using Testbed.Sim.Recording;
 namespace Testbed.Runner.Sim.View;
 
 /// <summary>
-/// Builds a self-contained HTML page for a run by inserting the style sheet, the scripts and the recording
-/// into page.html.
+/// Builds the self-contained HTML page of `testbed sim show`. Inserts the style sheet, the scripts and the
+/// recording (the events, messages and replica changes of a simulated run) into page.html.
 /// </summary>
 internal static class RunPage
 {

@@ -106,7 +106,7 @@ function notices(app, title, found) {
         element('ul', { class: 'events' }, found.map(one => eventLine(app, one))));
 }
 
-// Lists the other events of the same simulator step, in order.
+// Lists the other events from the same iteration of the simulator's event loop, in order.
 function companions(app, event) {
     const { recording } = app;
     const at = i => recording.step[i];

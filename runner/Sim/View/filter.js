@@ -1,7 +1,8 @@
 // Filters events by kind, node, partition and text. Each change of the filter rebuilds the sorted event lists
 // that drawing and keyboard navigation use.
 
-const above = 0;    // facts, nodes, faults, marks: drawn above a lane's line
+// Each node has a horizontal line in the timeline. These constants say where its events are drawn.
+const above = 0;    // trace events, starts, crashes, faults and coverage marks: above the line
 const on = 1;       // messages: on the line
 const below = 2;    // disk operations: below the line
 const blockLength = 128;

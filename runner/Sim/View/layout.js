@@ -5,7 +5,8 @@ const gutterWidth = 136;
 const rulerHeight = 26;
 const headingHeight = 24;
 
-// Sizes in pixels. `middle` is the position of a lane's line; markers extend up to `reach` from it.
+// Sizes in pixels. `middle` is the position of a lane's horizontal line. Event markers extend up to `reach`
+// from that line.
 const roomy = {
     broker: { height: 92, middle: 54, reach: 16 }, client: { height: 32, middle: 16, reach: 8 }, replica: 46,
 };

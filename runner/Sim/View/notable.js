@@ -1,4 +1,5 @@
 // Selects the events that help to explain a run: faults, crashes, starts, damage and other rare events.
+// A violation is the failed check that ended a simulated run.
 
 const rareMax = 10;
 const causeSeconds = 10;
@@ -49,8 +50,8 @@ function accused(recording) {
 }
 
 // Returns the initial time window, which is the whole run if it passed. Otherwise the window shows the
-// violation and the last recent fault of a broker or of the violating node. Without such a fault, it shows
-// the last events.
+// violation and the last fault of a broker or of the violating node. If no such fault began within
+// `causeSeconds` before the violation, the window shows the last events.
 function openingWindow(recording) {
     const event = violationEvent(recording);
     if (event < 0) {

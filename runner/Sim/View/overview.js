@@ -1,4 +1,4 @@
-// Draws the whole run as one strip: event density, faults, the violation and the visible time window.
+// Draws the whole run as one strip: event density, faults, any failed check and the visible time window.
 
 class Overview {
     constructor(app, canvas) {
@@ -32,7 +32,8 @@ class Overview {
         return gutterWidth + part * (this.width - gutterWidth - 1);
     }
 
-    // Returns the drag point in ticks from the window's start; the middle if the pointer is outside.
+    // Returns where a drag at x holds the visible time window, in ticks (100 ns) from the window's start.
+    // A drag that starts outside the window holds its middle.
     gripAt(x) {
         const [from, to] = this.app.window;
         const ticks = this.ticks(x);

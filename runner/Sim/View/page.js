@@ -101,7 +101,7 @@ class App {
     }
 }
 
-// Infers each node's activity from the requests that it sends.
+// Returns a label per node: a server's role, or producer, consumer or client, judging by the requests sent.
 function habits(recording) {
     const { messages, nodes } = recording;
     const asked = nodes.map(() => new Set());

@@ -68,7 +68,7 @@ function drawRoles(pen, app, { y, height }, steps) {
     }
 }
 
-// Merges consecutive steps that have the same label.
+// Merges consecutive states of a replica that have the same role, leader epoch and ISR.
 function stretches(steps) {
     const found = [];
     for (const { x, right, state, absence } of steps) {

@@ -23,7 +23,7 @@ class Replicas {
             }
             found.get(key).changes.push(c);
         }
-        // Partitions that the violation text names come first, and internal topics come last.
+        // Partitions that the run's failure message names come first, and internal topics come last.
         const isAccused = accused(recording);
         const name = replica => recording.partitions[replica.partition];
         const rank = replica => name(replica).startsWith('__') - isAccused[replica.partition];
@@ -38,7 +38,7 @@ class Replicas {
         return next === 0 ? -1 : changes[next - 1];
     }
 
-    // Returns the latest change before the event's simulator step.
+    // Returns the latest change before the event's step (one iteration of the simulator's event loop).
     before(replica, event) {
         return this.atStep(replica, this.recording.step[event]);
     }

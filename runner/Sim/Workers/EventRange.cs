@@ -19,8 +19,8 @@ public readonly record struct EventRange(long First, long Last)
     }
 
     /// <summary>
-    /// Finds the range in which two runs first differ by comparing their periodic trace hashes (checkpoints).
-    /// Returns null if the runs match.
+    /// Finds the range in which two runs first differ by comparing their checkpoints. A checkpoint is a hash
+    /// of all events so far, taken every 512 events. Returns null if the runs match.
     /// </summary>
     /// <param name="one">A completed run.</param>
     /// <param name="other">
@@ -47,6 +47,6 @@ public readonly record struct EventRange(long First, long Last)
 
     public override string ToString() => $"{First}..{Last}";
 
-    /// <summary>Converts a number of checkpoints to the event number at the last of them.</summary>
+    /// <summary>Returns the event number at which the n-th checkpoint is taken.</summary>
     private static long EventOf(int checkpoints) => (long)checkpoints * TraceHash.CheckpointInterval;
 }

@@ -47,7 +47,8 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
     }
 
     /// <summary>
-    /// Prints a trace line with the trace hash, which also covers details that the line omits.
+    /// Prints an event's number, the hash of all events so far, and the event's text. The hash reveals
+    /// differences between two runs that the text does not show.
     /// </summary>
     private void Show(World world, EventRange range, string line)
     {
@@ -61,9 +62,7 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
 
 /// <summary>A worker's result for one plan, sent as one line of JSON.</summary>
 /// <param name="Outcome">The outcome, in the form stored in a saved failure.</param>
-/// <param name="AcknowledgedCount">
-/// The number of records that were acknowledged and therefore checked.
-/// </param>
+/// <param name="AcknowledgedCount">The number of records acknowledged to producers.</param>
 /// <param name="Marks">How often each rare branch was reached.</param>
 public sealed record WorkerResponse(
     PlanOutcome Outcome, long AcknowledgedCount, IReadOnlyDictionary<string, long> Marks)

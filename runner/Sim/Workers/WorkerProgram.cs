@@ -11,12 +11,12 @@ namespace Testbed.Runner.Sim.Workers;
 public sealed record WorkerProgram(
     string File, IReadOnlyList<string> Arguments, params IReadOnlyList<string> Settings)
 {
-    /// <summary>The hidden command of `testbed sim`.</summary>
+    /// <summary>The hidden subcommand of `testbed sim` that a worker process runs.</summary>
     public const string Command = "worker";
 
     /// <summary>
-    /// Runtime settings for a process that runs many plans. Code that is compiled once with all optimizations
-    /// needs about two thirds of the time of tiered or precompiled code.
+    /// Runtime settings for a process that runs many plans. They make the JIT compile each method once with
+    /// all optimizations. Plans then take about two thirds as long as with tiered or precompiled code.
     /// </summary>
     public static IReadOnlyList<string> Fast { get; } = ["DOTNET_TieredCompilation=0", "DOTNET_ReadyToRun=0"];
 
