@@ -37,9 +37,9 @@ public static class ClassicPromises
             ClassicStepKind.Accept when before.Newest.Owners[partition] != member =>
                 $"member {member} commits partition {partition}, which it does not have any more",
             ClassicStepKind.Fetch when step.Number < before.Acknowledged[partition] =>
-                $"partition {partition} was at commit {before.Acknowledged[partition]}",
+                $"partition {partition} has lost the acknowledged commit {before.Acknowledged[partition]}",
             ClassicStepKind.Expire when before.Newest.Owners[partition] != BalancedAssignments.NoMember =>
-                $"partition {partition} is still read",
+                $"the offset expires while partition {partition} is still read",
             ClassicStepKind.Commit when after.Log[0].Generation < before.Log[0].Generation =>
                 $"generation {before.Log[0].Generation} is followed by {after.Log[0].Generation}",
             _ => null,

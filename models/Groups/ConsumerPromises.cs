@@ -35,7 +35,7 @@ public static class ConsumerPromises
             ConsumerStepKind.Accept when others.Count > 0 =>
                 $"member {member} commits {step.Partitions}, which it does not have any more",
             ConsumerStepKind.Hear when step.Epoch < before.Clients[member].Epoch =>
-                $"member {member} was in epoch {before.Clients[member].Epoch}",
+                $"member {member} goes back from epoch {before.Clients[member].Epoch}",
             ConsumerStepKind.Commit when after.Log[0].Epoch < before.Log[0].Epoch =>
                 $"group epoch {before.Log[0].Epoch} is followed by {after.Log[0].Epoch}",
             _ => null,

@@ -95,7 +95,7 @@ internal sealed class ModelProducerRecovery(ModelHistory history, IReadOnlyList<
         if (run.FirstOrDefault(batch => known.Last.All(sent => sent.BaseOffset != batch.BaseOffset))
             is { } missing)
         {
-            return $"the batch at {missing.BaseOffset} is not known";
+            return $"the producer state lacks the batch at {missing.BaseOffset}";
         }
         return own.Exists(batch => batch.MaxTimestampMs == known.LastTimestampMs)
             ? null

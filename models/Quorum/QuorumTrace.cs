@@ -147,7 +147,8 @@ public sealed class QuorumTrace
         {
             return Judge(
                 "K4", node,
-                $"loads a snapshot up to {end}, after {node.HighWatermark} of {Committed.End} committed");
+                $"loads a snapshot up to {end}, with high watermark {node.HighWatermark} "
+                + $"and {Committed.End} committed entries");
         }
         _epochs[node.Epoch].Report(node);
         node.Log = Committed.Truncate(end);

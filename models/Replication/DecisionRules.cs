@@ -28,11 +28,11 @@ internal static class DecisionRules
         {
             if (!next.Replicas.Contains(member))
             {
-                return Wrong("I9", next, $"node {member} is in sync or eligible, and no replica");
+                return Wrong("I9", next, $"node {member} is in sync or eligible, but is not a replica");
             }
             if (next.Isr.Contains(member) && next.Eligible.Contains(member))
             {
-                return Wrong("I9", next, $"node {member} is in sync and eligible");
+                return Wrong("I9", next, $"node {member} is in both the ISR and the ELR");
             }
         }
         return null;
@@ -42,7 +42,7 @@ internal static class DecisionRules
         next.PartitionEpoch <= before.PartitionEpoch || next.LeaderEpoch < before.LeaderEpoch
             ? Wrong("C2", next, $"epochs go back from {before.PartitionEpoch} and {before.LeaderEpoch}")
             : next.LeaderEpoch == before.LeaderEpoch && next.Leader != before.Leader
-                ? Wrong("C1", next, $"node {next.Leader} leads the epoch of node {before.Leader}")
+                ? Wrong("C1", next, $"node {next.Leader} replaces leader {before.Leader} in the same epoch")
                 : null;
 
     /// <summary>
@@ -65,7 +65,7 @@ internal static class DecisionRules
             }
             if (!before.Replicas.Contains(member))
             {
-                return Wrong("I14", next, $"node {member} is in sync as soon as it is a replica");
+                return Wrong("I14", next, $"node {member} joins the replicas and the ISR in one change");
             }
             if (isElected && next.Replicas.Contains(before.Leader))
             {

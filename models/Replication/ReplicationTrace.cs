@@ -183,7 +183,7 @@ public sealed class ReplicationTrace
         if (highWatermark < replica.HighWatermark)
         {
             return Wrong(
-                "I4", replica, $"commits up to {highWatermark} in its epoch, after {replica.HighWatermark}");
+                "I4", replica, $"lowers its high watermark from {replica.HighWatermark} to {highWatermark}");
         }
         replica.HighWatermark = highWatermark;
         if (highWatermark > Committed && JudgeCounted(replica, highWatermark) is { } uncounted)

@@ -35,7 +35,7 @@ internal sealed class ExploreCommand
 
     private readonly Option<bool> _exhaustive = new("--exhaustive")
     {
-        Description = "Runs every event order that can change the result once, and reports whether all were "
+        Description = "Tries each event order that can change the result, and reports whether all were "
             + "covered. Meant for small plans with few requests.",
     };
 

@@ -26,7 +26,7 @@ internal static class LogDumpCommand
         };
         var verify = new Option<bool>("--verify")
         {
-            Description = "Runs `testbed log verify` and prints its findings for the dumped files.",
+            Description = "Also checks the dumped files as `testbed log verify` does.",
         };
         var json = new Option<bool>("--json") { Description = "Prints one JSON object per line." };
         var command = new Command(

@@ -14,7 +14,9 @@ internal sealed class PlanFlags
 
     private readonly Option<SearchMode?> _mode = new("--mode")
     {
-        Description = "How faults are chosen. Default: fixed, swarm and edge, each for a third of the seeds.",
+        Description = "How faults are chosen. fixed: the same weights in every run. swarm: a random subset "
+            + "of fault kinds. edge: favours faults around delayed messages. damage: adds disk corruption. "
+            + "Default: fixed, swarm and edge, each for a third of the seeds.",
         HelpName = "fixed|swarm|edge|damage",
         CustomParser = static result => ReadWord<SearchMode>(result, "--mode"),
     };

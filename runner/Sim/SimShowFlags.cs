@@ -89,7 +89,7 @@ internal sealed class SimShowFlags
         var hasPlan = result.GetValue(_path) is not null;
         if (hasPlan == (result.GetValue(_seed) is not null))
         {
-            result.AddError("name the file of a plan, or a seed by --seed.");
+            result.AddError("give either a plan file or --seed.");
             return;
         }
         _plan.Allow(result, _seed);

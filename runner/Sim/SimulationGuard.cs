@@ -77,7 +77,7 @@ public sealed class SimulationGuard
         Add(context.PostedCount, "continuations of tasks were posted to the run");
         Add(
             Volatile.Read(ref _strayedCount) - _strayedBefore,
-            "times code of the run came up on another thread");
+            "times simulated code ran on another thread");
         if (_isAloneInProcess)
         {
             Add(

@@ -236,7 +236,7 @@ public sealed class LogCopy
         Problem ??= outcome switch
         {
             { IsOk: true } => null,
-            { Written: IoStatus.NoSpace } => $"log directory {_target.Disk.Name} has no room for it",
+            { Written: IoStatus.NoSpace } => $"log directory {_target.Disk.Name} has no room for the copy",
             { Read: not IoStatus.Ok } => $"log directory {_log.Disk.Name} cannot be read",
             _ => $"log directory {_target.Disk.Name} cannot be written",
         };

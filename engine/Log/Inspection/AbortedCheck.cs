@@ -75,5 +75,5 @@ internal sealed class AbortedCheck(
 
     private static string Describe(in AbortedTransaction transaction) =>
         $"producer {transaction.ProducerId} from {transaction.First} to {transaction.Last}, "
-        + $"stable below {transaction.LastStable}";
+        + $"last stable offset {transaction.LastStable}";
 }

@@ -87,7 +87,7 @@ public sealed class PartitionCheck
         {
             _findings.Problem(
                 segment.LogFile,
-                $"is named {segment.BaseOffset}, but the segment before it ends at {EndOffset}");
+                $"has base offset {segment.BaseOffset}, but the segment before it ends at {EndOffset}");
         }
         else if (segment.BaseOffset > EndOffset && segment.BaseOffset > _cleanedEnd)
         {
@@ -165,8 +165,8 @@ public sealed class PartitionCheck
         {
             _findings.Problem(
                 segment.LogFile,
-                $"batch {batch.BaseOffset} at {position} is of leader epoch {batch.Epoch}, "
-                    + $"the one before of {_epoch}");
+                $"batch {batch.BaseOffset} at {position} has leader epoch {batch.Epoch}, "
+                    + $"but the previous batch has {_epoch}");
             return;
         }
         _epoch = batch.Epoch;

@@ -27,7 +27,7 @@ internal sealed class TimeIndexCheck(TimeIndex index, string file, FindingList f
                 file,
                 $"entry {_next} has timestamp {entry.MaxTimestampMs} at offset {entry.Offset}; "
                     + $"the batch there has {batch.MaxTimestampMs}, "
-                    + $"and {_maxTimestampMs} is the latest up to it");
+                    + $"and the largest timestamp up to that batch is {_maxTimestampMs}");
         }
         _next++;
     }

@@ -244,7 +244,7 @@ internal sealed class LogRecovery
             return "has indexes that cannot be written";
         }
         var kept = await Store.Snapshots.Write(next, ProducerSnapshot.Format(State.Producers));
-        return kept == IoStatus.Ok ? null : "has a snapshot of its end that cannot be written";
+        return kept == IoStatus.Ok ? null : "has a producer snapshot that cannot be written";
     }
 
     private async EngineTask<string?> EndLog(SegmentScan scan, Segment segment)

@@ -45,12 +45,12 @@ internal static class ListenerBinding
         Listener listener, IEnumerable<Listener> bound, ListenStatus status) => status switch
     {
         ListenStatus.AddressInUse when bound.FirstOrDefault(listener.HasPortOf) is { } other =>
-            $"listeners: {listener} and {other} are one address; give each a port of its own",
+            $"listeners: {listener} and {other} bind the same address; give each a port of its own",
         ListenStatus.AddressInUse =>
             $"listeners: {listener} is in use by another program; stop it or choose another port",
         ListenStatus.PermissionDenied =>
             $"listeners: {listener} may not be bound by this user; choose a port above 1023",
         _ => $"listeners: {listener} cannot be bound: the host is unknown or not an address of this machine; "
-            + "name one that is, or none for all of them",
+            + "use a local address, or an empty host to bind all interfaces",
     };
 }

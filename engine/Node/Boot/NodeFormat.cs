@@ -52,7 +52,7 @@ public static class NodeFormat
         if (known is not null && !options.IgnoresFormatted)
         {
             return $"{known.Disk.Name} is formatted for cluster {known.Meta!.ClusterId}; "
-                + "to format the others only, add --ignore-formatted";
+                + "to format only the unformatted directories, add --ignore-formatted";
         }
         var isFounding = options.IsStandalone || options.InitialVoters.Count > 0;
         if (isFounding && (settings.Voters.Count > 0 || settings.ControllerListeners.Count == 0))

@@ -71,9 +71,9 @@ internal sealed class NodeStorage(NodeContext node)
         node.Settings is
             { QuorumBootstrap.Count: > 0, Voters.Count: 0, IsOwnBootstrap: false, ClusterId: null }
         && disks.TrueForAll(static disk => disk.Meta is null)
-            ? $"log.dirs: {disks[0].Disk.Name} is new, and this node joins a cluster that others have "
-                + "founded; format it with `testbed format --cluster-id ID`, as `testbed quorum describe` "
-                + "shows it, or set cluster.id" + (node.Settings.IsController
+            ? $"log.dirs: {disks[0].Disk.Name} is new, and this node joins an existing "
+                + "cluster; format it with `testbed format --cluster-id ID` (`testbed quorum describe` "
+                + "shows the ID), or set cluster.id" + (node.Settings.IsController
                     ? "; the first controller of a new cluster is formatted with --standalone"
                     : "")
             : null;

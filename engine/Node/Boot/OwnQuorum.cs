@@ -30,7 +30,7 @@ internal sealed class OwnQuorum(IShard shard, NodeSettings settings)
         var isKnown = settings.ClusterId is not null
             || disks.Any(static one => one.Meta is { IsFormatted: true });
         return _isWithoutVoters && isKnown
-            ? $"log.dirs: {metadata.Name} names no controllers, and controller.quorum.bootstrap.servers "
+            ? $"log.dirs: {metadata.Name} has no metadata log, and controller.quorum.bootstrap.servers "
                 + "names only this node. For a new cluster, run `testbed format --standalone` on an empty "
                 + "directory; to join one, name its controllers"
             : null;

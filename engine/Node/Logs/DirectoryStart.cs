@@ -53,7 +53,7 @@ internal sealed class DirectoryStart(IShard shard, IReadOnlyList<LogDirectory> d
         if (status is not (IoStatus.Ok or IoStatus.NotFound))
         {
             return $"{directory.Disk.Name}/{OffsetCheckpoint.LogStartFile} cannot be used "
-                + $"({status}); repair it, or remove it if deleted records may come back";
+                + $"({status}); repair it, or remove it and accept that deleted records may reappear";
         }
         status = await directory.CopiedGaps.Read();
         if (status is not (IoStatus.Ok or IoStatus.NotFound))

@@ -26,7 +26,7 @@ internal static class Versions
     {
         if (!holds)
         {
-            Refuse($"{field} is not null, as version {version} cannot say so");
+            Refuse($"{field} is not null, as version {version} does not allow null");
         }
     }
 

@@ -131,7 +131,7 @@ internal sealed class Exploration(Output output, bool isJson)
         {
             output.WriteLine(_hasSeenAll
                 ? string.Create(CultureInfo.InvariantCulture, $"all {OrderCount} orders seen")
-                : "not all orders were seen; a smaller --late leaves fewer");
+                : "not all orders were seen; a smaller --late reduces the number of orders");
         }
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

@@ -16,7 +16,7 @@ internal sealed class NodeStatePrinter(Output output, bool isJson)
             return;
         }
         output.WriteLine($"node {node.Id} at {now} s: {Condition(node)}, incarnation {node.Incarnation}, "
-            + $"date off by {node.WallOffsetMs} ms");
+            + $"wall clock off by {node.WallOffsetMs} ms");
         Print(Partitions(node));
         foreach (var disk in node.Disks)
         {

@@ -46,7 +46,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "P3",
             "Compaction skips the active segment and records newer than min.compaction.lag.ms.",
-            "CleaningLeavesActive, YoungStayWhole"),
+            "CleaningLeavesActive, CompactionLagOracle"),
         PromiseRow.Oracle(
             "P4",
             "A tombstone is kept for delete.retention.ms after compaction first reaches it.",
@@ -70,7 +70,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "R1",
             "Retention deletes only written, committed records that exceed the time or size limit.",
-            "DeletionStaysInLog, DeletedIsOld"),
+            "DeletionStaysInLog, RetentionOracle"),
         PromiseRow.Oracle(
             "R2",
             "The log start offset never decreases, so deleted records do not reappear.",
@@ -120,7 +120,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "deleted-topic",
             "A deleted topic stays deleted, and a new topic with its name is a different topic.",
-            "TopicLifeProgram"),
+            "TopicLifecycleProgram"),
         PromiseRow.Oracle(
             "S10",
             "Fewer records than flush.messages are acknowledged and unsynced, and none for much longer than "

@@ -47,7 +47,7 @@ internal static class QuorumPromiseRows
         PromiseRow.Oracle(
             "K13",
             "Messages with a wrong cluster id or directory id are rejected.",
-            "StrangerProgram"),
+            "ForeignVoterProgram"),
         PromiseRow.Oracle(
             "K14",
             "A leader that cannot reach a majority steps down in bounded time.",

@@ -29,7 +29,7 @@ internal sealed class MembersAreLogged : IGroupPromise
         }
         var logged = change.After.Records.Values.FirstOrDefault(static one => one.Key is GroupMetadataKey);
         return logged?.Bytes != live.Bytes
-            ? $"its coordinator has it {Words(live)}, and its log {Words(logged)}"
+            ? $"it is {Words(live)} in memory, but {Words(logged)} in the log"
             : null;
     }
 

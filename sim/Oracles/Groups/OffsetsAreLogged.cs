@@ -25,7 +25,7 @@ internal sealed class OffsetsAreLogged : IGroupPromise
         {
             if (live[i].Name != logged[i].Name || live[i].Bytes != logged[i].Bytes)
             {
-                return $"its coordinator has it {Words(live[i])}, and its log {Words(logged[i])}";
+                return $"its offset is {Words(live[i])} in memory, but {Words(logged[i])} in the log";
             }
         }
         return null;

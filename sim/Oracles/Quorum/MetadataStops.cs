@@ -32,7 +32,7 @@ public sealed class MetadataStops : IOracle
     }
 
     /// <summary>Call when the node has applied metadata.</summary>
-    public void OnApplied(World world, NodeId node) => Check(world, node, "goes on applying it");
+    public void OnApplied(World world, NodeId node) => Check(world, node, "still applied later records");
 
     private void Check(World world, NodeId node, string deed)
     {

@@ -45,7 +45,7 @@ public sealed class EpochStateStays : IOracle
     {
         if (_epochs.TryGetValue(key, out var known) && epoch <= known && !world.Damage.IsAny)
         {
-            var words = $"{key.Partition} begins leader epoch {epoch} on a node that has had {known}";
+            var words = $"{key.Partition} begins leader epoch {epoch} after it already began epoch {known}";
             world.Fail(new BrokenPromise(PromiseId, words), node);
         }
         _epochs[key] = epoch;

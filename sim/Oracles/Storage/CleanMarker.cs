@@ -107,7 +107,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
                 && ReferenceEquals(StoredLogLocation.Find(node, name)?.Directory, directory)
                 && EndWithoutSnapshot(node, name, directory) is { } end)
             {
-                return $"and {name} was not closed: it has no snapshot of its end, {end}";
+                return $"although {name} was not closed: it has no producer snapshot at offset {end}";
             }
         }
         return null;

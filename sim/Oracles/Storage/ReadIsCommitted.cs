@@ -43,7 +43,7 @@ public sealed class ReadIsCommitted(StoredLogs logs) : ISendWatcher
     {
         if (send.EndBytes > send.DurableBytes && IsSyncedLog(send.Path) && !world.Damage.Has(disk))
         {
-            var left = $"and a power cut now would leave {send.DurableBytes}";
+            var left = $"and a power cut now would leave {send.DurableBytes} bytes";
             Fail(world, disk.Node, $"{send.Path} is sent up to byte {send.EndBytes}, {left}");
         }
     }

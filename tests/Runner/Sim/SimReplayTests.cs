@@ -58,7 +58,7 @@ public sealed class SimReplayTests : IDisposable
         var path = _folder.Save(FailingPlan.Sound(1));
         var run = await Invocation.Run("sim", "replay", path, "--until", "1.25", "--state", "1");
         Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
-        Assert.Equal("node 1 at 1.250000 s: up, incarnation 1, date off by 0 ms", run.Lines[0]);
+        Assert.Equal("node 1 at 1.250000 s: up, incarnation 1, wall clock off by 0 ms", run.Lines[0]);
         Assert.Contains(run.Lines, static line => line.Contains("  history-0  leader"));
         Assert.Contains(run.Lines, static line => line.Contains(Segment));
         Assert.StartsWith("seed 1 stopped events=", run.Lines[^1]);

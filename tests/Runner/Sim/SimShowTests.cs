@@ -127,8 +127,8 @@ public sealed class SimShowTests
     [Theory]
     [InlineData("--seed 3 -o /proc/no/run.html", ExitCode.Usage, "'/proc/no/run.html' cannot be written: ")]
     [InlineData("/proc/no/plan.json", ExitCode.Usage, "/proc/no/plan.json")]
-    [InlineData("", ExitCode.Usage, "name the file of a plan, or a seed by --seed.")]
-    [InlineData("plan.json --seed 3", ExitCode.Usage, "name the file of a plan, or a seed by --seed.")]
+    [InlineData("", ExitCode.Usage, "give either a plan file or --seed.")]
+    [InlineData("plan.json --seed 3", ExitCode.Usage, "give either a plan file or --seed.")]
     [InlineData("plan.json --seconds 5", ExitCode.Usage, "--seconds goes with --seed only.")]
     [InlineData("plan.json --mode edge", ExitCode.Usage, "--mode goes with --seed only.")]
     public async Task What_cannot_be_shown_is_told_in_a_line(string flags, int exitCode, string words)

@@ -77,11 +77,11 @@ public class SimulationGuardTests
 
     [Fact]
     public void Code_of_the_run_on_the_thread_pool_is_reported() =>
-        Assert.Contains("came up on another thread", Escape(isAlone: false, () => Spin(Task.Run(() => 1))));
+        Assert.Contains("ran on another thread", Escape(isAlone: false, () => Spin(Task.Run(() => 1))));
 
     [Fact]
     public void Code_of_the_run_on_a_thread_of_its_own_is_reported() =>
-        Assert.Contains("came up on another thread", Escape(isAlone: false, () =>
+        Assert.Contains("ran on another thread", Escape(isAlone: false, () =>
         {
             var isDone = false;
             new Thread(() => Volatile.Write(ref isDone, true)).Start();

@@ -15,13 +15,13 @@ internal sealed record ClassicMistake(ClassicRules Rules, int Steps, string Harm
     {
         [nameof(ClassicRules.AnswersUncommitted)] = new(
             Right with { AnswersUncommitted = true }, 10,
-            "partition 0 was at commit 1"),
+            "partition 0 has lost the acknowledged commit 1"),
         [nameof(ClassicRules.AnswersLoaded)] = new(
             Right with { AnswersLoaded = true }, 13,
             "members 0 and 1 both have partition 0 in generation 1"),
         [nameof(ClassicRules.AnswersWhileLoading)] = new(
             Right with { AnswersWhileLoading = true }, 10,
-            "partition 0 was at commit 1"),
+            "partition 0 has lost the acknowledged commit 1"),
         [nameof(ClassicRules.AcceptsOldGenerations)] = new(
             Right with { AcceptsOldGenerations = true }, 12,
             "member 0 commits partition 0, which it does not have any more"),
@@ -33,7 +33,7 @@ internal sealed record ClassicMistake(ClassicRules Rules, int Steps, string Harm
             "generation 1 is followed by 0"),
         [nameof(ClassicRules.ExpiresWhileRead)] = new(
             Right with { ExpiresWhileRead = true }, 9,
-            "partition 0 is still read"),
+            "the offset expires while partition 0 is still read"),
     };
 
     /// <summary>It takes two processes of one instance.</summary>

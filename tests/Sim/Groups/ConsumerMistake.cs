@@ -24,7 +24,7 @@ internal sealed record ConsumerMistake(ConsumerRules Rules, int Steps, string Ha
             "member 0 commits [0], which it does not have any more"),
         [nameof(ConsumerRules.AnswersUncommitted)] = new(
             Right with { AnswersUncommitted = true }, 11,
-            "member 0 was in epoch 3"),
+            "member 0 goes back from epoch 3"),
         [nameof(ConsumerRules.AcceptsOldEpochs)] = new(
             Right with { AcceptsOldEpochs = true }, 10,
             "member 0 commits [0], which it does not have any more"),

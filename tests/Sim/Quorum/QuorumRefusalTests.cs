@@ -106,7 +106,7 @@ public sealed class QuorumRefusalTests
             _trace.OnSnapshotLoaded(Observer, new Offset(1)),
             _trace.OnAppended(Observer, new Offset(1), First));
         Refuse(
-            "K4: node 3 loads a snapshot up to 2, after 0 of 1 committed",
+            "K4: node 3 loads a snapshot up to 2, with high watermark 0 and 1 committed entries",
             _trace.OnSnapshotLoaded(Three, new Offset(2)));
     }
 
@@ -116,7 +116,7 @@ public sealed class QuorumRefusalTests
     {
         Accept(_trace.OnRestartedEmpty(Three, new Offset(1)), _trace.OnRestartedEmpty(Two, new Offset(1)));
         Refuse(
-            "K4: node 3 loads a snapshot up to 2, after 0 of 1 committed",
+            "K4: node 3 loads a snapshot up to 2, with high watermark 0 and 1 committed entries",
             _trace.OnRestartedEmpty(Three, new Offset(2)));
     }
 

@@ -66,7 +66,7 @@ public sealed class ReplicationRefusalTests
 
     [Fact]
     public void A_high_watermark_does_not_fall_in_an_epoch() =>
-        Refuse("I4", "commits up to 0 in its epoch, after 1", _trace.OnCommitted(One, First, At(0)));
+        Refuse("I4", "lowers its high watermark from 1 to 0", _trace.OnCommitted(One, First, At(0)));
 
     [Fact]
     public void A_leader_that_was_replaced_commits_nothing_else()
@@ -117,8 +117,8 @@ public sealed class ReplicationRefusalTests
     public void A_decision_is_sound_in_itself()
     {
         Refuse("I9", "node 1 leads, and is not in sync", Decide(One, First, [2]));
-        Refuse("I9", "node 2 is in sync and eligible", Decide(One, First, [1, 2], [2]));
-        Refuse("I9", "node 4 is in sync or eligible, and no replica", Decide(One, First, [1], [4]));
+        Refuse("I9", "node 2 is in both the ISR and the ELR", Decide(One, First, [1, 2], [2]));
+        Refuse("I9", "node 4 is in sync or eligible, but is not a replica", Decide(One, First, [1], [4]));
     }
 
     [Fact]
@@ -144,14 +144,14 @@ public sealed class ReplicationRefusalTests
 
     [Fact]
     public void A_new_replica_is_not_in_sync_at_once() => Refuse(
-        "I14", "node 4 is in sync as soon as it is a replica",
+        "I14", "node 4 joins the replicas and the ISR in one change",
         Decide(One, First, [1, 2, 3, 4], replicas: [1, 2, 3, 4]));
 
     [Fact]
     public void An_epoch_has_one_leader()
     {
         Refuse("C1", "leads epoch 0, which is node 1's", _trace.OnLed(Two, First, At(1)));
-        Refuse("C1", "node 2 leads the epoch of node 1", Decide(Two, First, [1, 2, 3]));
+        Refuse("C1", "node 2 replaces leader 1 in the same epoch", Decide(Two, First, [1, 2, 3]));
     }
 
     [Fact]

@@ -104,7 +104,7 @@ public static class QuotaAlteration
             return "Invalid empty client quota entity";
         }
         return entity is { Ip: not null } and not { User: null, ClientId: null }
-            ? "an address cannot be combined with a user or a client id"
+            ? "an IP address cannot be combined with a user or a client id"
             : null;
     }
 

@@ -16,7 +16,7 @@ internal static class BrokerRules
         if (!definition.IsDynamic)
         {
             return new AdminError(
-                ErrorCode.InvalidRequest, $"{name} cannot change while a broker runs: set it in its file");
+                ErrorCode.InvalidRequest, $"{name} cannot change while a broker runs: edit the config file");
         }
         return IsOfListener(name)
             ? new AdminError(

@@ -59,8 +59,8 @@ public static class ReassignmentRequests
         {
             return new AdminError(
                 ErrorCode.InvalidReplicaAssignment,
-                $"{name}-{partition.Index}: of the replicas that would stay none is in sync, so it would "
-                + "need an unclean leader election; wait until one is, or enable those for the topic");
+                $"{name}-{partition.Index}: no remaining replica is in sync, so the change would "
+                + "need an unclean leader election; retry later, or set unclean.leader.election.enable");
         }
         PartitionChanges.Make(draft, topic, wanted, rules);
         return null;

@@ -53,7 +53,7 @@ public sealed class PartitionCheckTests
         _folder["leader-epoch-checkpoint"] = Encoding.UTF8.GetBytes("0\n1\n1 0\n");
         _folder[First + ".log"][15] = 1;
 
-        Expect(FindingLevel.Problem, First + ".log", "is of leader epoch 0, the one before of 1");
+        Expect(FindingLevel.Problem, First + ".log", "has leader epoch 0, but the previous batch has 1");
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class PartitionCheckTests
         Expect(
             FindingLevel.Problem,
             "00000000000000000090.log",
-            "is named 90, but the segment before it ends at 92");
+            "has base offset 90, but the segment before it ends at 92");
     }
 
     [Theory]
@@ -139,7 +139,9 @@ public sealed class PartitionCheckTests
         _folder.Remove(Second + ".txnindex");
 
         Expect(
-            FindingLevel.Problem, Second + ".txnindex", "lacks producer 24 from 92 to 117, stable below 118");
+            FindingLevel.Problem,
+            Second + ".txnindex",
+            "lacks producer 24 from 92 to 117, last stable offset 118");
     }
 
     [Fact]
