@@ -84,9 +84,8 @@ public sealed class Node
 
     /// <summary>
     /// Completes with a reason when this node must shut down. Either another process has registered with this
-    /// broker's id, or the local metadata log has failed and the node would miss metadata changes. If the
-    /// quorum has only one voter, a failed metadata log does not complete the task, and the node keeps
-    /// serving.
+    /// broker's id, or the local metadata log has failed and the node would miss metadata changes. The only
+    /// controller of a cluster keeps serving after such a failure, because no metadata changes without it.
     /// </summary>
     public async EngineTask<string> WaitForFatalError()
     {
@@ -95,7 +94,7 @@ public sealed class Node
             return $"another process has registered as broker {_context.Settings.NodeId}, with copies of the "
                 + "same log directories; give one of them another node.id and empty directories";
         }
-        if (_quorum!.Voters.Count == 1)
+        if (_controller is not null && _quorum!.Voters.Count == 1)
         {
             await new EngineOp<bool>(_context.Shard);    // never completes
         }
