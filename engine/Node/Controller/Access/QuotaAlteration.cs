@@ -78,7 +78,6 @@ public static class QuotaAlteration
             {
                 return $"Empty {part.EntityType} not supported";
             }
-            var before = entity;
             var name = part.EntityName ?? QuotaEntity.Default;
             switch (part.EntityType)
             {
@@ -94,7 +93,7 @@ public static class QuotaAlteration
                 default:
                     return $"Unhandled client quota entity type: {part.EntityType}";
             }
-            if (entity == before)
+            if (parts.Count(other => other.EntityType == part.EntityType) > 1)
             {
                 return $"Invalid client quota entity, duplicate entity entry {part.EntityType}";
             }

@@ -59,6 +59,17 @@ public sealed class QuotaAlterationTests
         Assert.Equal(ErrorCode.None, Alter("ip", "host", "connection_creation_rate", null));
     }
 
+    [Fact]
+    public void An_entity_with_two_users_is_refused()
+    {
+        var entry = new AlterClientQuotasRequestEntryData();
+        entry.Entity.Add(new() { EntityType = "user", EntityName = "ann" });
+        entry.Entity.Add(new() { EntityType = "user", EntityName = "bob" });
+        entry.Ops.Add(new() { Key = "producer_byte_rate", Value = 5 });
+        var response = _bench.Decide(draft => QuotaAlteration.Answer(draft, new() { Entries = [entry] }));
+        Assert.Equal(ErrorCode.InvalidRequest, response.Entries.Single().ErrorCode);
+    }
+
     private ErrorCode Alter(string type, string? name, string key, double? value) =>
         _bench.Decide(draft => QuotaAlteration.Answer(draft, new AlterClientQuotasRequest
         {
