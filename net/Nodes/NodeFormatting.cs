@@ -15,6 +15,7 @@ public static class NodeFormatting
         var claims = new DirectoryClaims();
         if ((preflight.Run() ?? claims.Claim(preflight.Usable)) is { } problem)
         {
+            claims.Undo();
             return problem;
         }
         var host = new ShardHost(new ShardOptions

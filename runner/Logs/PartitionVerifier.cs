@@ -95,7 +95,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                 break;
             case LogFileKind.Leftover:
                 findings.Note(
-                    folder.Shown(file.Name), "is a leftover temporary file; opening the log removes it");
+                    folder.Shown(file.Name), "is a leftover temporary file; the next start cleans it up");
                 break;
             case LogFileKind.OffsetIndex or LogFileKind.TimeIndex or LogFileKind.AbortedTransactions
                 when !File.Exists(folder.PathOf(file.Stem + ".log")):

@@ -60,7 +60,7 @@ public sealed class LineReader(Stream stream, int lineBytesMax)
             {
                 throw new CommandException($"line {Count + 1} is longer than {lineBytesMax} bytes");
             }
-            Array.Resize(ref _bytes, _bytes.Length * 2);
+            Array.Resize(ref _bytes, (int)Math.Min(_bytes.Length * 2L, Array.MaxLength));
         }
         var count = stream.Read(_bytes, _end, _bytes.Length - _end);
         _end += count;

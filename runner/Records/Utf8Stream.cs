@@ -16,6 +16,7 @@ public sealed class Utf8Stream(Stream input) : Stream
     private const int BlockBytes = 64 * 1024;
 
     private bool _isBegun;
+    private bool _hasText;     // only the first character can be a byte-order mark
     private Decoder? _wide;    // null for UTF-8
     private ReadOnlyMemory<byte> _converted;    // converted bytes not returned yet
 
@@ -109,7 +110,9 @@ public sealed class Utf8Stream(Stream input) : Stream
         {
             var letters = new char[_wide!.GetCharCount(bytes, flush: false)];
             _wide.GetChars(bytes, letters, flush: false);
-            return Encoding.UTF8.GetBytes(letters is [Mark, .. var text] ? text : letters);
+            var text = !_hasText && letters is [Mark, .. var rest] ? rest : letters;
+            _hasText |= letters.Length > 0;
+            return Encoding.UTF8.GetBytes(text);
         }
         catch (DecoderFallbackException)
         {

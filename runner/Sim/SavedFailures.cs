@@ -34,6 +34,10 @@ internal sealed class SavedFailures(string folder)
     public string Save(Plan plan, PlanOutcome outcome)
     {
         var order = plan.Order is { } drawn ? $"-order-{drawn.Seed}" : "";
+        if (plan.Order is { Strategy: OrderStrategy.Given })
+        {
+            order += $"-{outcome.Promise}";    // all runs of an exhaustive search have the same order seed
+        }
         var name = $"seed-{plan.Seed}-{plan.Mode.ToString().ToLowerInvariant()}{order}.json";
         var path = Path.Combine(folder, name);
         Directory.CreateDirectory(folder);

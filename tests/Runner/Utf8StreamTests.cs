@@ -8,7 +8,7 @@ namespace Testbed.Tests.Runner;
 /// <summary>Records as people and programs on Windows save them.</summary>
 public sealed class Utf8StreamTests
 {
-    private const string Text = "{\"value\":\"größe €😀\"}\r\n{\"value\":\"2\"}\n";
+    private const string Text = "{\"value\":\"größe €😀\"}\r\n{\"value\":\"2\uFEFF\"}\n";
 
     [Theory]
     [InlineData("utf-8", false)]
