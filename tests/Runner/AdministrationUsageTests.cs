@@ -44,7 +44,7 @@ public sealed class AdministrationUsageTests
     [InlineData("consume --topic t --group g --offset latest", "--offset cannot be used with --group")]
     [InlineData("consume --topic t --consumer-property group.instance.id=i", "goes with --group only")]
     [InlineData("consume --topic t --group g --consumer-property group.instance.id=", "'' is not a name")]
-    [InlineData("consume --topic t --group g --consumer-property group.protocol=new", "classic and consumer")]
+    [InlineData("consume --topic t --group g --consumer-property group.protocol=new", "classic or consumer")]
     [InlineData("consume --topic t --group g --consumer-property auto.offset.reset=by_duration:1h",
         "'by_duration:1h' is not a reset strategy: use earliest")]
     [InlineData("consume --topic t --group g --from-beginning --consumer-property auto.offset.reset=latest",

@@ -91,11 +91,11 @@ public readonly record struct GroupRecordsWritten(
     {
         (OffsetCommitKey key, OffsetCommitValue value) =>
             $"{key.Group} is at {value.Offset} in {key.Topic}-{key.Partition}",
-        (OffsetCommitKey key, _) => $"{key.Group} is nowhere in {key.Topic}-{key.Partition}",
+        (OffsetCommitKey key, _) => $"{key.Group} has no offset in {key.Topic}-{key.Partition}",
         (GroupMetadataKey key, GroupMetadataValue value) =>
-            $"{key.Group} is in generation {value.Generation}, of {value.Members.Count}",
+            $"{key.Group} is in generation {value.Generation} with {value.Members.Count} members",
         (GroupMetadataKey key, _) => $"{key.Group} has no members",
-        (var key, null) => $"nothing of type {key.RecordType}",
-        var (key, _) => $"something of type {key.RecordType}",
+        (var key, null) => $"tombstone of type {key.RecordType}",
+        var (key, _) => $"record of type {key.RecordType}",
     };
 }
