@@ -7,7 +7,7 @@ namespace Testbed.Net;
 internal static class NetLimits
 {
     /// <summary>
-    /// The maximum number of work items per turn, so that sockets and timers do not starve.
+    /// The maximum number of units of work per turn, so that sockets and timers do not starve.
     /// </summary>
     public const int UnitsPerTurn = 512;
 

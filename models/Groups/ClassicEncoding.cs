@@ -9,7 +9,8 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicEncoding(GroupBounds bounds)
 {
-    private const int Bits = 3;    // width of a generation, commit number or member position
+    // The width of a generation, of an offset commit's serial number, or of an index into the sorted members.
+    private const int Bits = 3;
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 

@@ -9,7 +9,7 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ConsumerEncoding(GroupBounds bounds)
 {
-    private const int Bits = 4;    // width of an epoch or member position
+    private const int Bits = 4;    // width of an epoch or of an index into the sorted members
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 

@@ -15,7 +15,7 @@ namespace Testbed.Net;
 /// flushes connections with vectored sends. It then waits for a socket, posted work or the next timer.
 /// </summary>
 /// <remarks>
-/// An unhandled exception in a work item stops the shard, and no engine code runs afterwards. Whenever the
+/// An unhandled exception in a unit of work stops the shard, and no engine code runs afterwards. Whenever the
 /// shard stops, sockets are closed without notifying the engine, as in a crash, and disks finish their queued
 /// operations.
 /// </remarks>
@@ -38,7 +38,7 @@ public sealed class ShardHost : IShard
     private volatile bool _isStopping;
     private Exception? _failureElsewhere;  // the exception with which another thread stopped the shard
     private Instant? _givesUpAt;           // at shutdown, the deadline for waiting for file descriptors
-    private bool _isNowRead;               // _now is valid for the current work item
+    private bool _isNowRead;               // _now is valid for the current unit of work
     private Instant _now;
 
     /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
@@ -60,7 +60,7 @@ public sealed class ShardHost : IShard
 
     public ShardId Id { get; }
 
-    /// <summary>The monotonic time, which is read on first use in a work item and then stays fixed.</summary>
+    /// <summary>The monotonic time. It is read on first use in a unit of work and then stays fixed.</summary>
     public Instant Now
     {
         get
@@ -101,7 +101,7 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// Stops the shard after the current work item and drops the queued work. Thread-safe and idempotent.
+    /// Stops the shard after the current unit of work and drops the queued work. Thread-safe and idempotent.
     /// </summary>
     public void Stop()
     {
@@ -125,7 +125,7 @@ public sealed class ShardHost : IShard
     }
 
     /// <summary>
-    /// Queues a work item. Thread-safe; calls on the shard thread bypass the concurrent queue.
+    /// Queues a unit of work. Thread-safe; calls on the shard thread bypass the concurrent queue.
     /// </summary>
     public void Post(IWork work, long token)
     {
@@ -340,7 +340,7 @@ public sealed record ShardOptions
 /// <summary>A queued callback with the token to pass to it.</summary>
 internal readonly record struct WorkItem(IWork Work, long Token);
 
-/// <summary>Wraps a delegate as a work item, for callers outside the engine.</summary>
+/// <summary>Wraps a delegate as a unit of work, for callers outside the engine.</summary>
 internal sealed class ActionWork(Action action) : IWork
 {
     public void Run(long token) => action();

@@ -14,7 +14,7 @@ namespace Testbed.Net;
 ///   half-closed  the peer's end of stream      no        yes    all sent, Close, error, linger timeout
 ///   closed       any other exit listed above   no        no     -
 /// </code>
-/// After a half-close, the peer still receives the queued bytes and the responses of work items that are
+/// After a half-close, the peer still receives the queued bytes and the responses of units of work that are
 /// already queued. Later responses are dropped. As with Kafka, a client that wants a response must keep its
 /// side open.
 /// </remarks>

@@ -213,7 +213,9 @@ internal sealed class ProducerPartition
         }
     }
 
-    /// <summary>Removes and completes all batches that are not in flight, oldest first.</summary>
+    /// <summary>
+    /// Removes all batches that are not in flight, oldest first. The caller must fail them.
+    /// </summary>
     public void TakeAllWaiting(List<ProducerBatch> into)
     {
         _sent.TakeWaiting(into);

@@ -26,8 +26,11 @@ internal sealed class SentBatches(ProducerSequence sequence)
     private const long NoGap = -1;
 
     private readonly List<ProducerBatch> _batches = [];     // in order of sequence
-    private readonly Queue<ProducerBatch> _lost = new();    // abandoned; not yet reported
-    private long _gapAt = NoGap;    // ordinal of the last batch that may be missing at the broker
+    private readonly Queue<ProducerBatch> _lost = new();    // removed batches that the caller must fail
+
+    // The last batch that may be missing at the broker, as its position in the order in which batches got
+    // their sequence numbers.
+    private long _gapAt = NoGap;
     private bool _isRefused;        // all missing batches were rejected permanently
     private bool _isFenced;         // the next sequence needs another producer id
 
@@ -136,7 +139,7 @@ internal sealed class SentBatches(ProducerSequence sequence)
         CloseGap();
     }
 
-    /// <summary>Removes and completes all batches that await a retry, oldest first.</summary>
+    /// <summary>Removes all batches that await a retry, oldest first. The caller must fail them.</summary>
     public void TakeWaiting(List<ProducerBatch> into)
     {
         var waiting = _batches.FindAll(batch => batch.State == BatchState.Waiting);

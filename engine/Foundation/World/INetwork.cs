@@ -2,7 +2,7 @@ namespace Testbed.Foundation;
 
 /// <summary>
 /// Provides TCP-like connections, real or simulated. The engine handles framing, pipelining and
-/// back-pressure. Every callback runs on the owning shard as a separate work item.
+/// back-pressure. Every callback runs on the owning shard as a separate unit of work.
 /// </summary>
 public interface INetwork
 {

@@ -11,7 +11,7 @@ public interface IShard
 {
     ShardId Id { get; }
 
-    /// <summary>The monotonic time. It does not advance while a work item runs.</summary>
+    /// <summary>The monotonic time. It does not advance while a unit of work runs.</summary>
     Instant Now { get; }
 
     /// <summary>
@@ -36,7 +36,9 @@ public interface IShard
 
     ITrace Trace { get; }
 
-    /// <summary>Returns the random stream for a named purpose. The same name gives the same stream.</summary>
+    /// <summary>
+    /// Returns the random generator for a named purpose. Calls with the same name return the same instance.
+    /// </summary>
     Prng Random(string use);
 
     /// <summary>Queues <paramref name="work"/> after the work already queued. Never runs it inline.</summary>

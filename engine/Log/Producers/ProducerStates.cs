@@ -247,9 +247,9 @@ public sealed class ProducerStates
     }
 
     /// <summary>
-    /// Returns the state for an empty log that starts at <paramref name="end"/>. Drops the batches above that
-    /// offset, and the producers that had no other batches. Also drops open transactions, because the empty
-    /// log has none of their records.
+    /// Returns the state for an empty log that starts at <paramref name="end"/>. Drops the batches with
+    /// records at or above that offset, and the producers that had no other batches. Also drops open
+    /// transactions, because the empty log has none of their records.
     /// </summary>
     public ProducerStates Below(Offset end, Instant now)
     {
@@ -361,7 +361,10 @@ public enum MarkerVerdict
 {
     Append,
 
-    /// <summary>The partition has seen a newer producer epoch (INVALID_PRODUCER_EPOCH).</summary>
+    /// <summary>
+    /// The partition has seen a newer producer epoch, or the marker is a late retry from an earlier
+    /// transaction (INVALID_PRODUCER_EPOCH).
+    /// </summary>
     StaleProducerEpoch,
 
     /// <summary>The partition has seen a newer coordinator epoch (TRANSACTION_COORDINATOR_FENCED).</summary>

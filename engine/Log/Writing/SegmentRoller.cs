@@ -127,6 +127,9 @@ internal sealed class SegmentRoller(IShard shard, ProducerStates producers)
 /// <param name="BeginsSegment">Whether the log rolls at this offset.</param>
 internal sealed record RecoveryCheckpoint(Offset At, byte[]? Snapshot, bool BeginsSegment)
 {
-    /// <summary>Whether to free the segment's preallocated space, as no more writes are expected.</summary>
+    /// <summary>
+    /// Whether the segment that is active before this checkpoint expects no more writes, so that its
+    /// preallocated space can be freed.
+    /// </summary>
     public bool EndsSegment { get; init; } = BeginsSegment;
 }

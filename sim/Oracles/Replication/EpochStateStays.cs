@@ -7,8 +7,9 @@ using Testbed.Node.Replication;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that an open replica starts each leader epoch only once. An ISR change within the epoch must not
-/// reset the epoch's start offset or the followers' progress (KAFKA-13790).
+/// Checks that a replica becomes leader or follower only once per leader epoch while its log stays open. An
+/// ISR change within the epoch must not reset the epoch's start offset or the followers' progress
+/// (KAFKA-13790).
 /// </summary>
 public sealed class EpochStateStays : IOracle
 {
@@ -23,10 +24,10 @@ public sealed class EpochStateStays : IOracle
             case NodeStarted:
                 Forget(node);
                 break;
-            case PartitionOpened opened:    // a replica that is reassigned back starts fresh
+            case PartitionOpened opened:    // a replica that returns to this node may repeat an epoch
                 _epochs.Remove((node.Value, opened.Partition));
                 break;
-            case LogWentOffline offline:    // an offline replica may also start fresh
+            case LogWentOffline offline:    // a replica that was offline may repeat an epoch
                 _epochs.Remove((node.Value, offline.Partition));
                 break;
             case LeadershipBegan began:

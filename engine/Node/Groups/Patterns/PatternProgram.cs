@@ -3,8 +3,9 @@ using System.Collections.Generic;
 namespace Testbed.Node.Groups;
 
 /// <summary>
-/// Compiles a pattern to a nondeterministic finite automaton (Thompson 1968). States are added from the end
-/// of the pattern backwards, so that each state's successor already exists. State 0 is the accepting state.
+/// Compiles a regular expression for topic names to a nondeterministic finite automaton (Thompson 1968).
+/// States are added from the end of the pattern backwards, so that each state's successor already exists.
+/// State 0 is the accepting state.
 /// </summary>
 internal sealed class PatternProgram
 {
@@ -20,7 +21,8 @@ internal sealed class PatternProgram
     public bool IsTooLarge => _steps.Count > StepsMax || _visits > 10 * StepsMax;
 
     /// <summary>
-    /// Adds the states for a node, leading to state <paramref name="next"/>. Returns the node's start state.
+    /// Adds the states for a node of the syntax tree, leading to state <paramref name="next"/>. Returns the
+    /// node's start state.
     /// </summary>
     public int Add(PatternNode node, int next)
     {
