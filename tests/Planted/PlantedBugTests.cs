@@ -22,6 +22,28 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     [MemberData(nameof(PlantedBugs.Names), MemberType = typeof(PlantedBugs))]
     public Task Every_bug_is_found_replayed_and_shrunk(string name) => Find(name);
 
+    /// <summary>These bugs need rare faults, which the default mix of plans must keep drawing.</summary>
+    [LongTheory]
+    [InlineData("failed-sync-forgotten")]
+    [InlineData("detached-volume-trusted")]
+    [InlineData("offsets-expire-in-rebalance")]
+    [InlineData("read-offsets-expire")]
+    [InlineData("log-emptied-first")]
+    [InlineData("epochs-after-recovery-point")]
+    [InlineData("marker-of-open-logs")]
+    [InlineData("marker-put-back")]
+    [InlineData("busy-members-dropped")]
+    [InlineData("revocation-still-awaited")]
+    [InlineData("late-registration-counts")]
+    [InlineData("isr-change-with-newer-epochs")]
+    public async Task The_default_sweep_finds_the_bug_within_500_seeds(string name)
+    {
+        using var program = MutatedProgram.Build(PlantedBugs.Find(name));
+        var sweep = await program.Run("sim", "sweep", "--seeds", "1..500", "--fail-fast", "--jobs", "1");
+        output.WriteLine(sweep.Output);
+        Assert.Matches(@"seed \d+ broke", sweep.Output);
+    }
+
     private async Task Find(string name)
     {
         var bug = PlantedBugs.Find(name);
