@@ -100,7 +100,7 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "
                 + "brokers have its records, clients get KAFKA_STORAGE_ERROR for it; repair the disk or the "
                 + "file and restart the broker.",
-            ReplicaLost lost => $"{Name(lost.Partition)} is served by other brokers, if they have its "
+            ReplicaLost lost => $"{Name(lost.Partition)} is unusable here. Other brokers may have its "
                 + "records. To replicate it from them again, delete or move "
                 + $"{lost.LogDirectory}/{lost.Directory} and restart the broker. If no other broker has the "
                 + "records, the partition stays offline until that directory is usable.",
@@ -111,7 +111,7 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
                 + "`testbed log verify` lists all damage.",
             AcceptingPaused port => $"no new connections on port {port.Port} for a moment: {port.Reason}. If "
                 + $"this goes on, {MoreFiles} or reduce the number of client connections.",
-            DescriptorsAwaited disk => $"{disk.Directory} waits for files to be opened: the broker has "
+            DescriptorsAwaited disk => $"{disk.Directory} waits for a file descriptor: the broker has "
                 + $"reached its limit of open files and connections. If this goes on, {MoreFiles}.",
             LogOpened { DroppedBytes: > 0 } log => $"{Name(log.Partition)} ended in {log.DroppedBytes} bytes "
                 + $"that were not completely written; they were truncated, and offset {log.EndOffset} is "

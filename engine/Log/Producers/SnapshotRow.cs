@@ -96,12 +96,13 @@ internal readonly record struct SnapshotRow(
             { ProducerId: < 0 } => $"producer id {ProducerId} is negative",
             { Epoch: < -1 } or { CoordinatorEpoch: < -1 } or { LastSequence: < -1 } =>
                 $"producer {ProducerId} has epoch {Epoch}, coordinator epoch {CoordinatorEpoch} and "
-                + $"last sequence {LastSequence}",
+                + $"last sequence {LastSequence}; none may be below -1",
             _ when !isBatchPossible =>
                 $"producer {ProducerId} has last offset {LastOffset} and delta {OffsetDelta} "
-                + $"in a snapshot at {end}",
+                + $"that give no valid range below the snapshot offset {end}",
             _ when TransactionStart < -1 || TransactionStart >= end.Value =>
-                $"producer {ProducerId} has a transaction from {TransactionStart} in a snapshot at {end}",
+                $"producer {ProducerId} has a transaction from offset {TransactionStart}, "
+                + $"which is negative or not below the snapshot offset {end}",
             _ => string.Empty,
         };
     }

@@ -19,7 +19,7 @@ public static class TopicSettingRules
     {
         TopicSettingTable.ThrottledLeaders or TopicSettingTable.ThrottledFollowers
             when !AreReplicas(value.Trim()) =>
-            $"{name}={value}: allowed is * or a list such as 0:1,0:2, of partitions and their brokers",
+            $"{name}={value}: use * or a list of partition:broker pairs, such as 0:1,0:2",
         "remote.storage.enable" when value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) =>
             $"{name}={value}: remote storage is not supported",
         _ => null,

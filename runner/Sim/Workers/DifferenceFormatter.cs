@@ -13,7 +13,8 @@ internal static class DifferenceFormatter
                 + $"{difference.Range}"];
         }
         var alike = difference.One == difference.Other
-            ? " (the lines match; the difference is a mark, an incarnation or less than a microsecond)"
+            ? " (the lines match; the events differ in a coverage counter, in the number of restarts, "
+                + "or in time by less than a microsecond)"
             : "";
         return
         [

@@ -89,7 +89,7 @@ internal static class LogPromiseRows
             "AcknowledgedIsStored, SyncedIsKept"),
         PromiseRow.Oracle(
             "S2",
-            "Recovery truncates a torn tail, but never synced data that was corrupted.",
+            "Recovery truncates an incomplete last write, but never synced batches after a corrupt batch.",
             "DamageIsNotCut"),
         PromiseRow.Oracle(
             "S3",
@@ -123,8 +123,8 @@ internal static class LogPromiseRows
             "TopicLifecycleProgram"),
         PromiseRow.Oracle(
             "S10",
-            "Fewer records than flush.messages are acknowledged and unsynced, and none for much longer than "
-                + "flush.ms.",
+            "A log has fewer than flush.messages acknowledged records that are unsynced. No such record "
+                + "stays unsynced much longer than flush.ms.",
             "UnsyncedIsLimited"),
         PromiseRow.Oracle(
             "S11",
@@ -141,8 +141,8 @@ internal static class LogPromiseRows
             "MovedIsWhole"),
         PromiseRow.Oracle(
             "S14",
-            "Segments are deleted one at a time from either end of the log, and from the newer end "
-                + "only above the recovery point.",
+            "Segments are deleted one at a time from either end of the log. The newest segment is "
+                + "deleted only after the recovery point no longer covers it.",
             "LogShrinksAtItsEnds"),
         PromiseRow.Oracle("S9", "A write never lowers the written end offset.", "WrittenNeverGoesBack"),
     ];

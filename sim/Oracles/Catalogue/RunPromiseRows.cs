@@ -27,7 +27,7 @@ internal static class RunPromiseRows
         PromiseRow.Oracle("no-exception", "No exception escapes a unit of work.", "World"),
         PromiseRow.Oracle(
             "time-goes-on",
-            "No work item reposts itself endlessly without simulated time advancing.",
+            "No unit of work reposts itself endlessly without simulated time advancing.",
             "World"),
         PromiseRow.Tests(
             "run-ends",

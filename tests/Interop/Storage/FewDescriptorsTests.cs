@@ -55,7 +55,7 @@ public sealed class FewDescriptorsTests
         var records = string.Concat(Enumerable.Range(0, RecordCount).Select(static i => $"{i}\n"));
         await producer.Input.WriteAsync(Encoding.ASCII.GetBytes(records));
         producer.Input.Close();
-        Assert.True(await broker.Says("waits for files to be opened", Limit), broker.Log);
+        Assert.True(await broker.Says("waits for a file descriptor", Limit), broker.Log);
 
         Assert.Equal(0, (await broker.Stop()).ExitCode);
         descriptorsMax = 4 * DescriptorsMax;

@@ -44,7 +44,7 @@ public sealed class ConsoleLogTests
     [Fact]
     public void A_replica_that_is_lost_is_told_with_the_way_to_a_new_one() =>
         Assert.Equal(
-            "warning: partition 2 of 'orders' is served by other brokers, if they have its records. To "
+            "warning: partition 2 of 'orders' is unusable here. Other brokers may have its records. To "
                 + "replicate it from them again, delete or move /data/orders-2 and restart the broker. If "
                 + "no other broker has the records, the partition stays offline until that directory is "
                 + "usable.\n",
@@ -68,7 +68,7 @@ public sealed class ConsoleLogTests
     [Fact]
     public void Files_that_wait_to_be_opened_are_told_with_the_limit_to_raise() =>
         Assert.Equal(
-            "warning: /data waits for files to be opened: the broker has reached its limit of open files "
+            "warning: /data waits for a file descriptor: the broker has reached its limit of open files "
                 + "and connections. If this goes on, let the broker open more files (`ulimit -n`, or "
                 + "LimitNOFILE in its systemd unit).\n",
             Told(new DescriptorsAwaited("/data")));
