@@ -11,6 +11,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        BundledAssemblies.LoadSoon();
         using var output = Output.Standard();
         return await CommandLine.Run(args, output);
     }
@@ -34,8 +35,8 @@ public sealed record OwnProgram(string File, IReadOnlyList<string> Arguments)
         var library = typeof(Program).Assembly.GetName().Name!;
         var host = Environment.ProcessPath;
         var dll = Path.Combine(AppContext.BaseDirectory, $"{library}.dll");
-        // The single-file program has no DLL beside it, and may have any name.
-        return Path.GetFileNameWithoutExtension(host) == library || !System.IO.File.Exists(dll)
+        // The single-file program may have any name.
+        return Path.GetFileNameWithoutExtension(host) == library || BundledAssemblies.IsSingleFile
             ? new OwnProgram(host!, [])
             : new OwnProgram("dotnet", [dll]);
     }
