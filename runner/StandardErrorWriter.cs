@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace Testbed.Runner;
@@ -10,6 +11,14 @@ namespace Testbed.Runner;
 /// </summary>
 internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
 {
+    private const short Writable = 4;    // POLLOUT
+    private const int BlockedAfterMs = 500;
+
+    private bool _isBlocked;
+
+    /// <summary>Drops text while standard error is a full pipe, instead of waiting for its reader.</summary>
+    public bool DropsWhenBlocked { get; set; }
+
     public override Encoding Encoding => inner.Encoding;
 
     public override void Write(char value) => Write(value.ToString());
@@ -21,7 +30,10 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
     {
         try
         {
-            inner.Write(value);
+            if (!DropsWhenBlocked || CanWrite())
+            {
+                inner.Write(value);
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -40,4 +52,17 @@ internal sealed class StandardErrorWriter(TextWriter inner) : TextWriter
             // The failure cannot be reported anywhere else.
         }
     }
+
+    private bool CanWrite()
+    {
+        var entry = new PollEntry(Descriptor: 2, Writable, Found: 0);
+        _isBlocked = !OperatingSystem.IsWindows() && poll(ref entry, 1, _isBlocked ? 0 : BlockedAfterMs) == 0;
+        return !_isBlocked;
+    }
+
+    [DllImport("libc")]
+    private static extern int poll(ref PollEntry entry, nuint count, int timeoutMs);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct PollEntry(int Descriptor, short Wanted, short Found);
 }

@@ -25,6 +25,21 @@ public sealed class StandardStreamTests(OwnBroker broker) : IClassFixture<OwnBro
     }
 
     [Fact]
+    public async Task A_broker_does_not_wait_for_a_full_standard_error()
+    {
+        using var folder = new TemporaryFolder();
+        var own = OwnProgram.Find();
+        const string Script = """
+            cd "$0" && mkfifo pipe && exec 7<>pipe
+            dd if=/dev/zero of=pipe oflag=nonblock bs=4096 2>/dev/null
+            exec timeout -s KILL 60 "$@" start --override node.id=wrong 2>&7
+            """;
+        using var process = Process.Start("sh", ["-c", Script, folder.Path, own.File, .. own.Arguments]);
+        await process.WaitForExitAsync();
+        Assert.Equal(ExitCode.Usage, process.ExitCode);
+    }
+
+    [Fact]
     public async Task A_broker_stops_while_its_standard_output_is_blocked()
     {
         using var folder = new TemporaryFolder();
