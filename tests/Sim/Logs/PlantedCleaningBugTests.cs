@@ -74,7 +74,8 @@ public sealed class PlantedCleaningBugTests
             : batch);
 
     [Fact]
-    public void A_last_batch_that_is_dropped_is_found() => FiresOn("the required last batch", static segments =>
+    public void A_last_batch_that_is_dropped_is_found() =>
+        FiresOn("the required last batch", static segments =>
         [.. segments.Select(static segment => segment with
         {
             Batches = [.. segment.Batches.Where(static batch => batch.Records.Count > 0)],
