@@ -9,7 +9,8 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicEncoding(GroupBounds bounds)
 {
-    // The width of a generation, of an offset commit's serial number, or of an index into the sorted members.
+    // The width of a generation, of an offset commit's number, or of an index into the sorted members. The
+    // model numbers commits from 1 in send order and uses that number as the committed offset.
     private const int Bits = 3;
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);

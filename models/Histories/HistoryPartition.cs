@@ -56,8 +56,9 @@ public sealed class HistoryPartition
 }
 
 /// <summary>
-/// A record and its offset, taken from a poll or, with less certainty, from a produce response. Sorts by
-/// offset, then by the order in which records entered the history.
+/// A record and its offset, taken from a poll or a produce response. An offset from a produce response counts
+/// only if its send or transaction committed. Sorts by offset, then by the order in which records entered the
+/// history.
 /// </summary>
 internal readonly record struct HistoryPosition(long Offset, HistoryRecord Record, bool IsPolled)
     : IComparable<HistoryPosition>

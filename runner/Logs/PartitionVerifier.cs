@@ -60,8 +60,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
 
     /// <summary>
     /// Reads the offset and time indexes before the segment, and the transaction index after it. A running
-    /// broker may append meanwhile. In this order, no offset or time index entry points past the bytes read,
-    /// and the transaction index covers the abort markers read.
+    /// broker may append meanwhile. In this order, no offset or time index entry points past the bytes read.
+    /// Only the active segment's transaction index may lack entries for the abort markers read.
     /// </summary>
     private void CheckSegment(PartitionCheck check, LogFileName segment, bool isLast)
     {

@@ -10,9 +10,9 @@ namespace Testbed.Log;
 /// </summary>
 /// <remarks>
 /// The last batch of an active producer is kept, even if empty, so that replaying the log gives the same
-/// sequences and epochs (KAFKA-5490). The last batch of the new segment is kept too, so that the segment ends
-/// where the replaced segments ended. After a crash during the replacement, that end offset tells recovery
-/// which old segments to delete.
+/// sequences and epochs (KAFKA-5490). Compaction replaces a group of segments with one new segment. The
+/// group's last batch is kept too, so that the new segment ends where the replaced segments ended. After a
+/// crash during the replacement, that end offset tells recovery which old segments to delete.
 /// </remarks>
 public static class BatchRetention
 {
@@ -30,7 +30,7 @@ public static class BatchRetention
 /// Whether it is data of an aborted transaction, or the marker of a transaction with no records left.
 /// </param>
 /// <param name="IsLastOfProducer">Whether it carries an active producer's last sequence or its epoch.</param>
-/// <param name="IsLastOfGroup">Whether it is the last batch of the new segment.</param>
+/// <param name="IsLastOfGroup">Whether it is the last batch of the segments compacted into one.</param>
 /// <param name="DeleteHorizonMs">The delete horizon, or null if the batch has none.</param>
 public readonly record struct CleanedBatch(
     Offset Last,

@@ -59,7 +59,7 @@ public readonly record struct Finding(FindingLevel Level, string File, string Te
 /// <summary>The severity of a <see cref="Finding"/>.</summary>
 public enum FindingLevel
 {
-    /// <summary>Expected after a crash or while the broker runs. Opening the log repairs it.</summary>
+    /// <summary>Harmless, such as an unknown file or a missing index that the broker rebuilds.</summary>
     Note,
 
     /// <summary>A file is corrupt, or two files contradict each other.</summary>

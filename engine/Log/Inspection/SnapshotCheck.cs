@@ -28,7 +28,8 @@ internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings
             _next++;
             if (TryRead(offset) is { } entries)
             {
-                // A snapshot inside a batch or gap is older than the replayed state, so it may differ.
+                // Require equal states only if the replay stopped exactly at the snapshot's offset. The
+                // replay skips over offsets inside a batch and offsets that no batch contains.
                 Compare(source.NameOf(offset), entries, replayed, isExact && offset == end);
             }
         }

@@ -12,7 +12,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
     private const string Wrong = "has an offset or a leader epoch that its neighbours contradict";
 
     /// <summary>
-    /// Validates the bytes [start, end) of a loaded segment for a fetch at offset <paramref name="from"/>.
+    /// Validates the bytes [start, end) of an open segment for a fetch at offset <paramref name="from"/>.
     /// Returns an error message, or null.
     /// </summary>
     public async EngineTask<string?> Run(Segment segment, int start, int end, Offset from)

@@ -17,7 +17,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
     public EngineTask<IoStatus> Run(Segment segment, IFile file) => Make(segment, file, proof: null);
 
     /// <summary>
-    /// Verifies the transaction index of a loaded segment, and replaces the indexes if it does not match the
+    /// Verifies the transaction index of an open segment, and replaces the indexes if it does not match the
     /// batches. This is needed because a `.txnindex` file has no checksum, and a lost one looks like a
     /// segment without aborted transactions.
     /// </summary>

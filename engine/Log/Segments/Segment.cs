@@ -6,7 +6,8 @@ namespace Testbed.Log;
 /// <summary>
 /// A log segment: one file of consecutive batches, with its indexes and its caches of batch positions and
 /// validated ranges. The active segment is always open. Other segments are open while a
-/// <see cref="SegmentPin"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them.
+/// <see cref="SegmentPin"/> pins them, and afterwards until <see cref="SegmentCache"/> evicts them. Loading a
+/// segment opens its file and reads its indexes into memory.
 /// </summary>
 internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeBytes)
 {

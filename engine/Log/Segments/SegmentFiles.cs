@@ -11,7 +11,7 @@ namespace Testbed.Log;
 internal sealed class SegmentFiles(LogStore store)
 {
     /// <summary>
-    /// Writes the unsaved index entries of a loaded segment, and syncs the files if
+    /// Writes the unsaved index entries of a segment whose indexes are in memory. Syncs the files if
     /// <paramref name="isSynced"/> is true. Does not sync the directory.
     /// </summary>
     public async EngineTask<IoStatus> Save(Segment segment, bool isSynced)

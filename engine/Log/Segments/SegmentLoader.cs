@@ -33,7 +33,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
         Once(segment, loaded => Remake(loaded, loaded.File!));
 
     /// <summary>
-    /// Returns the last index entry at or below an offset of a loaded segment, or the segment's start. If the
+    /// Returns the last index entry at or below an offset of an open segment, or the segment's start. If the
     /// entry does not match its batch, rebuilds the indexes and returns the start.
     /// </summary>
     public async EngineTask<(IoStatus Status, OffsetPosition Entry)> Near(Segment segment, Offset offset)

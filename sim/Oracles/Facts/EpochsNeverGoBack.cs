@@ -3,7 +3,10 @@ using Testbed.Log;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Checks that the leader epochs of appended batches never decrease, even across restarts.</summary>
+/// <summary>
+/// Checks that the leader epochs of appended batches never decrease, even across restarts. The check starts
+/// over after a truncation, or after a crash that lost batches.
+/// </summary>
 internal sealed class EpochsNeverGoBack : ILogPromise
 {
     public const string PromiseId = "L3";

@@ -6,8 +6,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that consumers get only records that some node has written or synced, as the topic's durability
-/// setting requires. The check runs on the high watermark, when a broker sends from a file, and when a
-/// consumer receives a record.
+/// setting requires. It checks three things: the last record below the high watermark, the bytes that brokers
+/// send from files, and the records that consumers receive.
 /// </summary>
 /// <remarks>
 /// The check at the consumer is the weakest, because more may be stored by then. However, it also covers
