@@ -16,12 +16,14 @@ public sealed class Output : IDisposable
     private static readonly byte[] NewLine = "\n"u8.ToArray();
 
     private readonly Stream _unbuffered;
+    private readonly StandardErrorWriter? _standardError;
 
     public Output(Stream input, Stream output, TextWriter error)
     {
         In = input;
         _unbuffered = output;
         Out = new BufferedStream(output, BufferBytes);
+        _standardError = error as StandardErrorWriter;
         Error = TextWriter.Synchronized(error);
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         Text = new StreamWriter(Out, utf8, leaveOpen: true) { AutoFlush = true, NewLine = "\n" };
@@ -56,6 +58,9 @@ public sealed class Output : IDisposable
             OwnsProcess = true,
             IsErrorTerminal = !Console.IsErrorRedirected,
         };
+
+    /// <summary>Keeps a stalled reader of standard error from stalling a server.</summary>
+    public void DropBlockedErrors() => _standardError?.DropsWhenBlocked = true;
 
     /// <summary>
     /// Initializes the console for a long-running command. The console opens files on the first write to

@@ -65,7 +65,7 @@ public sealed class LatestValues(string name)
                 var found = isThere ? $"value {read}" : "nothing";
                 return Broken(
                     "compacted-value",
-                    $"value {number} of key {key} was acknowledged, and {found} is left of it");
+                    $"value {number} of key {key} was acknowledged, but {found} was read last");
             }
         }
         return null;

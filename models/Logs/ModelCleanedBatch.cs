@@ -17,11 +17,11 @@ internal static class ModelCleanedBatch
             || left.Stamp != batch.Stamp
             || left.IsControl != batch.IsControl)
         {
-            return $"{left} is not the batch {batch}";
+            return $"{left} has a different header than {batch}";
         }
         if (left.Records.FirstOrDefault(record => !batch.Records.Contains(record)) is { } unknown)
         {
-            return $"{unknown} was not there before";
+            return $"{unknown} was not there before compaction";
         }
         if (left.Records.Count > 0 && left.Marker != batch.Marker)
         {

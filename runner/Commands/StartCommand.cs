@@ -44,10 +44,7 @@ internal sealed class StartCommand
 
     private async Task<int> Run(CancellationToken stop)
     {
-        if (_output.Error is StandardErrorWriter error)
-        {
-            error.DropsWhenBlocked = true;    // a stalled log reader must not stall the node
-        }
+        _output.DropBlockedErrors();
         if (!_settings.TryCollect(out var given, out var problem))
         {
             return Refuse(problem);

@@ -68,7 +68,8 @@ public sealed class PlantedCleaningBugTests
     });
 
     [Fact]
-    public void A_batch_of_another_producer_epoch_is_found() => Fires("is not the batch", static batch =>
+    public void A_batch_of_another_producer_epoch_is_found() =>
+        Fires("has a different header than", static batch =>
         batch.Stamp is { } stamp
             ? batch with { Stamp = stamp with { Epoch = 9 }, Bytes = Other(batch) }
             : batch);

@@ -84,7 +84,7 @@ public sealed class ProducerSnapshotTests
         Refused(Sealed([.. good, 0]), "after the producers have an unknown format");
         Refused(Sealed(With(good, 10 + 92 + 8 + 7, 3)), "producer 3 cannot have a batch");
         Refused(good, "last offset", new Offset(3));
-        Refused(Sealed(With(good, 101, 9)), "transaction from 9", new Offset(9));
+        Refused(Sealed(With(good, 101, 9)), "transaction from offset 9", new Offset(9));
         Refused(good, "last offset 6", new Offset(6));
         Assert.True(ProducerSnapshot.TryParse(good, new Offset(7), out _, out _));
     }
