@@ -109,8 +109,8 @@ internal sealed class EntityFlags
         }
         else if (result.GetValue(_default) && types is ["topics" or "groups" or "client-metrics"])
         {
-            result.AddError($"--entity-default cannot be used with {types[0]}, which take their defaults "
-                + "from the brokers.");
+            result.AddError($"--entity-default cannot be used with {types[0]}. It applies to brokers, "
+                + "users, clients and ips.");
         }
         else if (result.GetValue(_default) && types.Length > 1)
         {

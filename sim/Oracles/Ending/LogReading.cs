@@ -95,7 +95,7 @@ internal sealed class StoredIsAppended : IStoredPromise
         }
         var isSame = appended.Epoch == new LeaderEpoch(batch.Header.Epoch)
             && (batch.IsCompacted || appended.Crc == batch.Header.Crc);
-        return isSame ? null : $"it has a different header than that was appended there last, in epoch {appended.Epoch}";
+        return isSame ? null : $"it is not the batch that was appended there last, in epoch {appended.Epoch}";
     }
 }
 
