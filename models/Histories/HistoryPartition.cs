@@ -56,9 +56,9 @@ public sealed class HistoryPartition
 }
 
 /// <summary>
-/// A record and its offset, taken from a poll or a produce response. An offset from a produce response counts
-/// only if its send or transaction committed. Sorts by offset, then by the order in which records entered the
-/// history.
+/// A record and its offset, taken from a poll or a produce response. Sorts by offset, then by the order in
+/// which records entered the history. The history checks ignore an offset from a produce response unless the
+/// send succeeded or, for a transactional send, the transaction committed.
 /// </summary>
 internal readonly record struct HistoryPosition(long Offset, HistoryRecord Record, bool IsPolled)
     : IComparable<HistoryPosition>

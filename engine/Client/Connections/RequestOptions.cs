@@ -14,7 +14,8 @@ public readonly record struct RequestOptions(
 {
     /// <summary>
     /// Extends the timeout of a request in flight by the time for which the broker throttles the connection.
-    /// Without this, the timeout ends the connection, and all requests in flight fail with it.
+    /// Otherwise throttling alone can make the request time out. Any timeout of a request in flight closes
+    /// the connection and fails the other requests in flight.
     /// </summary>
     public bool OutlastsThrottling { get; init; }
 }

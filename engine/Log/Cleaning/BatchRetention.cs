@@ -29,7 +29,10 @@ public static class BatchRetention
 /// <param name="IsSettled">
 /// Whether it is data of an aborted transaction, or the marker of a transaction with no records left.
 /// </param>
-/// <param name="IsLastOfProducer">Whether it carries an active producer's last sequence or its epoch.</param>
+/// <param name="IsLastOfProducer">
+/// Whether it is the last data batch in an active producer's current epoch. If that epoch has no data batch,
+/// true for the epoch's transaction markers. A producer is active while the partition has state for it.
+/// </param>
 /// <param name="IsLastOfGroup">Whether it is the last batch of the segments compacted into one.</param>
 /// <param name="DeleteHorizonMs">The delete horizon, or null if the batch has none.</param>
 public readonly record struct CleanedBatch(
