@@ -9,8 +9,9 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ClassicEncoding(GroupBounds bounds)
 {
-    // The width of a generation, of an offset commit's number, or of an index into the sorted members. The
-    // model numbers commits from 1 in send order and uses that number as the committed offset.
+    // The width of a generation, of an offset commit's number, or of a partition's owner. An owner is stored
+    // as its 1-based position among the members sorted by their encoded state; 0 means no owner.
+    // The model numbers commits from 1 in send order and uses that number as the committed offset.
     private const int Bits = 3;
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);

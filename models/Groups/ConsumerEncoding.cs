@@ -9,7 +9,8 @@ namespace Testbed.Models.Groups;
 /// </summary>
 internal sealed class ConsumerEncoding(GroupBounds bounds)
 {
-    private const int Bits = 4;    // width of an epoch or of an index into the sorted members
+    // The width of an epoch, or of a member's position among the members sorted by their encoded state.
+    private const int Bits = 4;
 
     private readonly GroupEncoding _encoding = new(bounds.Members, bounds.Partitions);
 

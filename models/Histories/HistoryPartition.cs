@@ -28,7 +28,9 @@ public sealed class HistoryPartition
     /// <summary>The pairs of offset and record that were reported to producers or consumers.</summary>
     internal List<HistoryPosition> Positions { get; } = [];
 
-    /// <summary>The highest end offset seen by a poll or by the final full read.</summary>
+    /// <summary>
+    /// The highest polled offset plus 1, or the end offset of the final full read if that offset is higher.
+    /// </summary>
     internal long KnownEnd { get; private set; }
 
     /// <summary>The client that read the whole partition at the end of the run, or null.</summary>
@@ -57,8 +59,8 @@ public sealed class HistoryPartition
 
 /// <summary>
 /// A record and its offset, taken from a poll or a produce response. Sorts by offset, then by the order in
-/// which records entered the history. The history checks ignore an offset from a produce response unless the
-/// send succeeded or, for a transactional send, the transaction committed.
+/// which clients first sent or polled the records. The checks after the run use an offset from a produce
+/// response only if the send succeeded. For a transactional send, the transaction must have committed.
 /// </summary>
 internal readonly record struct HistoryPosition(long Offset, HistoryRecord Record, bool IsPolled)
     : IComparable<HistoryPosition>

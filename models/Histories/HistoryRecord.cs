@@ -9,7 +9,7 @@ internal sealed class HistoryRecord(RecordIdentity identity, int number)
 
     public RecordIdentity Identity { get; } = identity;
 
-    /// <summary>The record's index, in order of first appearance in the history.</summary>
+    /// <summary>The record's index, in the order in which clients first sent or polled the records.</summary>
     public int Number { get; } = number;
 
     /// <summary>The operation that sent the record, or null if no client sent it.</summary>
