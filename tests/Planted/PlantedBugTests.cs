@@ -35,7 +35,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     [InlineData("busy-members-dropped")]
     [InlineData("revocation-still-awaited")]
     [InlineData("late-registration-counts")]
-    [InlineData("isr-change-with-newer-epochs")]
+    [InlineData("unanswered-isr-change-applied")]
     public async Task The_default_sweep_finds_the_bug_within_500_seeds(string name)
     {
         using var program = MutatedProgram.Build(PlantedBugs.Find(name));

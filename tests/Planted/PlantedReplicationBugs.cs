@@ -171,5 +171,23 @@ internal static class PlantedReplicationBugs
                 "HighWatermark = highWatermark,",
                 "HighWatermark = new Offset(long.MaxValue),"),
         ]) { Replicas = Most },
+
+        // The leader treats an ISR change that the controller has not answered as accepted.
+        new("unanswered-isr-change-applied", ["V3", "I2", "I5"], [
+            new(
+                "engine/Node/Followers/IsrReports.cs",
+                "if (!change.IsCurrent)",
+                """
+                if (result is null && change.IsCurrent)
+                {
+                    change.Partition.Lead(change.From with
+                    {
+                        PartitionEpoch = change.From.PartitionEpoch + 1,
+                        Isr = [.. change.Isr.Select(one => one.Broker)],
+                    });
+                }
+                if (!change.IsCurrent)
+                """),
+        ]) { Replicas = Most },
     ];
 }
