@@ -6,11 +6,12 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Compares a segment's transaction index with the aborted transactions found by replaying the log. If the
-/// replay saw the full history, both must be equal. Otherwise only transactions that appear in both are
-/// compared.
+/// replay is exact, both must be equal. Otherwise only transactions that appear in both are compared.
 /// </summary>
 /// <param name="file">The name of the index file.</param>
-/// <param name="isExact">Whether the replay saw the full history, without gaps or corrupt batches.</param>
+/// <param name="isExact">
+/// Whether the replay began at offset 0 or from a producer snapshot, and has missed no batch or producer.
+/// </param>
 /// <param name="mayLackTail">Whether the newest entries may not have been written yet.</param>
 /// <param name="end">
 /// The end offset of the replay. Entries at or above it are ignored, because a running broker may have added

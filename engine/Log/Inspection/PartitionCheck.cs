@@ -30,7 +30,7 @@ public sealed class PartitionCheck
     private string _epochFile = "";
     private LeaderEpoch _epoch = LeaderEpoch.None;              // of the last batch
     private bool _hasBegun;
-    private bool _isExact = true;                               // the replay has seen the full history
+    private bool _isExact = true;                               // the replay missed no batch or producer
 
     private readonly Offset? _cleanedEnd;
 

@@ -8,11 +8,13 @@ namespace Testbed.Log;
 /// <summary>
 /// Compares each producer snapshot with the state from replaying the log up to the snapshot's offset.
 /// <code>
-/// producer is in      replay saw the full history     replay is incomplete
+/// producer is in      replay is exact                 replay is not exact
 /// both                the states must be equal        the log's state must not be newer
 /// the snapshot only   a problem                       fine: its records were removed
 /// the log only        fine: it expired                fine: it expired
 /// </code>
+/// The replay is exact if it began at offset 0 or from a snapshot, and met no offset gap or corrupt batch.
+/// The replay also stops being exact at the limit of producers per partition, where it evicts producers.
 /// Only a producer's last batch is compared, because Kafka's snapshots contain no earlier ones.
 /// </summary>
 internal sealed class SnapshotCheck(ISnapshotSource source, FindingList findings)

@@ -4,8 +4,9 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that an acknowledged record is already written or synced, as its topic's durability setting
-/// requires. This finds a missing sync without needing a crash.
+/// Checks that an acknowledged record is already stored. Stored means synced for topics with durability=fsync
+/// or flush.messages=1, and written to the file for all others. This check finds a missing sync without
+/// needing a crash.
 /// </summary>
 public sealed class AcknowledgedIsStored(StoredLogs logs)
 {

@@ -5,9 +5,10 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that consumers get only records that some node has written or synced, as the topic's durability
-/// setting requires. It checks three things: the last record below the high watermark, the bytes that brokers
-/// send from files, and the records that consumers receive.
+/// Checks that consumers get only stored records. Stored means synced for topics with durability=fsync or
+/// flush.messages=1, and written to the file for all others. A broker must itself have stored the last record
+/// below its high watermark, and the bytes that it sends from files. A record that a consumer receives must
+/// be stored on at least one replica.
 /// </summary>
 /// <remarks>
 /// The check at the consumer is the weakest, because more may be stored by then. However, it also covers
