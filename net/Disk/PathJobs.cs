@@ -5,10 +5,10 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// Queues a disk's path operations (open, rename, list), which may need a file descriptor. If no descriptor
-/// is free, the operation stays queued and is retried periodically. Later path operations wait too, to
-/// preserve their order. Jobs on open files continue meanwhile, so that those files can be closed and free
-/// their descriptors.
+/// Queues the path operations (open, rename, list) of one log directory, which may need a file descriptor. If
+/// no descriptor is free, the operation stays queued and is retried periodically. Later path operations wait
+/// too, to preserve their order. Jobs on open files continue meanwhile, so that those files can be closed and
+/// free their descriptors.
 /// </summary>
 internal sealed class PathJobs(ShardHost shard, DiskThread thread, string directory) : IDiskJob, IWork
 {

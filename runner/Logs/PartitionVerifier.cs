@@ -61,7 +61,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     /// <summary>
     /// Reads the offset and time indexes before the segment, and the transaction index after it. A running
     /// broker may append meanwhile. In this order, no offset or time index entry points past the bytes read.
-    /// Only the active segment's transaction index may lack entries for the abort markers read.
+    /// The broker writes a transaction index entry after its abort marker. The check therefore tolerates
+    /// missing entries at the end of the active segment's index, unless the log was closed cleanly.
     /// </summary>
     private void CheckSegment(PartitionCheck check, LogFileName segment, bool isLast)
     {

@@ -33,7 +33,7 @@ public interface IDisk
 
     /// <summary>
     /// Returns an id that changes when the directory's files are replaced by a copy, such as a restored
-    /// backup, even without a remount. Empty if the disk cannot detect this.
+    /// backup, even without a remount. Empty if the implementation cannot detect this.
     /// </summary>
     EngineOp<string> FilesId();
 
@@ -53,13 +53,13 @@ public interface IDisk
     bool HasFailedSync { get; }
 
     /// <summary>
-    /// A callback that the engine sets. The disk queues it on the shard after each failed sync.
+    /// A callback that the engine sets. This IDisk queues the callback on the shard after each failed sync.
     /// </summary>
     IWork? SyncFailed { get; set; }
 
     /// <summary>
-    /// A callback that closes idle files. The engine sets it, and the disk posts it when file descriptors run
-    /// out.
+    /// A callback that closes idle files. The engine sets it, and this IDisk posts it when file descriptors
+    /// run out.
     /// </summary>
     IWork? IdleCloser { get; set; }
 

@@ -1,6 +1,6 @@
 namespace Testbed.Foundation;
 
-/// <summary>An open file in a log directory. It is valid only with the disk that opened it.</summary>
+/// <summary>An open file in a log directory. Pass the file only to the IDisk that opened it.</summary>
 public interface IFile
 {
     /// <summary>The path relative to the log directory, with '/' as the separator.</summary>

@@ -12,7 +12,8 @@ internal sealed class SegmentFiles(LogStore store)
 {
     /// <summary>
     /// Writes the unsaved index entries of a segment whose indexes are in memory. Syncs the files if
-    /// <paramref name="isSynced"/> is true. Does not sync the directory.
+    /// <paramref name="isSynced"/> is true. Does not sync the directory, except when replacing a file that
+    /// has stale entries.
     /// </summary>
     public async EngineTask<IoStatus> Save(Segment segment, bool isSynced)
     {
