@@ -26,7 +26,7 @@ internal sealed class DirectoryPreflight(NodeSettings settings)
     public IReadOnlyDictionary<string, string> Refused => _refused;
 
     /// <summary>
-    /// Returns null if the node can start; otherwise an error message that names the setting and the fix.
+    /// Returns null if the node can start; otherwise an error message for the operator.
     /// </summary>
     public string? Run()
     {

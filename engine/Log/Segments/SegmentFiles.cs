@@ -13,7 +13,7 @@ internal sealed class SegmentFiles(LogStore store)
     /// <summary>
     /// Writes the unsaved index entries of a segment whose indexes are in memory. Syncs the files if
     /// <paramref name="isSynced"/> is true. Does not sync the directory, except when replacing a file that
-    /// has stale entries.
+    /// still has entries that recovery or an index rebuild discarded from memory.
     /// </summary>
     public async EngineTask<IoStatus> Save(Segment segment, bool isSynced)
     {
@@ -100,8 +100,9 @@ internal sealed class SegmentFiles(LogStore store)
         var kept = (int)Math.Min(savedBytes, file.Length);
         if (file.Length > kept && content.Length > 0)
         {
-            // The file ends with stale entries. Replace it atomically, so that a crash cannot lose the
-            // entries below the recovery point, which recovery does not rebuild.
+            // The file ends with bytes that do not count as saved, such as entries that recovery discarded.
+            // Replace the file atomically, so that a crash cannot lose the entries below the recovery point.
+            // Recovery would not notice that a transaction index lacks those entries.
             store.Disk.Close(file);
             return await AtomicFile.Write(store.Disk, path, content);
         }
