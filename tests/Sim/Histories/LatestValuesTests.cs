@@ -43,7 +43,7 @@ public sealed class LatestValuesTests
     public void A_key_that_was_not_deleted_since_is_there()
     {
         _values.OnAcknowledged(Key, 4);
-        AssertBroken("compacted-value", "nothing is left", _values.OnComplete());
+        AssertBroken("compacted-value", "nothing was read last", _values.OnComplete());
     }
 
     [Theory]
@@ -54,7 +54,7 @@ public sealed class LatestValuesTests
     {
         _values.OnAcknowledged(Key, acknowledged);
         Assert.Null(_values.OnRead(Key, read));
-        AssertBroken("compacted-value", $"value {read} is left", _values.OnComplete());
+        AssertBroken("compacted-value", $"value {read} was read last", _values.OnComplete());
     }
 
     [Fact]
