@@ -81,7 +81,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// <summary>The callers waiting for the segment to load. The first of them does the loading.</summary>
     public List<EngineOp<IoStatus>> Loading { get; } = [];
 
-    /// <summary>The number of bytes of each index that are already on disk.</summary>
+    /// <summary>How many leading bytes of each index file are known to match the index in memory.</summary>
     public SavedIndexes Saved { get; set; }
 
     public void Load(IFile file, SegmentIndexes indexes, AbortedTransactionIndex aborted)

@@ -100,7 +100,7 @@ internal sealed class SegmentFiles(LogStore store)
         var kept = (int)Math.Min(savedBytes, file.Length);
         if (file.Length > kept && content.Length > 0)
         {
-            // The file ends with bytes that do not count as saved, such as entries that recovery discarded.
+            // The end of the file may differ from the index in memory, for example after recovery.
             // Replace the file atomically, so that a crash cannot lose the entries below the recovery point.
             // Recovery would not notice that a transaction index lacks those entries.
             store.Disk.Close(file);
@@ -128,7 +128,10 @@ internal sealed class SegmentFiles(LogStore store)
     }
 }
 
-/// <summary>How many bytes of each index file of a segment are on the disk.</summary>
+/// <summary>
+/// How many bytes at the start of each index file of a segment are known to match the index in memory. These
+/// bytes are written, but not necessarily synced. A file may be longer after recovery or an index rebuild.
+/// </summary>
 internal readonly record struct SavedIndexes(int OffsetBytes, int TimeBytes, int AbortedBytes)
 {
     /// <summary>Returns the sizes for files that contain exactly these indexes.</summary>
