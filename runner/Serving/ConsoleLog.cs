@@ -132,8 +132,7 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
             QuorumVoteWithheld vote => $"controller {vote.Candidate} asked for a vote and did not get one. "
                 + "This controller started with an empty disk, so it cannot tell whether the candidate has "
                 + "all committed metadata. Start all other controllers. If some are permanently lost and no "
-                + "leader is elected, stop this one, empty its log directories, run `testbed format`, and "
-                + "start it again. It then votes for any candidate with a more recent log.",
+                + "leader is elected, follow \"A controller has lost its disk\" in docs/troubleshooting.md.",
             _ => null,
         };
 
