@@ -178,7 +178,8 @@ public sealed class PartitionLog
             checkpoint,
             ended is { IsAborted: true } ? ended.Value.ToAborted() : null));
 
-        Emit(new BatchAppended(Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
+        _shard.Trace.EmitIfListening(
+            new BatchAppended(Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
         return new AppendedBatch(stored.BaseOffset, stored.EndOffset);
     }
 
@@ -218,7 +219,7 @@ public sealed class PartitionLog
         }
         StartOffset = start;
         Epochs.TruncateFromStart(start);
-        Emit(new LogStartMoved(Partition, start));
+        _shard.Trace.EmitIfListening(new LogStartMoved(Partition, start));
     }
 
     /// <summary>Applies retention below the high watermark. Returns the number of deleted segments.</summary>
@@ -281,7 +282,7 @@ public sealed class PartitionLog
             _writer.Abort();
             _flushTimer.End();
             OfflineReason = reason;
-            Emit(new LogWentOffline(Partition, reason));
+            _shard.Trace.EmitIfListening(new LogWentOffline(Partition, reason));
             _listener?.OnOffline(this);
         }
     }
@@ -295,7 +296,7 @@ public sealed class PartitionLog
         (StartOffset, WrittenEnd, EndOffset) = (start, end, end);
         BecomeSynced();    // a truncation ends with a sync
         LowerRecoveryPoint(end);
-        Emit(new LogTruncated(Partition, start, end));
+        _shard.Trace.EmitIfListening(new LogTruncated(Partition, start, end));
         Copy?.OnTruncated(start == end ? Offset.Zero : _store.Active.BaseOffset);
     }
 
@@ -326,14 +327,14 @@ public sealed class PartitionLog
         {
             _flushTimer.Begin();
         }
-        Emit(new LogWritten(Partition, end, isSynced));
+        _shard.Trace.EmitIfListening(new LogWritten(Partition, end, isSynced));
         _listener?.OnWritten(this, sizeBytes);
     }
 
     internal void OnSynced()
     {
         BecomeSynced();
-        Emit(new LogSynced(Partition, SyncedEnd));
+        _shard.Trace.EmitIfListening(new LogSynced(Partition, SyncedEnd));
     }
 
     internal void OnCheckpoint(Offset at)
@@ -355,15 +356,6 @@ public sealed class PartitionLog
     {
         SyncedEnd = WrittenEnd;
         _flushTimer.End();
-    }
-
-    private void Emit<T>(in T happened)
-        where T : struct, ITraceEvent
-    {
-        if (_shard.Trace.IsListening)
-        {
-            _shard.Trace.Emit(happened);
-        }
     }
 }
 

@@ -42,3 +42,17 @@ public interface ITraceFields
 
     void Add(string name, string value);
 }
+
+/// <summary>Emits trace events that are cheap to build.</summary>
+public static class TraceExtensions
+{
+    /// <summary>Skips the generic interface call, which is slow, while the trace has no listener.</summary>
+    public static void EmitIfListening<T>(this ITrace trace, in T happened)
+        where T : struct, ITraceEvent
+    {
+        if (trace.IsListening)
+        {
+            trace.Emit(happened);
+        }
+    }
+}

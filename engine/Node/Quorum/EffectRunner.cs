@@ -69,7 +69,7 @@ internal sealed class EffectRunner(
                 case SaveState save:
                     if (await log.SaveState(save.State))
                     {
-                        Tell(new QuorumStateSaved(save.State));
+                        shard.Trace.EmitIfListening(new QuorumStateSaved(save.State));
                     }
                     break;
                 case TruncateLog truncate:
@@ -113,11 +113,11 @@ internal sealed class EffectRunner(
                 _ = Answer(answer);
                 break;
             case ChangeRole change:
-                Tell(new QuorumRoleChanged(change.Role, change.Epoch, change.Leader));
+                shard.Trace.EmitIfListening(new QuorumRoleChanged(change.Role, change.Epoch, change.Leader));
                 committed.OnRole(change);
                 break;
             case MoveHighWatermark moved:
-                Tell(new QuorumCommitted(moved.To));
+                shard.Trace.EmitIfListening(new QuorumCommitted(moved.To));
                 committed.OnCommitted(moved.To);
                 break;
             default:
@@ -135,7 +135,7 @@ internal sealed class EffectRunner(
         if (++_votesWithheld == VotesWithheldBeforeTold)
         {
             shard.Trace.Mark("quorum-vote-withheld");
-            Tell(new QuorumVoteWithheld(candidate));
+            shard.Trace.EmitIfListening(new QuorumVoteWithheld(candidate));
         }
     }
 
@@ -156,7 +156,7 @@ internal sealed class EffectRunner(
             case AppendVoters change:
                 var voters = _batches.Voters(change);
                 log.Append(new LogBatch(change.Epoch, change.At, change.End, voters));
-                Tell(new VotersAppended(change.Epoch, change.At, change.Voters));
+                shard.Trace.EmitIfListening(new VotersAppended(change.Epoch, change.At, change.Voters));
                 break;
             default:
                 throw new InvariantException($"unhandled effect {effect}");
@@ -203,15 +203,6 @@ internal sealed class EffectRunner(
         else
         {
             input(core => core.OnSnapshotRefused(shard.Now));
-        }
-    }
-
-    private void Tell<T>(T happened)
-        where T : struct, ITraceEvent
-    {
-        if (shard.Trace.IsListening)
-        {
-            shard.Trace.Emit(happened);
         }
     }
 

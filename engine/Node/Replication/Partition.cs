@@ -34,7 +34,8 @@ public sealed class Partition : ILogListener
         log.Listen(this);
         if (!log.IsOffline)
         {
-            Emit(new PartitionOpened(name, topicId, log.StartOffset, log.EndOffset));
+            _self.Shard.Trace.EmitIfListening(
+                new PartitionOpened(name, topicId, log.StartOffset, log.EndOffset));
             _end = log.Disk.Keep(KeptName);
             LacksRecords = log.LacksRecords || _end.Before > log.EndOffset.Value;
             KeepEnd();
@@ -132,7 +133,7 @@ public sealed class Partition : ILogListener
             return;
         }
         Epoch = epoch;
-        Emit(new FollowingBegan(Name, TopicId, Epoch));
+        _self.Shard.Trace.EmitIfListening(new FollowingBegan(Name, TopicId, Epoch));
         if (Leading is { } leading)
         {
             (_highWatermark, Leading) = (leading.HighWatermark, null);
@@ -157,7 +158,7 @@ public sealed class Partition : ILogListener
         {
             if (leading.OnFetched(broker, brokerEpoch, from, logStart, _self.Now))
             {
-                Emit(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
+                _self.Shard.Trace.EmitIfListening(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
             }
             OnReplicasChanged();
             if (!leading.Assignment.Isr.Contains(broker))
@@ -334,7 +335,8 @@ public sealed class Partition : ILogListener
             HighWatermark,
             _self.IsActive,
             _self.Now);
-        Emit(new LeadershipBegan(Name, TopicId, Epoch, Leading.EpochStart, HighWatermark));
+        _self.Shard.Trace.EmitIfListening(
+            new LeadershipBegan(Name, TopicId, Epoch, Leading.EpochStart, HighWatermark));
         Commit();
         _self.RoleWatcher?.OnRoleChanged(this);
     }
@@ -348,7 +350,7 @@ public sealed class Partition : ILogListener
             var acknowledged = Waits.OnCommitted(HighWatermark, isAll: HighWatermark == Log.WrittenEnd);
             if (acknowledged != Offset.None)
             {
-                Emit(new AppendAcknowledged(Name, Epoch, acknowledged));
+                _self.Shard.Trace.EmitIfListening(new AppendAcknowledged(Name, Epoch, acknowledged));
             }
         }
     }
@@ -362,15 +364,6 @@ public sealed class Partition : ILogListener
     private void OnHighWatermark()
     {
         Log.Producers.OnHighWatermark(HighWatermark);
-        Emit(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
-    }
-
-    internal void Emit<T>(in T happened)
-        where T : struct, ITraceEvent
-    {
-        if (_self.Shard.Trace.IsListening)
-        {
-            _self.Shard.Trace.Emit(happened);
-        }
+        _self.Shard.Trace.EmitIfListening(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
     }
 }

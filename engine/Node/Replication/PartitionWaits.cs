@@ -34,7 +34,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         waits.Complete(waiter, tag, ErrorCode.None);
         if (isCommitted)
         {
-            partition.Emit(new AppendAcknowledged(partition.Name, partition.Epoch, end));
+            shard.Trace.EmitIfListening(new AppendAcknowledged(partition.Name, partition.Epoch, end));
         }
     }
 
