@@ -39,16 +39,27 @@ public static class TextFile
         }
     }
 
+    /// <summary>Returns UTF-32 or UTF-16 if the bytes start with its byte-order mark, or null.</summary>
+    public static Encoding? Marked(ReadOnlySpan<byte> start) => start switch
+    {
+        [0xFF, 0xFE, 0, 0, ..] => new UTF32Encoding(false, false, throwOnInvalidCharacters: true),
+        [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(true, false, throwOnInvalidCharacters: true),
+        [0xFF, 0xFE, ..] => Utf16(isBigEndian: false),
+        [0xFE, 0xFF, ..] => Utf16(isBigEndian: true),
+        _ => null,
+    };
+
     /// <summary>
     /// Detects UTF-32 and UTF-16 by the byte-order mark; null for other encodings. A zero byte in the first
     /// character also indicates UTF-16, because all supported formats start with an ASCII character.
     /// </summary>
-    public static Encoding? Wide(ReadOnlySpan<byte> start) => start switch
+    public static Encoding? Wide(ReadOnlySpan<byte> start) => Marked(start) ?? start switch
     {
-        [0xFF, 0xFE, 0, 0, ..] => new UTF32Encoding(false, false, throwOnInvalidCharacters: true),
-        [0, 0, 0xFE, 0xFF, ..] => new UTF32Encoding(true, false, throwOnInvalidCharacters: true),
-        [0xFF, 0xFE, ..] or [not 0, 0, ..] => new UnicodeEncoding(false, false, throwOnInvalidBytes: true),
-        [0xFE, 0xFF, ..] or [0, not 0, ..] => new UnicodeEncoding(true, false, throwOnInvalidBytes: true),
+        [not 0, 0, ..] => Utf16(isBigEndian: false),
+        [0, not 0, ..] => Utf16(isBigEndian: true),
         _ => null,
     };
+
+    private static UnicodeEncoding Utf16(bool isBigEndian) =>
+        new(isBigEndian, byteOrderMark: false, throwOnInvalidBytes: true);
 }

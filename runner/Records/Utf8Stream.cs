@@ -85,8 +85,7 @@ public sealed class Utf8Stream(Stream input) : Stream
         }
         while (read > 0 && length < Needed(start[0]));
         var known = start.AsSpan(0, length);
-        var hasMark = known is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, 0, 0xFE, 0xFF, ..];
-        _wide = hasMark || !NeedsMark ? TextFile.Wide(known)?.GetDecoder() : null;
+        _wide = (NeedsMark ? TextFile.Marked(known) : TextFile.Wide(known))?.GetDecoder();
         _converted = _wide is not null
             ? Convert(known)
             : start.AsMemory(0, length)[(known is [0xEF, 0xBB, 0xBF, ..] ? MarkBytes : 0)..];
