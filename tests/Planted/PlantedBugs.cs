@@ -287,6 +287,6 @@ internal static class PlantedBugs
     public static PlantedBug Find(string name) =>
         OfBroker.Concat(OfCluster).First(bug => bug.Name == name);
 
-    private static TheoryData<string> NamesOf(IEnumerable<PlantedBug> bugs) =>
+    public static TheoryData<string> NamesOf(IEnumerable<PlantedBug> bugs) =>
         [.. bugs.Select(static bug => bug.Name)];
 }

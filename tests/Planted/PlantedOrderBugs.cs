@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using Xunit;
 
 namespace Testbed.Tests.Planted;
@@ -13,7 +12,7 @@ internal static class PlantedOrderBugs
     private const string CoordinatorWriter = "engine/Node/Coordinators/CoordinatorWriter.cs";
     private const string LogCompaction = "engine/Log/Cleaning/LogCompaction.cs";
 
-    public static TheoryData<string> Names => [.. All.Select(static bug => bug.Name)];
+    public static TheoryData<string> Names => PlantedBugs.NamesOf(All);
 
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
