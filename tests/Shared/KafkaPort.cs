@@ -2,33 +2,42 @@ using System;
 using System.Linq;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading;
 
 namespace Testbed.Tests.Shared;
 
-/// <summary>Ports for a Kafka that its launcher starts.</summary>
+/// <summary>
+/// Chooses ports for a Kafka that its launcher starts. Kafka binds them seconds later, so they lie below
+/// 32768. From there on, Linux may give a port to any outgoing connection in the meantime.
+/// </summary>
 internal static class KafkaPort
 {
-    /// <summary>From a broker's port to its controller's, as the launcher has it.</summary>
+    /// <summary>The distance from a broker's port to its controller's port in the launcher.</summary>
     public const int ControllerDistance = 101;
 
+    private const int FirstPort = 20_000;
+    private const int BlockPorts = 128;
+    private const int BlockCount = 64;
+
+    // Each call takes the next block, so that clusters of one test process never share a port.
+    private static int _block = Random.Shared.Next(BlockCount);
+
     /// <summary>
-    /// The first of as many free ports in a row as there are nodes, whose neighbours for the controllers are
+    /// Returns the first of <paramref name="nodeCount"/> consecutive free ports. The controllers' ports are
     /// free too.
     /// </summary>
     public static int Free(int nodeCount = 1)
     {
-        while (true)
+        for (var attempt = 0; attempt < BlockCount; attempt++)
         {
-            using var listener = new TcpListener(IPAddress.Loopback, 0);
-            listener.Start();
-            var port = ((IPEndPoint)listener.LocalEndpoint).Port;
-            var others = Enumerable.Range(port + 1, nodeCount - 1)
-                .Concat(Enumerable.Range(port + ControllerDistance, nodeCount));
-            if (others.All(IsFree))
+            var port = FirstPort + (Interlocked.Increment(ref _block) % BlockCount * BlockPorts);
+            var controllers = Enumerable.Range(port + ControllerDistance, nodeCount);
+            if (Enumerable.Range(port, nodeCount).Concat(controllers).All(IsFree))
             {
                 return port;
             }
         }
+        throw new InvalidOperationException($"no free ports for Kafka from {FirstPort} on");
     }
 
     private static bool IsFree(int port)
@@ -39,7 +48,7 @@ internal static class KafkaPort
             listener.Start();
             return true;
         }
-        catch (Exception taken) when (taken is SocketException or ArgumentOutOfRangeException)
+        catch (SocketException)
         {
             return false;
         }
