@@ -25,10 +25,12 @@ internal static partial class MemberProgram
     public static CommandLine Command(
         MemberKind kind, ClusterProcesses cluster, string topic, string group) => kind switch
     {
-        // With -E it also goes on when for a moment no broker can be reached.
+        // With -E it also goes on when for a moment no broker can be reached. librdkafka 2.0 does not
+        // join until its next periodic metadata refresh if a broker dies during its first Metadata request.
         MemberKind.Kcat => cluster.KcatCommand(
             "-E", "-G", group, "-u", "-q", "-f", NumberedRecord.Format, "-X", "auto.offset.reset=earliest",
-            "-X", $"session.timeout.ms={Session}", "-X", "heartbeat.interval.ms=1000", topic),
+            "-X", $"session.timeout.ms={Session}", "-X", "heartbeat.interval.ms=1000",
+            "-X", "topic.metadata.refresh.interval.ms=3000", topic),
         MemberKind.KafkaJs => Clients.NodeCommand("group.mjs", cluster.Bootstrap, topic, group, Session),
         MemberKind.KafkaPython => Clients.PythonCommand(
             Clients.KafkaPython, "group_kafka_python.py", cluster.Bootstrap, topic, group, Session),

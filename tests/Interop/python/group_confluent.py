@@ -20,6 +20,7 @@ consumer = Consumer({
     "partition.assignment.strategy": "cooperative-sticky",
     "session.timeout.ms": int(session_ms),
     "heartbeat.interval.ms": 1000,
+    "topic.metadata.refresh.interval.ms": 3000,    # for the same reason as kcat in MemberProgram.cs
 })
 consumer.subscribe([topic])
 while not leaving.is_set():
