@@ -9,12 +9,13 @@ using Testbed.Node.Requests.Producing;
 using Testbed.Node.Requests.Quorum;
 using Testbed.Node.Requests.Reading;
 using Testbed.Node.Requests.Security;
+using Testbed.Node.Requests.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node;
 
-/// <summary>Registers a handler for every API that a broker serves to clients.</summary>
+/// <summary>Registers a broker's handlers, except those of <see cref="TransactionServices"/>.</summary>
 internal static class BrokerApis
 {
     /// <summary>
@@ -23,11 +24,11 @@ internal static class BrokerApis
     /// </summary>
     private const int DefaultTimeoutMs = 9_000;
 
-    public static void AddTo(ServedApis served, AdminContext admin, GroupCoordinator coordinator)
+    public static void AddTo(
+        ServedApis served, AdminContext admin, GroupCoordinator coordinator, WriteVerifier verifier)
     {
-        var transactions = new MissingTransactions(admin.Node.Shard);
-        AddLookups(served, admin, transactions);
-        AddRecords(served, admin, transactions);
+        AddLookups(served, admin);
+        AddRecords(served, admin, verifier);
         AddDescriptions(served, admin.Node);
         AddLogDirectories(served, admin);
         AddForController(served, admin);
@@ -36,26 +37,27 @@ internal static class BrokerApis
     }
 
     /// <summary>
-    /// Adds Metadata and FindCoordinator. Both create __consumer_offsets when a client needs it.
+    /// Adds Metadata and FindCoordinator. Both create a coordinator's topic when a client needs it.
     /// </summary>
-    private static void AddLookups(ServedApis served, AdminContext admin, MissingTransactions transactions)
+    private static void AddLookups(ServedApis served, AdminContext admin)
     {
-        var offsets = new OffsetsTopic(admin.Node, admin.Controller);
-        served.Add(new MetadataHandler(admin, offsets));
-        served.Add(new FindCoordinatorHandler(admin.Node, offsets, transactions));
+        var (node, controller) = (admin.Node, admin.Controller);
+        var offsets = new CoordinatorTopic(node, controller, GroupCoordinator.Topic, "offsets.topic");
+        var transactions =
+            new CoordinatorTopic(node, controller, TransactionCoordinator.Topic, "transaction.state.log");
+        served.Add(new MetadataHandler(admin, [offsets, transactions]));
+        served.Add(new FindCoordinatorHandler(node, offsets, transactions));
     }
 
-    private static void AddRecords(
-        ServedApis served, AdminContext admin, MissingTransactions transactions)
+    private static void AddRecords(ServedApis served, AdminContext admin, WriteVerifier verifier)
     {
         var node = admin.Node;
         served.Add(new ApiVersionsHandler(node, served));
-        served.Add(new ProduceHandler(node));
+        served.Add(new ProduceHandler(node, verifier));
         served.Add(new FetchHandler(node));
         served.Add(new ListOffsetsHandler(node));
         served.Add(new OffsetForLeaderEpochHandler(node));
         served.Add(new DeleteRecordsHandler(node, admin.Partitions));
-        served.Add(new InitProducerIdHandler(new ProducerIds(admin), transactions));
     }
 
     private static void AddDescriptions(ServedApis served, NodeContext node)

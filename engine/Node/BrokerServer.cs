@@ -10,6 +10,7 @@ using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Admin;
+using Testbed.Node.Requests.Transactions;
 
 namespace Testbed.Node;
 
@@ -22,6 +23,7 @@ internal sealed class BrokerServer(NodeContext node)
     private BrokerMembership? _membership;    // this field and those below are null before Start
     private PartitionLifecycle? _partitions;
     private GroupCoordinator? _coordinator;
+    private TransactionServices? _transactions;
     private LogManager? _logs;
 
     /// <summary>The bound port of each listener, in the order of the listeners setting.</summary>
@@ -71,7 +73,9 @@ internal sealed class BrokerServer(NodeContext node)
         _coordinator = new GroupCoordinator(node);
         _coordinator.Start();
         var admin = new AdminContext(node, controller, _partitions) { Directories = storage.Directories };
-        BrokerApis.AddTo(_served, admin, _coordinator);
+        _transactions = new TransactionServices(_served, admin, _coordinator);
+        _transactions.Start();
+        BrokerApis.AddTo(_served, admin, _coordinator, _transactions.Verifier);
         new IsrReports(node, controller).Start();
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
@@ -97,6 +101,7 @@ internal sealed class BrokerServer(NodeContext node)
         {
             await _membership!.Leave();
             _server!.Stop();
+            _transactions!.Stop();
             _coordinator!.Stop();
             await _partitions!.StopCopying();
             await _logs.Stop(quorum);

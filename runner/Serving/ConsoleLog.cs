@@ -4,10 +4,10 @@ using System.IO;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Net;
+using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
-using Testbed.Node.Requests;
 
 namespace Testbed.Runner.Serving;
 
@@ -120,10 +120,11 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
                 + "cluster and was set aside. Remove it if it is not needed.",
             ReplicaMoveFailed move => $"{Name(move.Partition)} could not be moved to log directory "
                 + $"{move.LogDirectory}: {move.Reason}.",
-            TransactionRefused it => $"client '{it.ClientId}' at {it.From} wants transactions "
-                + $"(transactional.id '{it.TransactionalId}'), and Testbed has none yet. The client gets "
-                + "TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Use a producer without transactional.id, and Kafka "
-                + "Streams with processing.guarantee=at_least_once.",
+            TransactionTimedOut it => $"the transaction of transactional.id '{it.Id}' is aborted, because it "
+                + $"was open for more than {it.TimeoutMs} ms. If its producer is healthy, commit sooner or "
+                + "raise its transaction.timeout.ms.",
+            CoordinatorFailed it => $"{Name(it.Partition)} cannot be loaded, because {it.Reason}. Its groups "
+                + "or transactional ids have no coordinator until another replica leads it.",
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",
             QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, but the "

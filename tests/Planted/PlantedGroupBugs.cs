@@ -6,7 +6,7 @@ namespace Testbed.Tests.Planted;
 internal static class PlantedGroupBugs
 {
     private const string ClassicMembers = "engine/Node/Groups/Classic/ClassicMembers.cs";
-    private const string Coordinator = "engine/Node/Coordinators/GroupCoordinator.cs";
+    private const string Coordinator = "engine/Node/Coordinators/LedPartitions.cs";
 
     public static IReadOnlyList<PlantedBug> All { get; } =
     [
@@ -36,8 +36,8 @@ internal static class PlantedGroupBugs
         new("group-partly-loaded", ["G5", "G6", "G7", "G4"], [
             new(
                 "engine/Node/Coordinators/GroupPartition.cs",
-                "var problem = await new CoordinatorReader(",
-                "IsLoaded = true;\n        var problem = await new CoordinatorReader("),
+                "var (end, problem) = await new CoordinatorReader(",
+                "IsLoaded = true;\n        var (end, problem) = await new CoordinatorReader("),
         ]),
 
         // A coordinator that has not loaded its log reports that no offsets are committed.

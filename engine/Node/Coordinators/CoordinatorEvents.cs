@@ -34,7 +34,7 @@ public readonly record struct GroupsLeft(TopicPartition Partition) : ITraceEvent
 }
 
 /// <summary>
-/// Reports that a partition of an internal topic could not be loaded, so its groups have no coordinator.
+/// Reports that a partition of an internal topic could not be loaded, so its ids have no coordinator.
 /// </summary>
 public readonly record struct CoordinatorFailed(TopicPartition Partition, string Reason) : ITraceEvent
 {
@@ -87,7 +87,7 @@ public readonly record struct GroupRecordsWritten(
         fields.Add("records", string.Join("; ", Records.Select(Describe)));
     }
 
-    private static string Describe(GroupRecord record) => (record.Key, record.Value) switch
+    internal static string Describe(GroupRecord record) => (record.Key, record.Value) switch
     {
         (OffsetCommitKey key, OffsetCommitValue value) =>
             $"{key.Group} is at {value.Offset} in {key.Topic}-{key.Partition}",
@@ -98,4 +98,41 @@ public readonly record struct GroupRecordsWritten(
         (var key, null) => $"tombstone of type {key.RecordType}",
         var (key, _) => $"record of type {key.RecordType}",
     };
+}
+
+/// <summary>Reports that the group coordinator is about to append offsets to a transaction.</summary>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Producer">The producer of the transaction.</param>
+/// <param name="Records">The records of the next batch.</param>
+/// <param name="Groups">The live groups. Listeners must not keep the reference.</param>
+public readonly record struct PendingOffsetsWritten(
+    TopicPartition Partition, ProducerId Producer, IReadOnlyList<GroupRecord> Records, GroupTable Groups)
+    : ITraceEvent
+{
+    public string Name => "pending-offsets-written";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("partition", Partition.Partition);
+        fields.Add("producer", Producer.Value);
+        fields.Add("records", string.Join("; ", Records.Select(GroupRecordsWritten.Describe)));
+    }
+}
+
+/// <summary>Reports that the group coordinator has applied the marker that was just appended.</summary>
+/// <param name="Partition">The __consumer_offsets partition.</param>
+/// <param name="Producer">The producer of the transaction.</param>
+/// <param name="IsCommit">Whether the producer's pending offsets took effect.</param>
+/// <param name="Groups">The live groups. Listeners must not keep the reference.</param>
+public readonly record struct PendingOffsetsDecided(
+    TopicPartition Partition, ProducerId Producer, bool IsCommit, GroupTable Groups) : ITraceEvent
+{
+    public string Name => "pending-offsets-decided";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("partition", Partition.Partition);
+        fields.Add("producer", Producer.Value);
+        fields.Add("outcome", IsCommit ? "commit" : "abort");
+    }
 }

@@ -1,26 +1,40 @@
-using System.Collections.Generic;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Replication;
 using Testbed.Wire;
 using Testbed.Wire.Records;
 
 namespace Testbed.Node.Coordinators;
 
-/// <summary>
-/// Replays a coordinator's log from its start into the coordinator's state. Transactional records are applied
-/// at the position of their commit marker, and dropped if the transaction aborts.
-/// </summary>
+/// <summary>Replays a coordinator's log from its start into the coordinator's state.</summary>
 internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoordinatorState state)
 {
     private const int PieceBytes = 1024 * 1024;
     private const int UnpackedMaxBytes = 256 * 1024 * 1024;
 
-    private readonly SortedDictionary<long, List<(ICoordinatorKey, ICoordinatorValue?)>> _undecided = [];
     private readonly ByteBuffer _unpacked = new(shard.Buffers);
 
-    /// <summary>Replays the log up to the given end. Returns an error message, or null on success.</summary>
-    public async EngineTask<string?> Run(PartitionLog log, Offset end)
+    /// <summary>
+    /// Replays the whole log. Returns the end offset that was read, and an error message or null.
+    /// </summary>
+    public async EngineTask<(Offset End, string? Problem)> Load(Partition partition)
+    {
+        while (true)
+        {
+            var log = partition.Log;
+            var end = log.EndOffset;
+            _ = await log.Finish();
+            var problem = await Run(log, end);
+            if (problem is null || partition.Log == log)
+            {
+                return (end, problem);
+            }
+            state.Clear();    // the log has moved to another directory: start over
+        }
+    }
+
+    private async EngineTask<string?> Run(PartitionLog log, Offset end)
     {
         var next = log.StartOffset;
         string? problem = null;
@@ -86,7 +100,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
             }
             if (batch.Attributes.IsTransactional)
             {
-                UndecidedOf(batch.ProducerId).Add(read);
+                state.ReplayPending(new ProducerId(batch.ProducerId), read.Key, read.Value);
             }
             else
             {
@@ -112,38 +126,36 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
         return (known, CoordinatorRecordFrame.ReadValue(kind, known.RecordType, ref value, out _));
     }
 
-    private List<(ICoordinatorKey, ICoordinatorValue?)> UndecidedOf(long producer)
-    {
-        if (!_undecided.TryGetValue(producer, out var records))
-        {
-            records = [];
-            _undecided.Add(producer, records);
-        }
-        return records;
-    }
-
+    /// <summary>
+    /// Replays a transaction marker. Compaction empties a marker only after the records of its transaction,
+    /// so the outcome of an empty marker does not matter.
+    /// </summary>
     private void Decide(RecordBatch batch)
     {
-        if (!_undecided.Remove(batch.ProducerId, out var records))
-        {
-            return;
-        }
         var markers = new RecordReader(batch.Body, batch.RecordsCount);
-        if (markers.TryRead(out var marker)
+        var isCommit = markers.TryRead(out var marker)
             && ControlRecordKey.TryRead(marker.Key, out var key)
-            && key.Type == ControlRecordType.Commit)
-        {
-            foreach (var (known, value) in records)
-            {
-                state.Replay(known, value);
-            }
-        }
+            && key.Type == ControlRecordType.Commit;
+        state.ReplayMarker(new ProducerId(batch.ProducerId), isCommit);
     }
 }
 
 /// <summary>The state of a coordinator, which is rebuilt by replaying its log.</summary>
 public interface ICoordinatorState
 {
-    /// <summary>Called for each record while the log is loading. A null value is a tombstone.</summary>
+    /// <summary>Called for each record outside a transaction. A null value is a tombstone.</summary>
     void Replay(ICoordinatorKey key, ICoordinatorValue? value);
+
+    /// <summary>Called for each record of a transaction, before the outcome is known.</summary>
+    void ReplayPending(ProducerId producer, ICoordinatorKey key, ICoordinatorValue? value)
+    {
+    }
+
+    /// <summary>Called for each marker, which ends the producer's transaction.</summary>
+    void ReplayMarker(ProducerId producer, bool isCommit)
+    {
+    }
+
+    /// <summary>Called before the replay starts again from the beginning.</summary>
+    void Clear();
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
+using Testbed.Node.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Records;
 
@@ -12,17 +13,19 @@ namespace Testbed.Node.Coordinators;
 /// Appends a coordinator's records to its partition. Writes from the same event loop iteration share a batch.
 /// Their callbacks run in write order when the batch is committed.
 /// </summary>
-internal sealed class CoordinatorWriter : IWork, IAppendWaiter
+internal sealed class CoordinatorWriter : IWork, IAppendWaiter, IDeadlineSink<EngineOp<ErrorCode>>
 {
     private const long RetryMs = 5;
 
     private readonly IShard _shard;
     private readonly Partition _partition;
     private readonly RecordBatchBuilder _builder;
+    private readonly WireWriter _scratch;
     private readonly Queue<CoordinatorWrite> _pending = new();
 
     // The callbacks of uncommitted batches, keyed by the tag that the partition passes back to OnCommitted.
     private readonly SortedDictionary<int, List<Action<ErrorCode>>> _uncommitted = [];
+    private readonly DeadlineQueue<EngineOp<ErrorCode>> _timeouts;
     private Offset _end;    // the end offset of the records loaded or appended so far
     private int _lastTag;
     private bool _isPosted;
@@ -32,6 +35,8 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
     {
         (_shard, _partition) = (shard, partition);
         _builder = new RecordBatchBuilder(shard.Buffers);
+        _scratch = new WireWriter(shard.Buffers);
+        _timeouts = new DeadlineQueue<EngineOp<ErrorCode>>(shard, this);
     }
 
     /// <summary>
@@ -52,8 +57,56 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
         }
     }
 
-    /// <summary>Sets the offset up to which the coordinator has loaded the log.</summary>
-    public void Begin(Offset loadedEnd) => _end = loadedEnd;
+    /// <summary>
+    /// Sets the offset below which the coordinator's state includes all records: after loading, and after a
+    /// marker was appended.
+    /// </summary>
+    public void AdvanceTo(Offset end) => _end = end;
+
+    /// <summary>
+    /// Appends the queued writes now, so that a transaction's batch or marker follows them in the log. The
+    /// partition must accept appends.
+    /// </summary>
+    public void Flush()
+    {
+        while (_pending.Count > 0)
+        {
+            AppendSome();
+        }
+    }
+
+    /// <summary>
+    /// Appends records to a producer's transaction now. The partition must accept appends. As in Kafka, the
+    /// batch has sequence 0, because the coordinator never retries it.
+    /// </summary>
+    public void AppendTransactional(ProducerStamp producer, IEnumerable<(byte[] Key, byte[]? Value)> records)
+    {
+        Flush();
+        _builder.Begin(new RecordBatchOptions
+        {
+            ProducerId = producer.Id.Value,
+            ProducerEpoch = producer.Epoch,
+            BaseSequence = 0,
+            IsTransactional = true,
+        });
+        Add(records);
+        AppendBuilt();
+    }
+
+    /// <summary>Serializes a record. A null value is a tombstone.</summary>
+    public (byte[] Key, byte[]? Value) Format(ICoordinatorKey key, ICoordinatorValue? value, short version)
+    {
+        CoordinatorRecordFrame.WriteKey(_scratch, key);
+        var keyBytes = _scratch.Written.ToArray();
+        _scratch.Reset();
+        if (value is not null)
+        {
+            CoordinatorRecordFrame.WriteValue(_scratch, value, version);
+        }
+        var valueBytes = value is null ? null : _scratch.Written.ToArray();
+        _scratch.Release();
+        return (keyBytes, valueBytes);
+    }
 
     /// <summary>
     /// Calls back when all writes so far are committed. Fails immediately with COORDINATOR_NOT_AVAILABLE if
@@ -78,6 +131,26 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
             WaitFor([callback]);
         }
     }
+
+    /// <summary>
+    /// Completes with None when all writes so far are committed, or with a retriable error at the latest
+    /// after the timeout.
+    /// </summary>
+    public EngineOp<ErrorCode> Committed(long timeoutMs)
+    {
+        var committed = new EngineOp<ErrorCode>(_shard);
+        var timeout = _timeouts.Add(_shard.Now.PlusMs(timeoutMs), committed);
+        After(error =>
+        {
+            if (_timeouts.Remove(timeout))
+            {
+                committed.Complete(error);
+            }
+        });
+        return committed;
+    }
+
+    public void OnDeadline(EngineOp<ErrorCode> row) => row.Complete(ErrorCode.CoordinatorNotAvailable);
 
     /// <summary>Fails all queued and future writes, because this node is no longer the coordinator.</summary>
     public void Close()
@@ -104,10 +177,7 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
             _shard.SetTimer(_shard.Now.PlusMs(RetryMs), this, 0);
             return;
         }
-        while (_pending.Count > 0)
-        {
-            AppendSome();
-        }
+        Flush();
     }
 
     void IAppendWaiter.OnCommitted(int tag, ErrorCode error)
@@ -128,27 +198,36 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter
     {
         var bytesMax = _partition.Settings.Produce.MaxMessageBytes;
         var callbacks = new List<Action<ErrorCode>>();
-        var (bytes, count) = (0, 0);
+        var bytes = 0;
         _builder.Begin(RecordBatchOptions.Default);
         while (_pending.TryPeek(out var write) && (bytes == 0 || bytes + write.SizeBytes <= bytesMax))
         {
             _pending.Dequeue();
             callbacks.Add(write.WhenCommitted);
             bytes += write.SizeBytes;
-            foreach (var (key, value) in write.Records)
-            {
-                _builder.Append(_shard.WallMs, key, value);
-                count++;
-            }
+            Add(write.Records);
         }
-        if (count > 0)
+        AppendBuilt();
+        WaitFor(callbacks);
+    }
+
+    private void Add(IEnumerable<(byte[] Key, byte[]? Value)> records)
+    {
+        foreach (var (key, value) in records)
+        {
+            _builder.Append(_shard.WallMs, key, value);
+        }
+    }
+
+    private void AppendBuilt()
+    {
+        if (_builder.RecordsCount > 0)
         {
             var batch = _builder.Build();
             _end = _partition.Append(batch.Memory, batch.Lease).EndOffset;
             batch.Release();
         }
         _builder.Release();
-        WaitFor(callbacks);
     }
 
     private void WaitFor(List<Action<ErrorCode>> callbacks)

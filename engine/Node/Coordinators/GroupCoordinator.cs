@@ -1,10 +1,9 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Groups;
 using Testbed.Node.Metadata;
-using Testbed.Node.Replication;
 using Testbed.Node.Requests;
 using Testbed.Node.Settings;
 using Testbed.Wire;
@@ -15,75 +14,44 @@ namespace Testbed.Node.Coordinators;
 /// Coordinates the groups whose ids hash to a __consumer_offsets partition that this node leads. A
 /// partition's groups are served once its log is loaded and until the node loses the leadership.
 /// </summary>
-public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
+public sealed class GroupCoordinator : IMetadataWatcher, IWork
 {
     public const string Topic = "__consumer_offsets";
 
     private readonly NodeContext _node;
     private readonly long _checkMs;
-    private readonly SortedDictionary<int, GroupPartition> _partitions = [];
+    private readonly LedPartitions<GroupPartition> _partitions;
     private readonly TopicSizes _topics;
-    private bool _isStopped;
 
     public GroupCoordinator(NodeContext node)
     {
         _node = node;
         _topics = new TopicSizes(new ClusterTopics(node));
         Config = TermsOf(node.Settings.Values);
+        _partitions = new LedPartitions<GroupPartition>(
+            node, Topic, partition => new GroupPartition(node, partition, Config));
+        CommitTimeoutMs = node.Settings.Values.Int("offsets.commit.timeout.ms");
         _checkMs = node.Settings.Values.Duration("offsets.retention.check.interval.ms");
     }
 
     public GroupCoordinatorConfig Config { get; }
 
+    /// <summary>The value of offsets.commit.timeout.ms.</summary>
+    internal int CommitTimeoutMs { get; }
+
     /// <summary>Loads the partitions that this node already leads, and watches for leader changes.</summary>
     public void Start()
     {
-        _node.Self.RoleWatcher = this;
         _node.Metadata.Watch(this);
-        foreach (var partition in _node.Partitions.All.ToList())
-        {
-            OnRoleChanged(partition);
-        }
+        _partitions.Start();
         Arm();
     }
 
     /// <summary>Stops all writes at shutdown, because the logs are about to be closed.</summary>
-    public void Stop()
-    {
-        _isStopped = true;
-        foreach (var partition in _partitions.Values)
-        {
-            partition.Close();
-        }
-        _partitions.Clear();
-    }
+    public void Stop() => _partitions.Stop();
 
-    /// <summary>
-    /// Returns the __consumer_offsets partition that stores a group. As in Kafka, the hash int.MinValue maps
-    /// to 0, because its absolute value overflows.
-    /// </summary>
-    public static int PartitionOf(string groupId, int count) =>
-        JavaHash(groupId) is var hash && hash == int.MinValue ? 0 : Math.Abs(hash) % count;
-
-    public void OnRoleChanged(Partition partition)
-    {
-        if (partition.Name.Topic != Topic || _isStopped)
-        {
-            return;
-        }
-        var index = partition.Name.Partition;
-        var isLed = partition is { IsLeader: true, IsRemoved: false } && !partition.Log.IsOffline;
-        if (!isLed && _partitions.Remove(index, out var left))
-        {
-            left.Close();
-        }
-        else if (isLed && !_partitions.ContainsKey(index))
-        {
-            var groups = new GroupPartition(_node, partition, Config);
-            _partitions.Add(index, groups);
-            _ = groups.Load();
-        }
-    }
+    /// <summary>Returns the __consumer_offsets partition that stores a group.</summary>
+    public static int PartitionOf(string groupId, int count) => CoordinatorTopic.PartitionOf(groupId, count);
 
     /// <summary>
     /// Deletes the committed offsets of deleted topics, and notifies consumer groups of created, expanded and
@@ -110,18 +78,11 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     /// Returns the partition that stores the group. Returns null and an error if this node is not the
     /// coordinator or is still loading.
     /// </summary>
-    internal GroupPartition? Find(string groupId, out ErrorCode error)
-    {
-        error = ErrorCode.NotCoordinator;
-        if (_node.Image.Topic(Topic) is { } topic
-            && _partitions.TryGetValue(PartitionOf(groupId, topic.Partitions.Count), out var found)
-            && !found.IsBroken)
-        {
-            error = found.IsLoaded ? ErrorCode.None : ErrorCode.CoordinatorLoadInProgress;
-            return found.IsLoaded ? found : null;
-        }
-        return null;
-    }
+    internal GroupPartition? Find(string groupId, out ErrorCode error) =>
+        _partitions.Find(groupId, out error);
+
+    /// <summary>Returns the partition with this index, loaded or not; null if it is not led here.</summary>
+    internal GroupPartition? At(int index) => _partitions.At(index);
 
     /// <summary>
     /// Finds the partition for a request that changes the group. Also fails, with COORDINATOR_NOT_AVAILABLE,
@@ -148,14 +109,20 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     internal GroupPartition? FindNamedToChange(string groupId, out ErrorCode error) =>
         ToChange(FindNamed(groupId, out error), ref error);
 
+    /// <summary>Checks one offset of a commit request. The topic is null if it is unknown.</summary>
+    internal ErrorCode CheckOffset(TopicImage? topic, int partition, string? metadata, bool isById) =>
+        topic is null && isById ? ErrorCode.UnknownTopicId
+        : topic?.Has(partition) != true ? ErrorCode.UnknownTopicOrPartition
+        : metadata?.Length > Config.MetadataMaxBytes ? ErrorCode.OffsetMetadataTooLarge
+        : ErrorCode.None;
+
     /// <summary>The partitions that have finished loading.</summary>
-    internal IEnumerable<GroupPartition> Loaded => _partitions.Values.Where(static one => one.IsLoaded);
+    internal IEnumerable<GroupPartition> Loaded => _partitions.Loaded;
 
     private IEnumerable<GroupPartition> Changeable => Loaded.Where(static one => one.MayChange());
 
     /// <summary>Whether any partition that this node leads is still loading.</summary>
-    internal bool IsLoading =>
-        _partitions.Values.Any(static one => one is { IsLoaded: false, IsBroken: false });
+    internal bool IsLoading => _partitions.IsLoading;
 
     /// <summary>Expires offsets, once per offsets.retention.check.interval.ms.</summary>
     void IWork.Run(long token)
@@ -178,17 +145,6 @@ public sealed class GroupCoordinator : IRoleWatcher, IMetadataWatcher, IWork
     }
 
     private void Arm() => _node.Shard.SetTimer(_node.Shard.Now.PlusMs(_checkMs), this, 0);
-
-    /// <summary>Computes Java's String.hashCode, which Kafka uses to map a group to a partition.</summary>
-    private static int JavaHash(string text)
-    {
-        var hash = 0;
-        foreach (var unit in text)
-        {
-            hash = unchecked((31 * hash) + unit);
-        }
-        return hash;
-    }
 
     private static GroupCoordinatorConfig TermsOf(SettingValues values)
     {

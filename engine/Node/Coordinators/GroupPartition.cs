@@ -5,6 +5,7 @@ using Testbed.Foundation;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests;
+using Testbed.Node.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -14,7 +15,8 @@ namespace Testbed.Node.Coordinators;
 /// Hosts the groups of one __consumer_offsets partition that this node leads. Loads the groups from the log,
 /// writes their records, and provides their clock and timers.
 /// </summary>
-internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineSink<string>
+internal sealed class GroupPartition
+    : IGroupHost, ICoordinatorPartition, ICoordinatorState, IDeadlineSink<string>
 {
     private const long BlockedRetryMs = 1_000;
 
@@ -42,6 +44,8 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         _scratch = new WireWriter(shard.Buffers);
         Groups = new GroupTable(terms, this);
     }
+
+    public Partition Partition => _partition;
 
     public GroupTable Groups { get; private set; }
 
@@ -87,18 +91,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     /// </summary>
     public async EngineTask Load()
     {
-        var log = _partition.Log;
-        var end = log.EndOffset;
-        _ = await log.Finish();
-        var problem = await new CoordinatorReader(_shard, CoordinatorLog.Group, this).Run(log, end);
+        var (end, problem) = await new CoordinatorReader(_shard, CoordinatorLog.Group, this).Load(_partition);
         if (_isClosed)
         {
-            return;
-        }
-        if (problem is not null && _partition.Log != log)
-        {
-            Groups = new GroupTable(_terms, this);    // the log has moved to another directory: start over
-            await Load();
             return;
         }
         if (problem is not null)
@@ -107,7 +102,7 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
             _shard.Trace.Emit(new CoordinatorFailed(_partition.Name, problem));
             return;
         }
-        _writer.Begin(end);
+        _writer.AdvanceTo(end);
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
 
@@ -133,6 +128,9 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
     /// </summary>
     public void WhenVisible(Action<ErrorCode> callback) => _writer.After(callback);
 
+    /// <inheritdoc cref="CoordinatorWriter.Committed"/>
+    public EngineOp<ErrorCode> WhenVisible(long timeoutMs) => _writer.Committed(timeoutMs);
+
     public Uuid NewId() => _shard.Random("groups").NextUuid();
 
     public ConsumerGroupConfig ConfigOf(string groupId) => ConsumerSettings.Of(groupId, _node);
@@ -153,7 +151,6 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
             return;
         }
         var formatted = records.Select(Format).ToList();
-        _scratch.Release();
         if (!_isClosed)
         {
             _shard.Trace.Emit(new GroupRecordsWritten(_partition.Name, records, Groups));
@@ -161,7 +158,49 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         _writer.Write(new CoordinatorWrite(formatted, whenCommitted));
     }
 
+    /// <summary>
+    /// Appends offsets to a producer's transaction. They take effect with its commit marker. The partition
+    /// must accept appends.
+    /// </summary>
+    public void WritePending(
+        ProducerStamp producer,
+        string groupId,
+        IReadOnlyList<(TopicPartition Partition, CommittedOffset Offset)> offsets)
+    {
+        _writer.Flush();
+        foreach (var some in offsets.Chunk(Limits.OffsetsPerWrite))
+        {
+            var records =
+                some.Select(one => OffsetRecords.Write(groupId, one.Partition, one.Offset)).ToList();
+            foreach (var (partition, offset) in some)
+            {
+                Groups.Pending.Add(producer.Id, groupId, partition, offset);
+            }
+            _shard.Trace.Emit(new PendingOffsetsWritten(_partition.Name, producer.Id, records, Groups));
+            _writer.AppendTransactional(producer, records.Select(Format));
+        }
+    }
+
+    /// <summary>Appends the queued records, because they must precede a marker in the log.</summary>
+    public void BeforeMarker() => _writer.Flush();
+
+    /// <summary>Applies or drops a producer's pending offsets, after its marker was appended.</summary>
+    public void OnMarker(ProducerId producer, bool isCommit, Offset end)
+    {
+        _writer.AdvanceTo(end);
+        ReplayMarker(producer, isCommit);
+        _shard.Trace.Emit(new PendingOffsetsDecided(_partition.Name, producer, isCommit, Groups));
+    }
+
     public void Replay(ICoordinatorKey key, ICoordinatorValue? value) => Groups.Replay.Add(key, value);
+
+    public void ReplayPending(ProducerId producer, ICoordinatorKey key, ICoordinatorValue? value) =>
+        Groups.Replay.AddPending(producer, key, value);
+
+    public void ReplayMarker(ProducerId producer, bool isCommit) =>
+        Groups.Offsets.OnMarker(producer, isCommit);
+
+    public void Clear() => Groups = new GroupTable(_terms, this);
 
     public ReadOnlyMemory<byte> Encode(ConsumerProtocolAssignment assignment)
     {
@@ -188,17 +227,6 @@ internal sealed class GroupPartition : IGroupHost, ICoordinatorState, IDeadlineS
         }
     }
 
-    private (byte[] Key, byte[]? Value) Format(GroupRecord record)
-    {
-        _scratch.Reset();
-        CoordinatorRecordFrame.WriteKey(_scratch, record.Key);
-        var key = _scratch.Written.ToArray();
-        if (record.Value is null)
-        {
-            return (key, null);
-        }
-        _scratch.Reset();
-        CoordinatorRecordFrame.WriteValue(_scratch, record.Value, record.ValueVersion);
-        return (key, _scratch.Written.ToArray());
-    }
+    private (byte[] Key, byte[]? Value) Format(GroupRecord record) =>
+        _writer.Format(record.Key, record.Value, record.ValueVersion);
 }

@@ -30,9 +30,20 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
         }
     }
 
+    /// <summary>Replays a record of a transaction. Transactions contain only offsets.</summary>
+    public void AddPending(ProducerId producer, ICoordinatorKey key, ICoordinatorValue? value)
+    {
+        if ((key, value) is (OffsetCommitKey at, OffsetCommitValue offset))
+        {
+            var partition = new TopicPartition(at.Topic, at.Partition);
+            table.Pending.Add(producer, at.Group, partition, OffsetRecords.Read(offset));
+        }
+    }
+
     private void Add(OffsetCommitKey key, OffsetCommitValue? value)
     {
         var partition = new TopicPartition(key.Topic, key.Partition);
+        table.Pending.Supersede(key.Group, partition);
         if (value is not null)
         {
             table.FindOrAdd(key.Group).Offsets.Set(partition, OffsetRecords.Read(value));

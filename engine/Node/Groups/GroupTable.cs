@@ -37,6 +37,8 @@ public sealed class GroupTable
 
     public OffsetRequests Offsets { get; }
 
+    public PendingOffsets Pending { get; } = new();
+
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
 
     public void ConsumerHeartbeat(string groupId, HeartbeatCommand request, Action<HeartbeatResult> reply)
@@ -113,18 +115,18 @@ public sealed class GroupTable
     public void Delete(Group group, Action<ErrorCode> whenCommitted)
     {
         Invariant.Assert(group.Members.IsEmpty);
-        Offsets.Remove(group, [.. group.Offsets.All.Select(static one => one.Key)]);
+        Offsets.Remove(group, [.. group.Offsets.All.Select(static one => one.Key), .. Pending.Of(group.Id)]);
         _groups.Remove(group.Id);
         _host.Write(group.Members.Delete(), whenCommitted);
     }
 
     /// <summary>
     /// Deletes offsets that have exceeded offsets.retention.minutes, and empty groups that have no offsets
-    /// left.
+    /// left. Skips groups with offsets in an open transaction, because a tombstone would cancel those too.
     /// </summary>
     public void Expire()
     {
-        foreach (var group in _groups.Values.ToList())
+        foreach (var group in _groups.Values.Where(one => Pending.Of(one.Id).Count == 0).ToList())
         {
             var expired = group.Offsets.Expired(group.Expiry(_terms.OffsetsRetentionMs));
             if (group.Members.IsEmpty && expired.Count == group.Offsets.Count)

@@ -77,8 +77,10 @@ public sealed class Partition : ILogListener
 
     /// <summary>
     /// The limit for read_committed consumers. Every transaction below it is committed or aborted (KIP-98).
+    /// An open transaction can begin below the log start offset, because deletion does not wait for it.
     /// </summary>
-    public Offset LastStableOffset => Log.Producers.LastStableOffset(HighWatermark);
+    public Offset LastStableOffset =>
+        Offset.Max(Offset.Min(Log.StartOffset, HighWatermark), Log.Producers.LastStableOffset(HighWatermark));
 
     /// <summary>The offset below which this replica has compacted its log.</summary>
     public Offset CompactedEnd => Log.LogDir.CleanerOffsets.Find(Name) ?? Offset.Zero;
@@ -138,7 +140,7 @@ public sealed class Partition : ILogListener
         {
             (_highWatermark, Leading) = (leading.HighWatermark, null);
             Waits.Fail(ErrorCode.NotLeaderOrFollower);
-            _self.RoleWatcher?.OnRoleChanged(this);
+            _self.OnRoleChanged(this);
         }
     }
 
@@ -304,7 +306,7 @@ public sealed class Partition : ILogListener
         _end?.Forget();
         _end = null;
         Waits.Fail(reason);
-        _self.RoleWatcher?.OnRoleChanged(this);
+        _self.OnRoleChanged(this);
     }
 
     /// <summary>
@@ -338,7 +340,7 @@ public sealed class Partition : ILogListener
         _self.Shard.Trace.EmitIfListening(
             new LeadershipBegan(Name, TopicId, Epoch, Leading.EpochStart, HighWatermark));
         Commit();
-        _self.RoleWatcher?.OnRoleChanged(this);
+        _self.OnRoleChanged(this);
     }
 
     /// <summary>Advances the high watermark as far as possible and notifies waiting requests.</summary>

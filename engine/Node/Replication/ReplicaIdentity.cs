@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
 
 namespace Testbed.Node.Replication;
@@ -14,6 +15,8 @@ namespace Testbed.Node.Replication;
 public sealed class ReplicaIdentity(
     IShard shard, NodeId node, long lagMaxMs, Func<int, long, bool> isActive)
 {
+    private readonly List<IRoleWatcher> _watchers = [];
+
     public IShard Shard => shard;
 
     public NodeId Node => node;
@@ -25,10 +28,18 @@ public sealed class ReplicaIdentity(
     /// <summary>Is notified when an ISR may have to change. Null until the broker starts serving.</summary>
     public IIsrKeeper? IsrKeeper { get; set; }
 
-    /// <summary>Is notified of leadership changes. Null until the broker starts serving.</summary>
-    public IRoleWatcher? RoleWatcher { get; set; }
-
     public bool IsActive(int broker, long brokerEpoch) => isActive(broker, brokerEpoch);
+
+    /// <summary>Notifies the watcher of all later leadership changes.</summary>
+    public void Watch(IRoleWatcher watcher) => _watchers.Add(watcher);
+
+    internal void OnRoleChanged(Partition partition)
+    {
+        foreach (var watcher in _watchers)
+        {
+            watcher.OnRoleChanged(partition);
+        }
+    }
 }
 
 /// <summary>Requests ISR changes from the controller for the partitions that this node leads.</summary>

@@ -57,6 +57,17 @@ public sealed class Exchange
     /// <summary>Sets the object to notify if the connection closes before the response.</summary>
     public void SetWaiter(IAbandonable waiter) => _waiter = waiter;
 
+    /// <summary>
+    /// Keeps later Produce requests of the connection from starting until <see cref="LetLaterStart"/>.
+    /// </summary>
+    internal void HoldLaterBack() => _connection.IsHeld = true;
+
+    internal void LetLaterStart()
+    {
+        _connection.IsHeld = false;
+        Server.StartLater(_connection);
+    }
+
     /// <summary>Releases the request's buffer without waiting for the response.</summary>
     public void ReleaseRequest()
     {

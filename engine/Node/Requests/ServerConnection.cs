@@ -65,6 +65,9 @@ public sealed class ServerConnection : IConnectionSink
     /// </summary>
     internal long ProduceTurn { get; set; }
 
+    /// <summary>True while a Produce request has not appended yet, so that no later one may start.</summary>
+    internal bool IsHeld { get; set; }
+
     internal RequestServer Server => _server;
 
     public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
@@ -207,7 +210,7 @@ public sealed class ServerConnection : IConnectionSink
         // Checking the first running request is enough, because only a Produce can start after a running
         // Produce.
         if (_started.TryPeek(out var first)
-            && (next != ApiKey.Produce || first.Head.Api.Key != ApiKey.Produce))
+            && (IsHeld || next != ApiKey.Produce || first.Head.Api.Key != ApiKey.Produce))
         {
             return false;
         }

@@ -54,6 +54,12 @@ internal static class EffectiveSettings
         "offsets.topic.segment.bytes", "max.request.partition.size.limit",
         "follower.replication.throttled.rate", "leader.replication.throttled.rate",
         "replica.alter.log.dirs.io.max.bytes.per.second",
+        "add.partitions.to.txn.retry.backoff.max.ms", "add.partitions.to.txn.retry.backoff.ms",
+        "transaction.abort.timed.out.transaction.cleanup.interval.ms", "transaction.max.timeout.ms",
+        "transaction.partition.verification.enable",
+        "transaction.remove.expired.transaction.cleanup.interval.ms", "transaction.state.log.min.isr",
+        "transaction.state.log.num.partitions", "transaction.state.log.replication.factor",
+        "transaction.state.log.segment.bytes", "transactional.id.expiration.ms",
     ];
 
     public static bool Has(string name) => Names.Contains(name);

@@ -10,14 +10,15 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class ConformanceFixture : IAsyncLifetime
 {
-    /// <summary>The areas that brokers without transactions and share groups answer.</summary>
+    /// <summary>The areas that brokers without share groups and ACLs answer.</summary>
     public static IReadOnlyList<string> Areas { get; } =
     [
         "frames", "api-versions", "metadata", "topics", "produce", "fetch", "fetch-sessions", "offsets",
-        "idempotence", "configs", "admin", "security", "groups", "group-offsets", "consumer-groups", Tuned,
-        Cluster,
+        "idempotence", "configs", "admin", "security", "groups", "group-offsets", "consumer-groups",
+        Transactions, Tuned, Cluster,
     ];
 
+    private const string Transactions = "transactions";
     private const string Tuned = "tuned";    // brings its own settings
     private const string Cluster = "cluster";    // asks three brokers
 

@@ -4,10 +4,10 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Net;
 using Testbed.Node.Controller;
+using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
-using Testbed.Node.Requests;
 using Testbed.Runner.Serving;
 using Xunit;
 
@@ -74,13 +74,12 @@ public sealed class ConsoleLogTests
             Told(new DescriptorsAwaited("/data")));
 
     [Fact]
-    public void A_client_that_wants_transactions_is_told_with_what_to_use_instead() =>
+    public void A_transaction_that_times_out_is_told_with_the_setting_to_raise() =>
         Assert.Equal(
-            "warning: client 'shop' at 10.0.0.7:4321 wants transactions (transactional.id 'orders'), and "
-                + "Testbed has none yet. The client gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Use a "
-                + "producer without transactional.id, and Kafka Streams with "
-                + "processing.guarantee=at_least_once.\n",
-            Told(new TransactionRefused(new NetworkAddress("10.0.0.7", 4321), "shop", "orders")));
+            "warning: the transaction of transactional.id 'orders' is aborted, because it was open for more "
+                + "than 500 ms. If its producer is healthy, commit sooner or raise its "
+                + "transaction.timeout.ms.\n",
+            Told(new TransactionTimedOut("orders", 500)));
 
     [Fact]
     public void A_console_that_cannot_be_written_harms_nobody()

@@ -15,6 +15,9 @@ public static class Features
     /// <summary>Level 1 enables the consumer group protocol with server-side assignment (KIP-848).</summary>
     public const string GroupVersion = "group.version";
 
+    /// <summary>Level 2 tells producers to use one epoch per transaction (KIP-890).</summary>
+    public const string TransactionVersion = "transaction.version";
+
     /// <summary>
     /// A pseudo-feature. A broker lists it in its registration if it has a log directory on a
     /// case-insensitive file system.
@@ -30,7 +33,7 @@ public static class Features
         new(MetadataVersion, 7, MetadataVersions.MetadataVersion),
         new("share.version", 0, 1),
         new("streams.version", 0, 1),
-        new("transaction.version", 0, 2),
+        new(TransactionVersion, 0, 2),
     ];
 
     /// <summary>The levels that a new cluster finalizes, in this order.</summary>
@@ -39,6 +42,7 @@ public static class Features
         (MetadataVersion, MetadataVersions.MetadataVersion),
         (EligibleLeaderReplicas, 1),
         (GroupVersion, 1),
+        (TransactionVersion, 2),
     ];
 }
 

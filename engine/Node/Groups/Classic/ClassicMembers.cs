@@ -191,6 +191,10 @@ public sealed class ClassicMembers : IGroupMembers
         {
             return error;
         }
+        if (commit.IsTransactional)
+        {
+            return ErrorCode.None;    // a producer's request does not show that the consumer is alive
+        }
         Group.Find(commit.MemberId)!.Renew(_host.Now);
         return Group.State == ClassicState.CompletingRebalance
             ? ErrorCode.RebalanceInProgress

@@ -11,10 +11,12 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
 {
     /// <summary>Checks whether the sender may commit offsets for the group.</summary>
     public ErrorCode CheckCommit(string groupId, CommitCommand request) =>
-        groups.Find(groupId)?.Members.CheckCommit(request)
-            ?? (request.Generation < 0 ? ErrorCode.None
-                : request.KnowsEpochs ? ErrorCode.GroupIdNotFound
-                : ErrorCode.IllegalGeneration);
+        request is { IsTransactional: true, MemberId: "", InstanceId: null, Generation: < 0 }
+            ? ErrorCode.None    // producers before KIP-447 do not know the consumer's identity
+            : groups.Find(groupId)?.Members.CheckCommit(request)
+                ?? (request.Generation < 0 ? ErrorCode.None
+                    : request.KnowsEpochs ? ErrorCode.GroupIdNotFound
+                    : ErrorCode.IllegalGeneration);
 
     /// <summary>Stores the offsets, and calls back when all their records are committed in the log.</summary>
     public void Commit(
@@ -33,11 +35,21 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
             foreach (var (partition, offset) in some)
             {
                 group.Offsets.Set(partition, offset);
+                groups.Pending.Supersede(groupId, partition);
             }
             host.Write(
                 [.. some.Select(one => OffsetRecords.Write(groupId, one.Key, one.Value))], static _ => { });
         }
         host.Write([], whenCommitted);
+    }
+
+    /// <summary>Applies the offsets of a transaction that commits, or drops those of an abort.</summary>
+    public void OnMarker(ProducerId producer, bool isCommit)
+    {
+        foreach (var (groupId, partition, offset) in groups.Pending.End(producer, isCommit))
+        {
+            groups.FindOrAdd(groupId).Offsets.Set(partition, offset);
+        }
     }
 
     /// <summary>
@@ -92,13 +104,14 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
             foreach (var partition in some)
             {
                 group.Offsets.Remove(partition);
+                groups.Pending.Supersede(group.Id, partition);
             }
             host.Write([.. some.Select(one => OffsetRecords.Delete(group.Id, one))], static _ => { });
         }
     }
 }
 
-/// <summary>The sender and the partitions of an OffsetCommit request.</summary>
+/// <summary>The sender and the partitions of an OffsetCommit or TxnOffsetCommit request.</summary>
 public sealed record CommitCommand
 {
     /// <summary>The member id; empty if the client is not a group member.</summary>
@@ -111,6 +124,9 @@ public sealed record CommitCommand
 
     /// <summary>Whether the client can handle STALE_MEMBER_EPOCH (request version 9 or later).</summary>
     public bool KnowsEpochs { get; init; }
+
+    /// <summary>Whether a producer commits the offsets for a consumer, as part of a transaction.</summary>
+    public bool IsTransactional { get; init; }
 
     public IReadOnlyList<TopicIdPartition> Partitions { get; init; } = [];
 }

@@ -96,7 +96,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         public void OnProgress(long addedBytes)
         {
             _bytes += addedBytes;
-            if (_bytes >= _minBytes)
+            if (_reading.IsReadCommitted ? HasStableRecords() : _bytes >= _minBytes)
             {
                 Wake();
             }
@@ -116,6 +116,14 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
 
         /// <summary>Called when MaxWaitMs has passed. Responds with the available records.</summary>
         internal void OnDeadline() => Wake();
+
+        /// <summary>
+        /// Whether a read_committed fetch should respond. New bytes do not count while a transaction hides
+        /// them. A marker can reveal records that arrived before this fetch and were never counted.
+        /// </summary>
+        private bool HasStableRecords() =>
+            (_bytes >= _minBytes || _context.Parts.Exists(static part => part.HasHiddenRecords))
+            && _reading.HasMoved();
 
         private void Wake()
         {

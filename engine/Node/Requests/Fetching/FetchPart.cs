@@ -119,6 +119,9 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
         Diverging = null;
     }
 
+    /// <summary>Whether an open transaction hid committed records at the last read.</summary>
+    public bool HasHiddenRecords => LastStableOffset < HighWatermark;
+
     public bool HasRecordsToRead =>
         Diverging is null && PreferredReplica < 0 && Spec.FetchOffset < Bound.Value;
 

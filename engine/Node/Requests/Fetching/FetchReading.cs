@@ -29,6 +29,8 @@ internal sealed class FetchReading(
     /// <summary>True if a follower sent the fetch, false for a consumer.</summary>
     public bool IsReplica => _replica >= 0;
 
+    public bool IsReadCommitted => !IsReplica && request.IsolationLevel == IsolationLevels.ReadCommitted;
+
     /// <summary>
     /// True if the last read returned records of a segment other than the active one. The response then does
     /// not wait for MinBytes, because a read covers only one segment and new records go to the active one.
@@ -108,7 +110,7 @@ internal sealed class FetchReading(
     /// </summary>
     private async EngineTask<bool> FindAborted(FetchPart part, Offset from, LogSlice slice)
     {
-        if (request.IsolationLevel != IsolationLevels.ReadCommitted || slice.SizeBytes == 0)
+        if (!IsReadCommitted || slice.SizeBytes == 0)
         {
             return true;
         }
@@ -234,7 +236,7 @@ internal sealed class FetchReading(
 
     private Offset Bound(Partition partition) =>
         IsReplica ? partition.Log.WrittenEnd
-        : request.IsolationLevel == IsolationLevels.ReadCommitted ? partition.LastStableOffset
+        : IsReadCommitted ? partition.LastStableOffset
         : partition.HighWatermark;
 
     /// <summary>

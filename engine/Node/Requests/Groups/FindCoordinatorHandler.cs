@@ -8,12 +8,12 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
-/// Handles FindCoordinator, versions 0 to 6. A group's coordinator is the leader of its __consumer_offsets
-/// partition. Transactions and share groups are not supported yet, so their keys get errors that clients do
-/// not retry.
+/// Handles FindCoordinator, versions 0 to 6. The coordinator of a group or transactional id is the leader of
+/// its partition in __consumer_offsets or __transaction_state. Share groups are not supported yet, so their
+/// keys get an error that clients do not retry.
 /// </summary>
 internal sealed class FindCoordinatorHandler(
-    NodeContext node, OffsetsTopic topic, MissingTransactions transactions)
+    NodeContext node, CoordinatorTopic offsets, CoordinatorTopic transactions)
     : RequestHandler<FindCoordinatorRequest>
 {
     private const short FirstVersionWithList = 4;
@@ -22,20 +22,10 @@ internal sealed class FindCoordinatorHandler(
     private const sbyte Transaction = 1;
     private const sbyte Share = 2;
     private const string NoShares = "Testbed has no share groups yet: use a consumer group";
-    private const string NoLeader = "the group's __consumer_offsets partition has no leader yet";
-    private const string NoTopic = "__consumer_offsets cannot be created";
 
     protected override void Handle(Exchange exchange, FindCoordinatorRequest request)
     {
-        if (request.KeyType == Group)
-        {
-            topic.Ensure();
-        }
-        else if (request.KeyType == Transaction)
-        {
-            transactions.Report(exchange, request.Key.Length > 0 ? request.Key
-                : string.Join(", ", request.CoordinatorKeys));
-        }
+        TopicOf(request.KeyType)?.Ensure();
         var response = new FindCoordinatorResponse();
         if (exchange.Version < FirstVersionWithList)
         {
@@ -49,10 +39,14 @@ internal sealed class FindCoordinatorHandler(
         exchange.Respond(response);
     }
 
+    private CoordinatorTopic? TopicOf(sbyte type) =>
+        type == Group ? offsets : type == Transaction ? transactions : null;
+
     private FindCoordinatorResponseCoordinator Find(Exchange exchange, sbyte type, string key)
     {
-        var leader = type == Group && node.VisibleTopic(GroupCoordinator.Topic) is { } offsets
-            ? offsets.Partitions[GroupCoordinator.PartitionOf(key, offsets.Partitions.Count)].Leader
+        var topic = TopicOf(type);
+        var leader = topic is not null && node.VisibleTopic(topic.Name) is { } known
+            ? known.Partitions[CoordinatorTopic.PartitionOf(key, known.Partitions.Count)].Leader
             : NodeId.None;
         foreach (var (broker, address) in BrokerAddresses.For(node, exchange.ListenerIndex))
         {
@@ -69,9 +63,9 @@ internal sealed class FindCoordinatorHandler(
         }
         var (error, message) = type switch
         {
-            Group => (ErrorCode.CoordinatorNotAvailable,
-                topic.Problem is { } problem ? $"{NoTopic}: {problem}" : NoLeader),
-            Transaction => (MissingTransactions.Error, MissingTransactions.Message),
+            Group or Transaction => (ErrorCode.CoordinatorNotAvailable, topic!.Problem is { } problem
+                ? $"{topic.Name} cannot be created: {problem}"
+                : $"the {(type == Group ? "group" : "id")}'s {topic.Name} partition has no leader yet"),
             Share when exchange.Version >= FirstVersionWithShares => (ErrorCode.InvalidRequest, NoShares),
             _ => (ErrorCode.InvalidRequest, $"coordinator key type {type} is not supported"),
         };

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
@@ -22,13 +21,11 @@ internal sealed class OffsetCommitHandler
     private readonly NodeContext _node;
     private readonly GroupCoordinator _coordinator;
     private readonly DeadlineQueue<Action<ErrorCode>> _uncommitted;
-    private readonly int _timeoutMs;
 
     public OffsetCommitHandler(NodeContext node, GroupCoordinator coordinator)
     {
         (_node, _coordinator) = (node, coordinator);
         _uncommitted = new DeadlineQueue<Action<ErrorCode>>(node.Shard, this);
-        _timeoutMs = node.Settings.Values.Int("offsets.commit.timeout.ms");
     }
 
     public void OnDeadline(Action<ErrorCode> row) => row(ErrorCode.CoordinatorNotAvailable);
@@ -50,7 +47,8 @@ internal sealed class OffsetCommitHandler
                 var answer = new OffsetCommitResponsePartition
                 {
                     PartitionIndex = part.PartitionIndex,
-                    ErrorCode = Refusal(known, part, isById),
+                    ErrorCode =
+                        _coordinator.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById),
                 };
                 answers.Partitions.Add(answer);
                 if (answer.ErrorCode == ErrorCode.None)
@@ -83,7 +81,7 @@ internal sealed class OffsetCommitHandler
         {
             _node.Shard.Trace.Emit(new OffsetCommitAccepted(
                 request.GroupId, commit.MemberId, commit.Generation, commit.Partitions));
-            var wait = _uncommitted.Add(_node.Shard.Now.PlusMs(_timeoutMs), Answer);
+            var wait = _uncommitted.Add(_node.Shard.Now.PlusMs(_coordinator.CommitTimeoutMs), Answer);
             found!.Groups.Offsets.Commit(
                 request.GroupId, offsets, outcome => OnCommitted(wait, outcome, Answer));
         }
@@ -101,21 +99,6 @@ internal sealed class OffsetCommitHandler
         {
             answer(outcome);
         }
-    }
-
-    private ErrorCode Refusal(TopicImage? topic, OffsetCommitRequestPartition part, bool isById)
-    {
-        if (topic is null && isById)
-        {
-            return ErrorCode.UnknownTopicId;
-        }
-        if (topic?.Has(part.PartitionIndex) != true)
-        {
-            return ErrorCode.UnknownTopicOrPartition;
-        }
-        return part.CommittedMetadata?.Length > _coordinator.Config.MetadataMaxBytes
-            ? ErrorCode.OffsetMetadataTooLarge
-            : ErrorCode.None;
     }
 
     private CommittedOffset Read(OffsetCommitRequest request, OffsetCommitRequestPartition part, Uuid topicId)

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -10,7 +11,8 @@ namespace Testbed.Node.Requests.Groups;
 
 /// <summary>
 /// Handles OffsetFetch, versions 0 to 10. From version 8 on, a request can name several groups. It responds
-/// once the returned state is committed in __consumer_offsets.
+/// once the returned state is committed in __consumer_offsets. With RequireStable, a partition gets
+/// UNSTABLE_OFFSET_COMMIT while an open transaction may still change its offset (KIP-447).
 /// </summary>
 internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coordinator)
     : RequestHandler<OffsetFetchRequest>
@@ -28,7 +30,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         for (var i = 0; i < queries.Count; i++)
         {
             var index = i;
-            Fetch(exchange.Version, queries[i], answer =>
+            Fetch(exchange.Version, queries[i], request.RequireStable, answer =>
             {
                 answers[index] = answer;
                 missing--;
@@ -55,7 +57,10 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     };
 
     private void Fetch(
-        short version, OffsetFetchRequestGroup query, System.Action<OffsetFetchResponseGroup> reply)
+        short version,
+        OffsetFetchRequestGroup query,
+        bool needsStable,
+        Action<OffsetFetchResponseGroup> reply)
     {
         if (coordinator.Find(query.GroupId, out var error) is not { } found)
         {
@@ -70,10 +75,11 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
             return;
         }
         var offsets = group?.Offsets ?? new GroupOffsets();
+        var unstable = needsStable ? found.Groups.Pending.Of(query.GroupId) : [];
         var answer = new OffsetFetchResponseGroup
         {
             GroupId = query.GroupId,
-            Topics = Topics(version, offsets, query.Topics),
+            Topics = Topics(version, offsets, unstable, query.Topics),
         };
         found.WhenVisible(outcome => reply(
             outcome == ErrorCode.None ? answer : Failed(version, query, AsRetriable(outcome))));
@@ -104,15 +110,19 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     };
 
     private List<OffsetFetchResponseTopics> Topics(
-        short version, GroupOffsets offsets, List<OffsetFetchRequestTopics>? wanted)
+        short version,
+        GroupOffsets offsets,
+        IReadOnlyCollection<TopicPartition> unstable,
+        List<OffsetFetchRequestTopics>? wanted)
     {
+        var all = offsets.All.Select(static one => one.Key).Union(unstable);
         wanted ??=
         [
-            .. offsets.All.GroupBy(static one => one.Key.Topic).Select(topic => new OffsetFetchRequestTopics
+            .. all.GroupBy(static one => one.Topic).Select(topic => new OffsetFetchRequestTopics
             {
                 Name = topic.Key,
                 TopicId = node.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
-                PartitionIndexes = [.. topic.Select(static one => one.Key.Partition)],
+                PartitionIndexes = [.. topic.Select(static one => one.Partition)],
             }),
         ];
         return wanted.ConvertAll(topic =>
@@ -125,7 +135,9 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
                 Name = topic.Name,
                 TopicId = topic.TopicId,
                 Partitions = topic.PartitionIndexes.ConvertAll(index =>
-                    Answer(index, Find(offsets, name ?? "", index), error)),
+                    unstable.Contains(new TopicPartition(name ?? "", index))
+                        ? Answer(index, null, ErrorCode.UnstableOffsetCommit)
+                        : Answer(index, Find(offsets, name ?? "", index), error)),
             };
         });
     }

@@ -5,6 +5,8 @@ using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Transactions;
+using Testbed.Node.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Testbed.Wire.Records;
@@ -13,20 +15,27 @@ namespace Testbed.Node.Requests.Producing;
 
 /// <summary>
 /// Handles Produce, versions 3 to 13. Validates and appends each partition's batch.
-/// <see cref="PendingProduce"/> responds once the batches are written or, with acks=all, committed.
+/// <see cref="PendingProduce"/> responds once the batches are written or, with acks=all, committed. The
+/// first batch of a transaction in a partition waits for the <see cref="WriteVerifier"/>.
 /// </summary>
 internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadlineSink<PendingProduce>
 {
+    private const short FirstVersionWithAbortable = 11;
+    private const short FirstVersionThatAdds = 12;
     private const short FirstVersionWithTopicIds = 13;
+    private const string NotAdded = "the partition is not part of the producer's ongoing transaction";
+    private const string NotVerified = "the transaction coordinator has not confirmed the write yet";
+    private const string OutsideTransaction = "the batch is not transactional, but a transaction is open";
 
     private readonly NodeContext _node;
+    private readonly WriteVerifier _verifier;
     private readonly ByteBuffer _unpacked;
     private readonly ByteBuffer _packed;
     private readonly DeadlineQueue<PendingProduce> _waiting;
 
-    public ProduceHandler(NodeContext node)
+    public ProduceHandler(NodeContext node, WriteVerifier verifier)
     {
-        _node = node;
+        (_node, _verifier) = (node, verifier);
         _unpacked = new ByteBuffer(node.Shard.Buffers);
         _packed = new ByteBuffer(node.Shard.Buffers);
         _waiting = new DeadlineQueue<PendingProduce>(node.Shard, this);
@@ -36,12 +45,62 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
 
     protected override void Handle(Exchange exchange, ProduceRequest request)
     {
+        if (request.TransactionalId is not null && FirstWritesOf(request, exchange.Version) is { } first)
+        {
+            _ = VerifyThenAppend(exchange, request, first);
+        }
+        else
+        {
+            AppendAll(exchange, request, null);
+        }
+    }
+
+    /// <summary>Collects the batches that would open a transaction. Returns null if there are none.</summary>
+    private Verification? FirstWritesOf(ProduceRequest request, short version)
+    {
+        Verification? first = null;
+        var isVersion2 = version >= FirstVersionThatAdds;
+        foreach (var topic in request.TopicData)
+        {
+            foreach (var part in topic.PartitionData)
+            {
+                if (TransactionalBatch(part) is var (producer, sequence)
+                    && _node.Find(topic.Name, IdOf(topic, version), part.Index, out _) is { } partition
+                    && CheckPartition(partition) == ErrorCode.None
+                    && !producer.IsNone
+                    && _verifier.IsNeeded(partition, producer, isVersion2))
+                {
+                    first ??= new Verification(request.TransactionalId!, producer, isVersion2);
+                    _verifier.Include(first, partition, sequence);
+                }
+            }
+        }
+        return first;
+    }
+
+    private async EngineTask VerifyThenAppend(Exchange exchange, ProduceRequest request, Verification first)
+    {
+        exchange.HoldLaterBack();
+        await _verifier.Run(first);
+        exchange.LetLaterStart();
+        if (exchange.IsAbandoned || !exchange.Server.IsReady)
+        {
+            exchange.Disconnect();
+        }
+        else
+        {
+            AppendAll(exchange, request, first);
+        }
+    }
+
+    private void AppendAll(Exchange exchange, ProduceRequest request, Verification? first)
+    {
         var pending = new PendingProduce(_node, exchange, _waiting, request.Acks);
         var refusal = RequestRefusal(request);
         foreach (var topic in request.TopicData)
         {
             pending.AddTopic(topic.Name, topic.TopicId);
-            Uuid? topicId = exchange.Version >= FirstVersionWithTopicIds ? topic.TopicId : null;
+            var topicId = IdOf(topic, exchange.Version);
             foreach (var part in topic.PartitionData)
             {
                 var error = refusal;
@@ -50,12 +109,15 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                     : null;
                 var outcome = partition is null
                     ? ProduceOutcome.Refused(error, null, Offset.None)
-                    : Append(exchange, partition, MemoryMarshal.AsMemory(part.Records.Memory), request.Acks);
+                    : Append(new Attempt(exchange, request.Acks, first), partition, part);
                 pending.AddPartition(part.Index, partition, outcome);
             }
         }
         pending.Complete(request.TimeoutMs);
     }
+
+    private static Uuid? IdOf(ProduceRequestTopicProduceData topic, short version) =>
+        version >= FirstVersionWithTopicIds ? topic.TopicId : null;
 
     /// <summary>
     /// Returns the error for the whole request, or None. The causes are an invalid acks value, and
@@ -78,10 +140,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         {
             foreach (var part in topic.PartitionData)
             {
-                var records = part.Records.Memory.Span;
-                var frame = BatchFrame.Of(records);
-                if (frame.Framing == BatchFraming.Whole
-                    && new RecordBatch(records[..(int)frame.SizeBytes]).Attributes.IsTransactional)
+                if (TransactionalBatch(part) is not null)
                 {
                     return true;
                 }
@@ -90,26 +149,42 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         return false;
     }
 
-    private ProduceOutcome Append(Exchange exchange, Partition partition, Memory<byte> records, short acks)
+    /// <summary>Returns the producer and the sequence if the records are a transactional batch.</summary>
+    private static (ProducerStamp Producer, int Sequence)? TransactionalBatch(
+        ProduceRequestPartitionProduceData part)
     {
-        var error = Controller.TopicNames.IsInternal(partition.Name.Topic)
+        var records = part.Records.Memory.Span;
+        var frame = BatchFrame.Of(records);
+        return frame.Framing == BatchFraming.Whole
+            && new RecordBatch(records[..(int)frame.SizeBytes]) is { Attributes.IsTransactional: true } batch
+                ? (new ProducerStamp(batch.ProducerId, batch.ProducerEpoch), batch.BaseSequence)
+                : null;
+    }
+
+    private static ErrorCode CheckPartition(Partition partition) =>
+        Controller.TopicNames.IsInternal(partition.Name.Topic)
             ? ErrorCode.InvalidTopicException
             : partition.CheckAppend();
+
+    private ProduceOutcome Append(
+        in Attempt attempt, Partition partition, ProduceRequestPartitionProduceData part)
+    {
+        var error = CheckPartition(partition);
         if (error != ErrorCode.None)
         {
             return ProduceOutcome.Refused(error, null, Offset.None);
         }
-        return acks == -1 && !partition.HasEnoughInSync
+        return attempt.Acks == -1 && !partition.HasEnoughInSync
             ? ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, null, partition.Log.StartOffset)
-            : AppendBatch(partition, records, exchange.RequestBuffer, exchange.Version);
+            : AppendBatch(attempt, partition, MemoryMarshal.AsMemory(part.Records.Memory));
     }
 
     /// <summary>Validates and appends a batch. Most batches are patched in place and never copied.</summary>
-    private ProduceOutcome AppendBatch(Partition partition, Memory<byte> records, Lease owner, short version)
+    private ProduceOutcome AppendBatch(in Attempt attempt, Partition partition, Memory<byte> records)
     {
-        var rules = partition.Settings.Produce;
+        var (rules, version) = (partition.Settings.Produce, attempt.Exchange.Version);
         var verdict = BatchValidator.Validate(records.Span, rules, version, _node.Shard.WallMs, _unpacked);
-        var outcome = verdict.IsOk ? AppendChecked(partition, records, owner, verdict.Facts)
+        var outcome = verdict.IsOk ? AppendChecked(attempt, partition, records, verdict.Facts)
             : IsStored(partition, records, verdict, out var stored) ? stored
             : ProduceOutcome.Refused(
                 verdict.Error,
@@ -149,14 +224,14 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         };
 
     private ProduceOutcome AppendChecked(
-        Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
+        in Attempt attempt, Partition partition, Memory<byte> records, in BatchFacts facts)
     {
         var batch = new RecordBatch(records.Span);
-        if (batch.Attributes.IsTransactional)
+        if (batch.ProducerId >= 0 && TransactionRefusal(attempt, partition, batch) is { } refusal)
         {
-            // No transaction can be open, because there is no transaction coordinator yet.
-            return ProduceOutcome.Refused(ErrorCode.InvalidTxnState, "no transaction is open", Offset.None);
+            return refusal;
         }
+        var owner = attempt.Exchange.RequestBuffer;
         var verdict = partition.Log.CanAppend(Sequence(batch));
         return verdict.Kind switch
         {
@@ -166,6 +241,32 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                 ErrorCode.OutOfOrderSequenceNumber, null, partition.Log.StartOffset),
             _ => ProduceOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
         };
+    }
+
+    /// <summary>Checks a batch against its producer's transaction. Returns null if it may pass.</summary>
+    private ProduceOutcome? TransactionRefusal(in Attempt attempt, Partition partition, RecordBatch batch)
+    {
+        var producer = new ProducerStamp(batch.ProducerId, batch.ProducerEpoch);
+        if (!batch.Attributes.IsTransactional)
+        {
+            return partition.Log.Producers is { OpenTransactionCount: > 0 } producers
+                && producers.Find(producer.Id) is { CurrentTransactionStart: not null }
+                    ? ProduceOutcome.Refused(ErrorCode.InvalidTxnState, OutsideTransaction, Offset.None)
+                    : null;
+        }
+        var version = attempt.Exchange.Version;
+        var isVersion2 = version >= FirstVersionThatAdds;
+        var error = _verifier.Admit(attempt.First, partition, producer, batch.BaseSequence, isVersion2);
+        var (code, message) = error switch
+        {
+            // Producers of all versions retry NOT_ENOUGH_REPLICAS.
+            WriteVerifier.Retry => (ErrorCode.NotEnoughReplicas, NotVerified),
+            ErrorCode.ConcurrentTransactions when !isVersion2 => (ErrorCode.NotEnoughReplicas, NotVerified),
+            ErrorCode.TransactionAbortable =>
+                (TransactionErrors.FitAbortable(error, version, FirstVersionWithAbortable), NotAdded),
+            _ => (error, null),
+        };
+        return code == ErrorCode.None ? null : ProduceOutcome.Refused(code, message, Offset.None);
     }
 
     private ProduceOutcome Write(Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
@@ -195,6 +296,9 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             LogAppendTimeMs = facts.TimestampType == TimestampType.LogAppendTime ? facts.MaxTimestampMs : -1,
         };
     }
+
+    /// <summary>The values that all batches of one request share.</summary>
+    private readonly record struct Attempt(Exchange Exchange, short Acks, Verification? First);
 }
 
 /// <summary>The result of appending one batch: its offsets [BaseOffset, EndOffset), or an error.</summary>

@@ -13,7 +13,7 @@ namespace Testbed.Node.Requests.Reading;
 /// Handles Metadata, versions 0 to 13. Describes the brokers and the topics requested by name or id, and
 /// starts the auto-creation of unknown topics where that is allowed.
 /// </summary>
-internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
+internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coordinatorTopics)
     : RequestHandler<MetadataRequest>
 {
     private const short FirstVersionByTopicId = 12;
@@ -125,14 +125,14 @@ internal sealed class MetadataHandler(AdminContext admin, OffsetsTopic offsets)
     }
 
     /// <summary>
-    /// Starts the auto-creation of a topic. __consumer_offsets gets the settings that the group coordinator
-    /// needs. Other internal topics are not created, because nothing uses them yet.
+    /// Starts the auto-creation of a topic. A coordinator's topic gets the settings that the coordinator
+    /// needs. The topic of share groups is not created, because nothing uses it yet.
     /// </summary>
     private void Create(string name)
     {
-        if (name == GroupCoordinator.Topic)
+        if (coordinatorTopics.FirstOrDefault(topic => topic.Name == name) is { } own)
         {
-            offsets.Ensure();
+            own.Ensure();
         }
         else if (!TopicNames.IsInternal(name))
         {

@@ -1,0 +1,104 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Requests;
+using Testbed.Wire;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>
+/// Sends the items of one API to other brokers. Each broker has one request in flight, and the items that
+/// arrive meanwhile share the next request.
+/// </summary>
+/// <param name="node">This node.</param>
+/// <param name="versionMin">The lowest version of the API that can express the requests.</param>
+/// <param name="pack">Builds a request from items.</param>
+/// <param name="unpack">Returns the results of a response, in the order of the items.</param>
+internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
+    NodeContext node,
+    short versionMin,
+    Func<List<TItem>, IRequest> pack,
+    Func<TResponse, List<TResult>> unpack)
+    where TResponse : class, IResponse<TResponse>
+    where TResult : class
+{
+    private const long TimeoutMs = 5_000;
+    private const int ItemsPerRequestMax = 1_000;
+
+    private readonly SortedDictionary<int, Link> _links = [];
+    private bool _isStopped;
+
+    /// <summary>Completes with the item's result, or with null if the broker did not respond.</summary>
+    public EngineOp<TResult?> Send(NodeId broker, TItem item)
+    {
+        if (!_links.TryGetValue(broker.Value, out var link))
+        {
+            link = new Link();
+            _links.Add(broker.Value, link);
+        }
+        var result = new EngineOp<TResult?>(node.Shard);
+        link.Queued.Enqueue((item, result));
+        if (!link.IsSending)
+        {
+            _ = Drain(broker, link);
+        }
+        return result;
+    }
+
+    public void Stop()
+    {
+        _isStopped = true;
+        foreach (var link in _links.Values)
+        {
+            link.Connection?.Close();
+        }
+    }
+
+    private async EngineTask Drain(NodeId broker, Link link)
+    {
+        link.IsSending = true;
+        while (link.Queued.Count > 0)
+        {
+            var batch = new List<(TItem Item, EngineOp<TResult?> Result)>();
+            while (batch.Count < ItemsPerRequestMax && link.Queued.TryDequeue(out var queued))
+            {
+                batch.Add(queued);
+            }
+            var results = await Ask(broker, link, batch.ConvertAll(static one => one.Item));
+            for (var i = 0; i < batch.Count; i++)
+            {
+                batch[i].Result.Complete(results.ElementAtOrDefault(i));
+            }
+        }
+        link.IsSending = false;
+    }
+
+    private async EngineTask<List<TResult>> Ask(NodeId broker, Link link, List<TItem> items)
+    {
+        var listener = node.Settings.Values.Text("inter.broker.listener.name");
+        if (_isStopped || node.Image.Broker(broker)?.AddressAt(listener) is not { } address)
+        {
+            return [];
+        }
+        if (link.Connection?.Address != address)
+        {
+            link.Connection?.Close();
+            var options = new ConnectionOptions { ClientId = $"transactions-{node.Settings.NodeId}" };
+            link.Connection = new BrokerConnection(node.Shard, address, options);
+        }
+        var outcome = await link.Connection.Send<TResponse>(
+            pack(items), new RequestOptions(TimeoutMs, versionMin));
+        return outcome.TryResponse(out var response) ? unpack(response) : [];
+    }
+
+    private sealed class Link
+    {
+        public Queue<(TItem Item, EngineOp<TResult?> Result)> Queued { get; } = new();
+
+        public BrokerConnection? Connection { get; set; }
+
+        public bool IsSending { get; set; }
+    }
+}

@@ -1,0 +1,78 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Node.Replication;
+using Testbed.Node.Transactions;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>
+/// Tracks the producers that are about to open a transaction in a partition, like Kafka's verification
+/// guards (KAFKA-14884). A marker revokes the producer's guard, because the coordinator's confirmation may
+/// then refer to a transaction that has ended. A batch appended after its marker would hang for ever.
+/// </summary>
+internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
+{
+    /// <summary>Limits the memory for producers that never get a marker, such as fenced ones.</summary>
+    private const long LifetimeMs = 120_000;
+
+    private readonly IShard _shard;
+    private readonly SortedDictionary<(TopicPartition Partition, long Producer), FirstWrite> _guards = [];
+    private readonly DeadlineQueue<FirstWrite> _expiries;
+
+    public FirstWrites(IShard shard)
+    {
+        _shard = shard;
+        _expiries = new DeadlineQueue<FirstWrite>(shard, this);
+    }
+
+    /// <summary>Returns the guard for a batch. Must be called before the coordinator is asked.</summary>
+    public FirstWrite Begin(Partition partition, ProducerStamp producer, int sequence)
+    {
+        var key = (partition.Name, producer.Id.Value);
+        var known = _guards.GetValueOrDefault(key);
+        if (known is not null && known.Producer == producer && IsValid(known, partition))
+        {
+            known.SequenceMin = Math.Min(known.SequenceMin, sequence);
+            return known;
+        }
+        var guard = new FirstWrite(partition.Name, producer, partition.Leading) { SequenceMin = sequence };
+        OnMarker(partition.Name, producer.Id);
+        guard.Expiry = _expiries.Add(_shard.Now.PlusMs(LifetimeMs), guard);
+        _guards.Add(key, guard);
+        return guard;
+    }
+
+    /// <summary>Whether the partition has had no marker of the producer and no other leader since.</summary>
+    public bool IsValid(FirstWrite guard, Partition partition) =>
+        guard.Leadership == partition.Leading
+        && _guards.GetValueOrDefault((guard.Partition, guard.Producer.Id.Value)) == guard;
+
+    public void OnMarker(TopicPartition partition, ProducerId producer)
+    {
+        if (_guards.Remove((partition, producer.Value), out var guard))
+        {
+            _expiries.Remove(guard.Expiry);
+        }
+    }
+
+    public void OnDeadline(FirstWrite row) => _guards.Remove((row.Partition, row.Producer.Id.Value));
+}
+
+/// <summary>The guard of one producer in one partition.</summary>
+internal sealed class FirstWrite(TopicPartition partition, ProducerStamp producer, LeaderCore? leadership)
+{
+    public TopicPartition Partition => partition;
+
+    public ProducerStamp Producer => producer;
+
+    public LeaderCore? Leadership => leadership;
+
+    /// <summary>
+    /// The lowest sequence that the producer has tried to write. A partition accepts any sequence from an
+    /// unknown producer, so a later batch could otherwise overtake one that must be retried.
+    /// </summary>
+    public int SequenceMin { get; set; }
+
+    public HeapHandle Expiry { get; set; }
+}

@@ -1,0 +1,104 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Replication;
+using Testbed.Node.Requests;
+using Testbed.Wire;
+
+namespace Testbed.Node.Coordinators;
+
+/// <summary>
+/// The partitions of a coordinator's topic that this node leads. A partition is served once its log is
+/// loaded and until the node loses the leadership.
+/// </summary>
+internal sealed class LedPartitions<T>(NodeContext node, string topic, Func<Partition, T> create)
+    : IRoleWatcher
+    where T : class, ICoordinatorPartition
+{
+    private readonly SortedDictionary<int, T> _partitions = [];
+    private bool _isStopped;
+
+    /// <summary>The partitions that have finished loading.</summary>
+    public IEnumerable<T> Loaded => _partitions.Values.Where(static one => one.IsLoaded);
+
+    /// <summary>Whether any partition is still loading.</summary>
+    public bool IsLoading =>
+        _partitions.Values.Any(static one => one is { IsLoaded: false, IsBroken: false });
+
+    /// <summary>Loads the partitions that this node already leads, and watches for leader changes.</summary>
+    public void Start()
+    {
+        node.Self.Watch(this);
+        foreach (var partition in node.Partitions.All.ToList())
+        {
+            OnRoleChanged(partition);
+        }
+    }
+
+    /// <summary>Stops all writes at shutdown, because the logs are about to be closed.</summary>
+    public void Stop()
+    {
+        _isStopped = true;
+        foreach (var partition in _partitions.Values)
+        {
+            partition.Close();
+        }
+        _partitions.Clear();
+    }
+
+    public void OnRoleChanged(Partition partition)
+    {
+        if (partition.Name.Topic != topic || _isStopped)
+        {
+            return;
+        }
+        var index = partition.Name.Partition;
+        var isLed = partition is { IsLeader: true, IsRemoved: false } && !partition.Log.IsOffline;
+        if (!isLed && _partitions.Remove(index, out var left))
+        {
+            left.Close();
+        }
+        else if (isLed && !_partitions.ContainsKey(index))
+        {
+            var led = create(partition);
+            _partitions.Add(index, led);
+            _ = led.Load();
+        }
+    }
+
+    /// <summary>Returns the partition with this index, loaded or not; null if it is not led here.</summary>
+    public T? At(int index) => _partitions.GetValueOrDefault(index);
+
+    /// <summary>
+    /// Returns the partition that stores a group id or transactional id. Returns null and an error if this
+    /// node is not the coordinator or is still loading.
+    /// </summary>
+    public T? Find(string key, out ErrorCode error)
+    {
+        error = ErrorCode.NotCoordinator;
+        if (node.Image.Topic(topic) is { } known
+            && At(CoordinatorTopic.PartitionOf(key, known.Partitions.Count)) is { IsBroken: false } found)
+        {
+            error = found.IsLoaded ? ErrorCode.None : ErrorCode.CoordinatorLoadInProgress;
+            return found.IsLoaded ? found : null;
+        }
+        return null;
+    }
+}
+
+/// <summary>A coordinator's state for one partition of its topic, during one leadership.</summary>
+internal interface ICoordinatorPartition
+{
+    /// <summary>Whether the log is loaded and this node still leads the partition.</summary>
+    bool IsLoaded { get; }
+
+    /// <summary>Whether loading failed. The state is then unavailable until the leader changes.</summary>
+    bool IsBroken { get; }
+
+    /// <summary>Called once when the leadership begins.</summary>
+    EngineTask Load();
+
+    /// <summary>Called once when the leadership ends. Must fail the pending requests.</summary>
+    void Close();
+}

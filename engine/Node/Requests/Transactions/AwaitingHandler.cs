@@ -1,0 +1,18 @@
+using Testbed.Foundation;
+using Testbed.Wire;
+
+namespace Testbed.Node.Requests.Transactions;
+
+/// <summary>The base class of handlers that compute their response asynchronously.</summary>
+internal abstract class AwaitingHandler<TRequest> : RequestHandler<TRequest>
+    where TRequest : class, IRequest<TRequest>
+{
+    protected sealed override void Handle(Exchange exchange, TRequest request) =>
+        _ = Respond(exchange, request);
+
+    /// <summary>Called for each request. It continues even if the connection closes meanwhile.</summary>
+    protected abstract EngineTask<IResponse> Answer(TRequest request, short version);
+
+    private async EngineTask Respond(Exchange exchange, TRequest request) =>
+        exchange.Respond(await Answer(request, exchange.Version));
+}

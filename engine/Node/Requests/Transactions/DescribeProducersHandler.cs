@@ -1,0 +1,53 @@
+using System.Linq;
+using Testbed.Log;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Requests.Transactions;
+
+/// <summary>Handles DescribeProducers (KIP-664). Any replica describes its own producer state.</summary>
+internal sealed class DescribeProducersHandler(NodeContext node) : RequestHandler<DescribeProducersRequest>
+{
+    protected override void Handle(Exchange exchange, DescribeProducersRequest request) =>
+        exchange.Respond(new DescribeProducersResponse
+        {
+            Topics = request.Topics.ConvertAll(topic => new DescribeProducersResponseTopicResponse
+            {
+                Name = topic.Name,
+                Partitions = topic.PartitionIndexes.ConvertAll(index => Describe(topic.Name, index)),
+            }),
+        });
+
+    private DescribeProducersResponsePartitionResponse Describe(string topic, int index)
+    {
+        var response = new DescribeProducersResponsePartitionResponse { PartitionIndex = index };
+        if (TopicNames.Problem(topic) is { } problem)
+        {
+            (response.ErrorCode, response.ErrorMessage) = (ErrorCode.InvalidTopicException, problem);
+            return response;
+        }
+        var partition = node.Find(topic, null, index, out var error);
+        response.ErrorCode = partition?.CheckReplica(clientEpoch: -1) ?? error;
+        if (response.ErrorCode == ErrorCode.None)
+        {
+            response.ActiveProducers = [.. partition!.Log.Producers.All.Select(Describe)];
+        }
+        else if (response.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+        {
+            response.ErrorMessage = $"topic '{topic}' does not exist or has no partition {index}";
+        }
+        return response;
+    }
+
+    private static DescribeProducersResponseProducerState Describe(ProducerState state) => new()
+    {
+        ProducerId = state.Id.Value,
+        ProducerEpoch = state.Epoch,
+        LastSequence = state.BatchCount > 0 ? state.Last.LastSequence : -1,
+        LastTimestamp = state.LastTimestampMs,
+        CoordinatorEpoch = state.CoordinatorEpoch,
+        CurrentTxnStartOffset = state.CurrentTransactionStart?.Value ?? -1,
+    };
+}

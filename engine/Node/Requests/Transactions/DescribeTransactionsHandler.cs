@@ -1,0 +1,51 @@
+using Testbed.Foundation;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Transactions;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Description = Testbed.Wire.Messages.DescribeTransactionsResponseTransactionState;
+
+namespace Testbed.Node.Requests.Transactions;
+
+/// <summary>Handles DescribeTransactions (KIP-664). It responds once the state is committed.</summary>
+internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator)
+    : AwaitingHandler<DescribeTransactionsRequest>
+{
+    protected override async EngineTask<IResponse> Answer(DescribeTransactionsRequest request, short version)
+    {
+        var response = new DescribeTransactionsResponse();
+        foreach (var started in request.TransactionalIds.ConvertAll(Describe))
+        {
+            response.TransactionStates.Add(await started);
+        }
+        return response;
+    }
+
+    private async EngineTask<Description> Describe(string id)
+    {
+        var found = coordinator.Find(id, out var error);
+        var entry = found?.Table.Find(id);
+        error = found is null ? error : await found.WhenVisible();
+        if (error != ErrorCode.None || entry is null)
+        {
+            error = error == ErrorCode.None ? ErrorCode.TransactionalIdNotFound : error;
+            return new Description { TransactionalId = id, ErrorCode = error };
+        }
+        return new Description
+        {
+            TransactionalId = id,
+            TransactionState = entry.Status.ToString(),
+            TransactionTimeoutMs = entry.TimeoutMs,
+            TransactionStartTimeMs = entry.StartedMs,
+            ProducerId = entry.Producer.Id.Value,
+            ProducerEpoch = entry.Producer.Epoch,
+            Topics = TopicLists.Group(
+                entry.Partitions,
+                static (topic, indexes) => new DescribeTransactionsResponseTopicData
+                {
+                    Topic = topic,
+                    Partitions = indexes,
+                }),
+        };
+    }
+}
