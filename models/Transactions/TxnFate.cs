@@ -1,0 +1,9 @@
+namespace Testbed.Models.Transactions;
+
+/// <summary>The outcome of a transaction or of one of its data batches.</summary>
+public enum TxnFate
+{
+    Open,
+    Committed,
+    Aborted,
+}
