@@ -1,0 +1,28 @@
+namespace Testbed.Models.Transactions;
+
+/// <summary>The kinds of steps in the transaction model. <see cref="TxnStep"/> describes each.</summary>
+public enum TxnStepKind
+{
+    // Steps of a producer
+    Begin,
+    Send,
+    RequestCommit,
+    RequestAbort,
+    Answer,
+
+    // Steps of the coordinator
+    Init,
+    Add,
+    End,
+    Abort,
+    Complete,
+    Commit,
+    Failover,
+
+    // Steps of a partition's leader
+    Confirm,
+    ConfirmStale,
+    Append,
+    Mark,
+    Expire,
+}
