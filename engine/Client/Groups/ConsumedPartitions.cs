@@ -44,17 +44,21 @@ internal sealed class ConsumedPartitions(
 
     public void Add(IReadOnlyList<TopicPartition> partitions)
     {
-        if (partitions.Count == 0)
-        {
-            return;
-        }
-        var turns = new SortedDictionary<TopicPartition, long>();
         foreach (var partition in partitions)
         {
             reader.AssignWithoutPosition(partition);
-            turns.Add(partition, TakeTurn(partition));
         }
-        _ = Begin(turns);
+        LookUp(partitions);
+    }
+
+    /// <summary>Drops all positions and looks them up as for newly assigned partitions.</summary>
+    public void SeekToCommitted()
+    {
+        foreach (var partition in _turns.Keys)
+        {
+            reader.Seek(partition, Offset.None, LeaderEpoch.None, Uuid.Zero);
+        }
+        LookUp(All);
     }
 
     public void Remove(IReadOnlyList<TopicPartition> partitions)
@@ -75,6 +79,20 @@ internal sealed class ConsumedPartitions(
 
     /// <summary>Applies auto.offset.reset after the position was found to be out of range.</summary>
     public void Reset(TopicPartition partition) => _ = Reset(partition, TakeTurn(partition));
+
+    private void LookUp(IReadOnlyList<TopicPartition> partitions)
+    {
+        if (partitions.Count == 0)
+        {
+            return;
+        }
+        var turns = new SortedDictionary<TopicPartition, long>();
+        foreach (var partition in partitions)
+        {
+            turns.Add(partition, TakeTurn(partition));
+        }
+        _ = Begin(turns);
+    }
 
     private long TakeTurn(TopicPartition partition) => _turns[partition] = ++_lastTurn;
 

@@ -7,20 +7,31 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// Sends requests to the coordinator of one group. Looks the coordinator up on demand, and again after it has
-/// moved or failed.
+/// Sends requests to the coordinator of one group or transactional id. Looks the coordinator up on demand,
+/// and again after it has moved or failed.
 /// </summary>
-internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
+internal sealed class CoordinatorLink(
+    ClusterClient cluster, string key, sbyte keyType = CoordinatorLink.Group)
 {
+    public const sbyte Group = 0;
+    public const sbyte Transaction = 1;
+
     private const short VersionMin = 4;    // batched FindCoordinator; Kafka 3.0
-    private const sbyte Group = 0;
 
     private NodeId _node = NodeId.None;
 
-    public string GroupId => groupId;
+    public string GroupId => key;
 
     /// <summary>The cached coordinator; None if it must be looked up.</summary>
     public NodeId Node => _node;
+
+    /// <summary>
+    /// True if a request may take effect despite the error. A coordinator that lost leadership or timed
+    /// out on replication cannot know whether its write survives.
+    /// </summary>
+    public static bool MayHideSuccess(ErrorCode error) => error is
+        ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.RequestTimedOut
+        or ErrorCode.UnknownServerError;
 
     /// <summary>Sends a request once. The timeout includes the coordinator lookup.</summary>
     public async EngineTask<CoordinatorOutcome<TResponse>> Send<TResponse>(
@@ -100,7 +111,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
 
     private async EngineTask<ErrorCode> FindOnce(Instant deadline)
     {
-        var request = new FindCoordinatorRequest { KeyType = Group, CoordinatorKeys = [groupId] };
+        var request = new FindCoordinatorRequest { KeyType = keyType, CoordinatorKeys = [key] };
         var outcome = await cluster.SendToAny<FindCoordinatorResponse>(
             request,
             new RequestOptions(cluster.LeftMs(deadline), VersionMin),
@@ -110,7 +121,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
         {
             return outcome.Error;
         }
-        if (response.Coordinators.Find(one => one.Key == groupId) is not { } found)
+        if (response.Coordinators.Find(one => one.Key == key) is not { } found)
         {
             return ErrorCode.UnknownServerError;
         }
@@ -129,7 +140,7 @@ internal sealed class CoordinatorLink(ClusterClient cluster, string groupId)
 }
 
 /// <summary>
-/// The result of a request to the group coordinator. The error says why there is no response. The caller must
+/// The result of a request to a coordinator. The error says why there is no response. The caller must
 /// check the error codes inside a response.
 /// </summary>
 internal readonly record struct CoordinatorOutcome<TResponse>(

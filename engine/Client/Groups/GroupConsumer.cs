@@ -61,6 +61,18 @@ public sealed class GroupConsumer
     public int Generation => _membership.Member.Generation;
 
     /// <summary>
+    /// The group and the current membership, for <see cref="TransactionalProducer.SendOffsets"/>. Read it
+    /// together with the offsets, without a poll in between.
+    /// </summary>
+    public ConsumerGroupIdentity GroupMetadata => new(_options.GroupId)
+    {
+        MemberId = MemberId,
+        Generation = Generation,
+        InstanceId = _membership.Member.InstanceId,
+        IsOutsideGroup = !_membership.MayCommit,
+    };
+
+    /// <summary>
     /// Replaces the subscription with one or more topics, which need not exist yet. Cannot be combined with
     /// <see cref="Assign"/>.
     /// </summary>
@@ -123,6 +135,12 @@ public sealed class GroupConsumer
     /// <summary>Sets the position of an assigned partition, and resumes fetching after an error.</summary>
     public void Seek(TopicPartition partition, Offset to) => _partitions.Seek(partition, to);
 
+    /// <summary>
+    /// Moves all assigned partitions back to their committed offsets, as needed after an aborted transaction.
+    /// The lookup runs in the background, and polls return no records until it ends.
+    /// </summary>
+    public void SeekToCommitted() => _partitions.SeekToCommitted();
+
     /// <summary>Stops returning records of a partition until it is resumed or unassigned.</summary>
     public void Pause(TopicPartition partition) => _reader.Pause(partition);
 
@@ -133,6 +151,10 @@ public sealed class GroupConsumer
     /// </summary>
     public Offset Position(TopicPartition partition) => _reader.Position(partition);
 
+    /// <summary>Returns the positions of assigned partitions that have one, as offsets to commit.</summary>
+    public SortedDictionary<TopicPartition, OffsetAndMetadata> Positions() =>
+        _partitions.Positions(_partitions.All);
+
     /// <summary>Returns the group's committed offsets for these partitions.</summary>
     public EngineTask<CommittedOffsets> Committed(IReadOnlyList<TopicPartition> partitions, long timeoutMs) =>
         _offsets.Fetch(partitions, _shard.Now.PlusMs(timeoutMs));
@@ -142,8 +164,7 @@ public sealed class GroupConsumer
     /// UNKNOWN_MEMBER_ID if a subscribed consumer is not in the group, because other members may have read
     /// further.
     /// </summary>
-    public EngineTask<CommitResult> Commit(long timeoutMs) =>
-        Commit(_partitions.Positions(_partitions.All), timeoutMs);
+    public EngineTask<CommitResult> Commit(long timeoutMs) => Commit(Positions(), timeoutMs);
 
     /// <summary>Commits the given offsets. Each is the next offset to read.</summary>
     public EngineTask<CommitResult> Commit(
@@ -154,8 +175,7 @@ public sealed class GroupConsumer
     /// Commits the current positions without retries. The caller need not await the result, because commits
     /// are sent in order.
     /// </summary>
-    public EngineTask<CommitResult> CommitAsync() =>
-        _commits.CommitOnce(_partitions.Positions(_partitions.All));
+    public EngineTask<CommitResult> CommitAsync() => _commits.CommitOnce(Positions());
 
     /// <summary>
     /// Revokes all partitions and leaves the group. A waiting poll returns an empty result. Must not be

@@ -210,7 +210,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
                 var reported = one.ErrorCode == ErrorCode.UnknownTopicId
                     ? ErrorCode.UnknownTopicOrPartition
                     : one.ErrorCode;
-                mayBeStored |= reported == ErrorCode.None || MayHideSuccess(reported);
+                mayBeStored |= reported == ErrorCode.None || CoordinatorLink.MayHideSuccess(reported);
                 if (reported != ErrorCode.None)
                 {
                     refused.Add(new(new TopicPartition(name, one.PartitionIndex), reported));
@@ -224,14 +224,6 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
         coordinator.OnAnswered(error);
         return new CommitResult(error, mayBeStored) { Refused = refused };
     }
-
-    /// <summary>
-    /// True if the offsets may be committed despite the error. A coordinator that lost leadership or timed
-    /// out on replication cannot know whether its write survives.
-    /// </summary>
-    private static bool MayHideSuccess(ErrorCode error) => error is
-        ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable or ErrorCode.RequestTimedOut
-        or ErrorCode.UnknownServerError;
 }
 
 /// <summary>The result of an offset commit.</summary>

@@ -18,8 +18,12 @@ internal sealed class BatchFiller(ProducerPartition partition, ProducerOptions o
     private const int BatchesUntilLarger = 32;
 
     private readonly RecordBatchBuilder _builder = new(buffers);
-    private readonly RecordBatchOptions _batchOptions =
-        new() { Codec = options.Codec, Level = options.CompressionLevel };
+    private readonly RecordBatchOptions _batchOptions = new()
+    {
+        Codec = options.Codec,
+        Level = options.CompressionLevel,
+        IsTransactional = options.TransactionalId is not null,
+    };
     private int _fullSizeBytes = options.BatchSizeBytes;    // reduced after a split
     private int _smallCount;                                // batches closed at the reduced size
 

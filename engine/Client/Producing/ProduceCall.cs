@@ -13,6 +13,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
     private const short RecordsVersionMin = 3;
     private const short ZstdVersionMin = 7;
     private const short NamesVersionMax = 12;    // later versions name topics by id only
+    private const short OldTransactionsVersionMax = 11;    // later versions add partitions implicitly
 
     private readonly List<(ProducerBatch Batch, Uuid TopicId)> _parts = [];
     private EngineOp<RequestOutcome<ProduceResponse>>? _outcome;
@@ -34,10 +35,11 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
     /// <summary>
     /// Sends the request. The sender is notified of the outcome later, never within this call.
     /// </summary>
-    public void Send(ClusterClient cluster, ProducerOptions options)
+    public void Send(ClusterClient cluster, ProducerOptions options, ProducerTransaction? transaction)
     {
         var request = new ProduceRequest
         {
+            TransactionalId = options.TransactionalId,
             Acks = (short)options.Acks,
             TimeoutMs = (int)options.RequestTimeoutMs,
         };
@@ -50,6 +52,14 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
             versionMax = topicId.IsZero ? NamesVersionMax : versionMax;
         }
         var versionMin = options.Codec == CompressionCodec.Zstd ? ZstdVersionMin : RecordsVersionMin;
+        if (transaction is { IsVersion2: true })
+        {
+            versionMin = OldTransactionsVersionMax + 1;
+        }
+        else if (transaction is not null)
+        {
+            versionMax = OldTransactionsVersionMax;
+        }
         var hasNoAnswer = options.Acks == Acks.None;
         var terms = new RequestOptions(options.RequestTimeoutMs, versionMin, versionMax, hasNoAnswer)
         {

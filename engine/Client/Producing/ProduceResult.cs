@@ -47,6 +47,8 @@ public enum ProduceStatus
     /// <summary>The producer's buffer was full. Nothing was sent.</summary>
     NoRoom,
 
-    /// <summary>The producer was closed before the record was acknowledged.</summary>
+    /// <summary>
+    /// The producer was closed, or its transaction failed or was aborted, before the record was acknowledged.
+    /// </summary>
     Closed,
 }

@@ -37,6 +37,15 @@ internal sealed class ProduceSender : IWork
     /// <summary>The partitions with pending batches, in the order they were added.</summary>
     public IReadOnlyList<ProducerPartition> Listed => _listed;
 
+    /// <summary>The current or latest transaction; null without a transactional id.</summary>
+    public ProducerTransaction? Transaction { get; set; }
+
+    /// <summary>
+    /// True if nothing more may be sent. A failed batch moves its partition to the next epoch, but only the
+    /// coordinator may change the epoch of a transactional producer.
+    /// </summary>
+    private bool HasTransactionFailed => Transaction is { HasFailed: true };
+
     /// <summary>Registers a partition that has pending batches.</summary>
     public void List(ProducerPartition partition)
     {
@@ -73,16 +82,21 @@ internal sealed class ProduceSender : IWork
         _isTurnPosted &= token != TurnToken;
         _isMetadataAsked &= token != MetadataToken;
         Unlist();
-        while (FillCalls())
+        while (!HasTransactionFailed && FillCalls())
         {
             foreach (var (node, call) in _calls)
             {
                 _callsAt[node] = _callsAt.GetValueOrDefault(node) + 1;
-                call.Send(_cluster, _options);
+                call.Send(_cluster, _options, Transaction);
             }
             _calls.Clear();
         }
         _identities.ForgetRefusal();
+        Transaction?.AddWanted(this);
+        if (HasTransactionFailed)
+        {
+            Close();
+        }
     }
 
     public void OnAnswered(ProduceCall call)
@@ -124,6 +138,11 @@ internal sealed class ProduceSender : IWork
 
     private void GiveIdentity(ProducerPartition partition)
     {
+        if (Transaction is not null)
+        {
+            partition.Adopt(Transaction.Identity);
+            return;
+        }
         _identities.Discard(partition.UsedUpId);
         if (!_identities.Current.IsNone)
         {
@@ -150,6 +169,7 @@ internal sealed class ProduceSender : IWork
         var node = leader.Leader.Node;
         var isElsewhere = partition.InFlightCount > 0 && partition.InFlightAt != node;
         if (isElsewhere
+            || Transaction?.TryWriteTo(partition.Id) == false
             || IsThrottled(node)
             || _callsAt.GetValueOrDefault(node.Value) >= _options.InFlightMax
             || !partition.TrySwitchTopicId(leader.Leader.TopicId))

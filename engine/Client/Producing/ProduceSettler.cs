@@ -81,7 +81,7 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     {
         var partition = batch.Partition;
         batch.LastError = answer.ErrorCode;
-        switch (ProduceVerdicts.Of(answer.ErrorCode, _options.IsIdempotent, batch.CanSplit))
+        switch (VerdictOf(batch, answer.ErrorCode))
         {
             case ProduceVerdict.Stored:
                 partition.OnStored(batch, _cluster.Shard.Now);
@@ -114,6 +114,14 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
                 _owner.OnSettled(batch, Refusal(batch, answer));
                 break;
         }
+    }
+
+    /// <summary>A transactional producer cannot repair a sequence gap, which takes a new epoch.</summary>
+    private ProduceVerdict VerdictOf(ProducerBatch batch, ErrorCode error)
+    {
+        var verdict = ProduceVerdicts.Of(error, _options.IsIdempotent, batch.CanSplit);
+        var isGap = verdict == ProduceVerdict.OutOfSequence && batch.Partition.IsOldestSent(batch);
+        return isGap && _options.TransactionalId is not null ? ProduceVerdict.Refused : verdict;
     }
 
     private void SettleLost(ProducerPartition partition)

@@ -26,6 +26,11 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     private bool _isClosed;
 
     public Producer(ClusterClient cluster, ProducerOptions options)
+        : this(cluster, options, NewPartitioner(cluster, options))
+    {
+    }
+
+    internal Producer(ClusterClient cluster, ProducerOptions options, Partitioner partitioner)
     {
         Invariant.Assert(!options.IsIdempotent || options.Acks == Acks.All);
         Invariant.Assert(options.InFlightMax >= 1 && (
@@ -34,7 +39,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         _cluster = cluster;
         _shard = cluster.Shard;
         _options = options;
-        _partitioner = new Partitioner(options, _shard.Random("client.partitions"));
+        _partitioner = partitioner;
         _sender = new ProduceSender(cluster, options, this);
         _alarms = new DeadlineQueue<ProducerAlarm>(_shard, this);
         _roomWaits = new WaitList(_shard);
@@ -73,13 +78,13 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
     /// </summary>
     public void Send(in ProducerRecord record, IProduceListener listener, long token)
     {
-        UnsettledCount++;
         if (!TryChoose(record, out var partition, out var rejection))
         {
-            _rejected.Enqueue((listener, token, rejection));
-            PostReport();
+            _sender.Transaction?.OnProduced(rejection);
+            Reject(listener, token, rejection);
             return;
         }
+        UnsettledCount++;
         var owner = PartitionOf(partition);
         var batchBefore = owner.Open;
         var batch = owner.Append(record, record.TimestampMs ?? _shard.WallMs);
@@ -123,6 +128,20 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
         _isClosed = true;
         _sender.Close();
         _roomWaits.WakeAll();
+    }
+
+    internal static Partitioner NewPartitioner(ClusterClient cluster, ProducerOptions options) =>
+        new(options, cluster.Shard.Random("client.partitions"));
+
+    /// <summary>Makes all later records part of the transaction.</summary>
+    internal void Join(ProducerTransaction transaction) => _sender.Transaction = transaction;
+
+    /// <summary>Reports the result of a record that is not buffered.</summary>
+    internal void Reject(IProduceListener listener, long token, in ProduceResult rejection)
+    {
+        UnsettledCount++;
+        _rejected.Enqueue((listener, token, rejection));
+        PostReport();
     }
 
     void IWork.Run(long token)
@@ -288,6 +307,7 @@ public sealed class Producer : IBatchOwner, IDeadlineSink<ProducerAlarm>, IWork
 
     private void ReportLater(ProducerBatch batch, in ProduceResult first)
     {
+        _sender.Transaction?.OnProduced(first);
         _unreported.Enqueue((batch, first));
         PostReport();
     }

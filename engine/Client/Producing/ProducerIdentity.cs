@@ -3,8 +3,8 @@ using Testbed.Foundation;
 namespace Testbed.Client;
 
 /// <summary>
-/// A producer id and epoch (KIP-98). The cluster assigns the id. The producer bumps the epoch itself, per
-/// partition, whenever it must reset that partition's sequence (KIP-360).
+/// A producer id and epoch (KIP-98). The cluster assigns the id. A producer without a transactional id bumps
+/// the epoch itself, per partition, whenever it must reset that partition's sequence (KIP-360).
 /// </summary>
 public readonly record struct ProducerIdentity(ProducerId Id, short Epoch)
 {

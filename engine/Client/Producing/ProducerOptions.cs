@@ -45,6 +45,9 @@ public sealed record ProducerOptions
     public long DeliveryTimeoutMs { get; init; } = 120_000;
 
     public KeylessPartitions Keyless { get; init; }
+
+    /// <summary>Set by <see cref="TransactionalProducer"/>; null for any other producer.</summary>
+    internal string? TransactionalId { get; init; }
 }
 
 /// <summary>acks: selects when the broker responds to a Produce request. The numbers are Kafka's.</summary>

@@ -100,6 +100,8 @@ internal sealed class ProducerPartition
         return true;
     }
 
+    public bool IsOldestSent(ProducerBatch batch) => ReferenceEquals(_sent.Oldest, batch);
+
     /// <summary>True when a batch may be sent now.</summary>
     public bool CanSend(Instant now)
     {
