@@ -7,10 +7,10 @@ using Testbed.Wire.Messages;
 namespace Testbed.Client;
 
 /// <summary>
-/// The admin client: manages topics, settings, quotas and groups, and describes the cluster. Read requests
-/// are retried on other brokers until one responds. A change is not sent again after its response is lost, so
-/// its outcome is then unknown. The exception is a change to a group's offsets, which is retried. Timeouts
-/// are in milliseconds.
+/// The admin client: manages topics, settings, quotas, groups and transactions, and describes the cluster.
+/// Read requests are retried on other brokers until one responds. A change is not sent again after its
+/// response is lost, so its outcome is then unknown. The exceptions are fencing and changes to a group's
+/// offsets, which are retried. Timeouts are in milliseconds.
 /// </summary>
 public sealed class Admin(ClusterClient cluster)
 {
@@ -24,6 +24,8 @@ public sealed class Admin(ClusterClient cluster)
     private readonly ClusterDescriber _cluster = new(cluster);
     private readonly GroupAdmin _groups = new(cluster);
     private readonly GroupDescriber _describedGroups = new(cluster);
+    private readonly TransactionAdmin _transactions = new(cluster);
+    private readonly ProducerStateAdmin _producers = new(cluster);
 
     /// <summary>
     /// Creates topics. Topics rejected by the controller mutation quota are retried until the timeout.
@@ -180,6 +182,41 @@ public sealed class Admin(ClusterClient cluster)
     public EngineTask<CommitResult> DeleteGroupOffsets(
         string groupId, IReadOnlyList<TopicPartition> partitions, long timeoutMs) =>
         _groups.DeleteOffsets(groupId, partitions, timeoutMs);
+
+    /// <summary>Lists the transactional ids that match the filter, sorted by id (ordinal).</summary>
+    public EngineTask<AdminResult<IReadOnlyList<TransactionListing>>> ListTransactions(
+        TransactionListFilter filter, long timeoutMs) => _transactions.List(filter, timeoutMs);
+
+    /// <summary>Describes a transactional id, or fails with TRANSACTIONAL_ID_NOT_FOUND.</summary>
+    public EngineTask<AdminResult<TransactionDescription>> DescribeTransaction(
+        string transactionalId, long timeoutMs) => _transactions.Describe(transactionalId, timeoutMs);
+
+    /// <summary>
+    /// Fences the producers of a transactional id, and aborts its open transaction. Creates the id if it is
+    /// unknown.
+    /// </summary>
+    public EngineTask<AdminResult<FencingOutcome>> FenceProducers(string transactionalId, long timeoutMs) =>
+        _transactions.Fence(transactionalId, timeoutMs);
+
+    /// <summary>Describes the producers that the partition's leader knows, sorted by producer id.</summary>
+    public EngineTask<AdminResult<IReadOnlyList<ActiveProducer>>> DescribeProducers(
+        TopicPartition partition, long timeoutMs) => _producers.Describe(partition, timeoutMs);
+
+    /// <summary>
+    /// Describes the producers that one broker's replicas know, in the order of the partitions. Fails with
+    /// BROKER_NOT_AVAILABLE if the cluster does not list the broker.
+    /// </summary>
+    public EngineTask<AdminResult<IReadOnlyList<PartitionProducers>>> DescribeProducers(
+        NodeId broker, IReadOnlyList<TopicPartition> partitions, long timeoutMs) =>
+        _producers.Describe(broker, partitions, timeoutMs);
+
+    /// <summary>
+    /// Aborts a hanging transaction in one partition, without the coordinator. Uses the partition, identity
+    /// and coordinator epoch of <paramref name="producer"/>. If the coordinator still knows the transaction,
+    /// use <see cref="FenceProducers"/> instead; otherwise the other partitions may commit.
+    /// </summary>
+    public EngineTask<AdminResult<ActiveProducer>> AbortTransaction(
+        ActiveProducer producer, long timeoutMs) => _producers.Abort(producer, timeoutMs);
 
     /// <summary>
     /// Returns the cluster id and the brokers. <paramref name="withFenced"/> includes fenced brokers and

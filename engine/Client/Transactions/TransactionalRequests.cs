@@ -27,6 +27,9 @@ internal sealed class TransactionalRequests(ClusterClient cluster, Transactional
         new(cluster, options.TransactionalId, CoordinatorLink.Transaction);
     private readonly Dictionary<string, CoordinatorLink> _groups = new(StringComparer.Ordinal);
 
+    /// <summary>The transaction coordinator; None if it must be looked up.</summary>
+    public NodeId Coordinator => _coordinator.Node;
+
     /// <summary>Reads the finalized features, which a connection learns only when it opens.</summary>
     public EngineTask<RetriedOutcome<ApiVersionsResponse>> ReadFeatures(Instant deadline)
     {
@@ -139,6 +142,14 @@ internal sealed class TransactionalRequests(ClusterClient cluster, Transactional
         var versions = transaction.IsVersion2 ? (Version2, Version2) : ((short)0, OldVersionMax);
         return Ask<EndTxnResponse>(_coordinator, request, versions, static one => one.ErrorCode, deadline);
     }
+
+    public EngineTask<RetriedOutcome<DescribeTransactionsResponse>> Describe(Instant deadline) =>
+        Ask<DescribeTransactionsResponse>(
+            _coordinator,
+            new DescribeTransactionsRequest { TransactionalIds = [options.TransactionalId] },
+            (0, short.MaxValue),
+            static response => Worst(1, response.TransactionStates.Select(one => one.ErrorCode)),
+            deadline);
 
     private static TxnOffsetCommitRequestPartition Row(KeyValuePair<TopicPartition, OffsetAndMetadata> one) =>
         new()
