@@ -44,12 +44,9 @@ public static class TransactionRules
         }
         if (entry is { Status: TransactionStatus.Ongoing })
         {
-            var aborting = Prepared(entry, isCommit: false, inputs) with
-            {
-                Producer = entry.Producer.Bumped(),
-                Previous = sender,
-            };
-            return TransactionDecision.Concurrent with { Change = aborting };
+            return Bump(Prepared(entry, isCommit: false, inputs), inputs).Change is { } aborting
+                ? TransactionDecision.Concurrent with { Change = aborting with { Previous = sender } }
+                : TransactionDecision.WithoutProducerId;
         }
         return entry is { Status: TransactionStatus.Empty } && !sender.IsNone && sender == entry.Previous
             ? TransactionDecision.Repeat(entry)
