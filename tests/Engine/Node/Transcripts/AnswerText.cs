@@ -92,7 +92,10 @@ internal sealed class AnswerText(IdNames names)
             var records = new RecordReader(batch.Body, batch.RecordsCount);
             while (records.TryRead(out var record))
             {
-                told.Add($"{batch.OffsetOf(record)}:{Encoding.UTF8.GetString(record.Value.Bytes)}");
+                var text = batch.Attributes.IsControl && ControlRecordKey.TryRead(record.Key, out var key)
+                    ? $"<{key.Type}>"
+                    : Encoding.UTF8.GetString(record.Value.Bytes);
+                told.Add($"{batch.OffsetOf(record)}:{text}");
             }
         }
         return $"[{string.Join(' ', told)}]";

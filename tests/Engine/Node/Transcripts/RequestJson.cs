@@ -13,7 +13,8 @@ namespace Testbed.Tests.Engine.Node.Transcripts;
 
 /// <summary>
 /// Reads a request from JSON by field name. Omitted fields keep their defaults. Records are either a list of
-/// values or an object: values, times, and producer [id, epoch, first sequence].
+/// values or an object: values, times, and producer [id, epoch, first sequence]. With "txn" in place of
+/// "producer", the batch is transactional.
 /// </summary>
 internal sealed class RequestJson(long nowMs, IdNames names)
 {
@@ -86,13 +87,16 @@ internal sealed class RequestJson(long nowMs, IdNames names)
         }
         var values = json.ValueKind == JsonValueKind.Array ? json : json.GetProperty("values");
         var options = RecordBatchOptions.Default;
-        if (json.ValueKind == JsonValueKind.Object && json.TryGetProperty("producer", out var producer))
+        if (json.ValueKind == JsonValueKind.Object
+            && (json.TryGetProperty("producer", out var producer)
+                || json.TryGetProperty("txn", out producer)))
         {
             options = options with
             {
                 ProducerId = producer[0].GetInt64(),
                 ProducerEpoch = producer[1].GetInt16(),
                 BaseSequence = producer[2].GetInt32(),
+                IsTransactional = json.TryGetProperty("txn", out _),
             };
         }
         var times = json.ValueKind == JsonValueKind.Object && json.TryGetProperty("times", out var given)
