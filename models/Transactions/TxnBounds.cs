@@ -14,7 +14,7 @@ public sealed record TxnBounds(int Producers, int Partitions, int Transactions)
 
     /// <summary>
     /// Whether a leader may forget a producer without an open transaction, while messages are still in
-    /// flight. A pending verification survives, and still notices markers.
+    /// flight. The leader keeps its pending verifications, and a marker still cancels them.
     /// </summary>
     public bool ProducersExpire { get; init; }
 }

@@ -93,10 +93,9 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         _taken = 0;
         _count = read.IsOk ? read.Count : 0;
         Pace?.Spend(_count);
-        return _count == length
-            ? null
-            : CleanFailure.OfDisk(
-                read.IsOk ? IoStatus.Failed : read.Status, $"{Location()} cannot be read: {read.Status}");
+        return _count == length ? null
+            : read.IsOk ? CleanFailure.OfDisk(IoStatus.Failed, $"{Location()} ends too early")
+            : CleanFailure.OfDisk(read.Status, $"{Location()} cannot be read: {read.Status}");
     }
 
     /// <summary>
