@@ -162,7 +162,10 @@ public sealed class Admin(ClusterClient cluster)
     public EngineTask<GroupOutcome> DeleteGroup(string groupId, long timeoutMs) =>
         _groups.Delete(groupId, timeoutMs);
 
-    /// <summary>Returns the group's committed offsets for the given partitions, or for all if null.</summary>
+    /// <summary>
+    /// Returns the group's committed offsets for the given partitions, or for all if null. Does not wait for
+    /// the offsets of open transactions.
+    /// </summary>
     public EngineTask<CommittedOffsets> ListGroupOffsets(
         string groupId, long timeoutMs, IReadOnlyList<TopicPartition>? partitions = null) =>
         _groups.Offsets(groupId, partitions, timeoutMs);

@@ -72,7 +72,7 @@ internal sealed class GroupAdmin(ClusterClient cluster)
     /// <summary>Returns the group's committed offsets for the given partitions, or for all if null.</summary>
     public EngineTask<CommittedOffsets> Offsets(
         string groupId, IReadOnlyList<TopicPartition>? partitions, long timeoutMs) =>
-        new GroupOffsetClient(cluster, new CoordinatorLink(cluster, groupId))
+        new GroupOffsetClient(cluster, new CoordinatorLink(cluster, groupId)) { RequiresStable = false }
             .Fetch(partitions, cluster.Shard.Now.PlusMs(timeoutMs));
 
     /// <summary>Commits offsets as a non-member; see <see cref="Admin.AlterGroupOffsets"/>.</summary>

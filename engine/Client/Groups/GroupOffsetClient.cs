@@ -15,6 +15,12 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
     private const short IdsVersionMax = 10;
 
     /// <summary>
+    /// True if a fetch waits for pending transactional offset commits (KIP-447). A consumer must wait,
+    /// otherwise it would process the records of a committing transaction again.
+    /// </summary>
+    public bool RequiresStable { get; init; } = true;
+
+    /// <summary>
     /// Commits offsets, and retries retriable errors until the deadline. The coordinator rejects a wrong
     /// generation. UNKNOWN_TOPIC_OR_PARTITION is not retried. A member commits before it revokes partitions,
     /// so retries for a deleted topic would delay the rebalance.
@@ -63,9 +69,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
             : new CommitResult(answer.Error, answer.WasSent);
     }
 
-    /// <summary>
-    /// Fetches committed offsets. Waits for pending transactional offset commits (KIP-447).
-    /// </summary>
+    /// <summary>Fetches committed offsets, and retries UNSTABLE_OFFSET_COMMIT.</summary>
     /// <param name="partitions">The partitions to look up, or null for all.</param>
     /// <param name="deadline">The time limit for all attempts.</param>
     /// <param name="waitsForTopics">
@@ -98,7 +102,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
             GroupId = coordinator.GroupId,
             Topics = partitions is null ? null : Topics(partitions),
         };
-        var request = new OffsetFetchRequest { Groups = [group], RequireStable = true };
+        var request = new OffsetFetchRequest { Groups = [group], RequireStable = RequiresStable };
         var isById = group.Topics?.TrueForAll(static topic => !topic.TopicId.IsZero) == true;
         var versionMax = isById ? IdsVersionMax : NamesVersionMax;
         var terms = new RequestOptions(cluster.LeftMs(deadline), FetchVersionMin, versionMax);
