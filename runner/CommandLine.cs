@@ -28,6 +28,7 @@ public static class CommandLine
             | testbed produce --topic copy --json
           testbed consume --topic orders --group billing
           testbed groups --describe --group billing
+          testbed transactions list
           testbed log verify data
           testbed sim run --seed 1..100
 
@@ -113,6 +114,7 @@ public static class CommandLine
             ProduceCommand.Build(output),
             ConsumeCommand.Build(output),
             GroupsCommand.Build(output),
+            TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),
             BrokersCommand.Build(output),
             QuorumCommand.Build(output),

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Testbed.Tests.Runner;
 
-/// <summary>Wrong usage and help of the commands for settings, brokers and the quorum.</summary>
+/// <summary>Wrong usage and help of the commands for administration.</summary>
 public sealed class AdministrationUsageTests
 {
     [Theory]
@@ -57,6 +57,14 @@ public sealed class AdministrationUsageTests
     [InlineData("quorum describe --status --replication", "--status and --replication exclude each other")]
     [InlineData("quorum describe --human-readable", "--human-readable goes with --replication only")]
     [InlineData("quorum --bootstrap-server localhost describe", "'localhost' has no port")]
+    [InlineData("transactions", "Required command was not provided")]
+    [InlineData("transactions describe", "'--transactional-id' is required")]
+    [InlineData("transactions describe --transactional-id ", "--transactional-id is empty")]
+    [InlineData("transactions list --duration-filter long", "'long' is not a whole number")]
+    [InlineData("transactions describe-producers --topic t", "'--partition' is required")]
+    [InlineData("transactions find-hanging --partition 0", "--partition goes with --topic only")]
+    [InlineData("transactions abort --topic t --partition 0", "one of --start-offset and --producer-id")]
+    [InlineData("transactions abort --topic t --partition 0 --producer-id 1", "needs --producer-epoch")]
     [InlineData("brokers --fenced", "--fenced")]
     public async Task A_wrong_flag_is_named_and_the_exit_code_is_2(string commandLine, string expected)
     {
@@ -71,6 +79,8 @@ public sealed class AdministrationUsageTests
     [InlineData("configs --help", "--user --client --ip --user-defaults --client-defaults --ip-defaults")]
     [InlineData("quorum describe --help", "--bootstrap-server --status --replication --human-readable")]
     [InlineData("groups --help", "--bootstrap-server --all-groups --reset-offsets --from-file --timeout-ms")]
+    [InlineData("transactions --help", "describe-producers find-hanging forceTerminateTransaction --json")]
+    [InlineData("transactions abort --help", "--bootstrap-server --start-offset --coordinator-epoch")]
     [InlineData("brokers --help", "--bootstrap-server --include-fenced-brokers --json")]
     public async Task Help_names_every_flag(string commandLine, string expected)
     {

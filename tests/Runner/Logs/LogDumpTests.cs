@@ -62,6 +62,10 @@ public sealed class LogDumpTests(GoldenDirectories golden) : IClassFixture<Golde
         await Shows(
             "single-clean/data1/__consumer_offsets-0/00000000000000000053.log.deleted",
             "key {\"type\":\"OffsetCommitKey\",\"version\":0,\"data\":{\"group\":");
+        await Shows(
+            "cluster3-clean/data1/__transaction_state-0",
+            "key {\"type\":\"TransactionLogKey\",\"version\":0,\"data\":{\"transactionalId\":",
+            "\"transactionStatus\":1,\"transactionPartitions\":[{\"topic\":");
     }
 
     [Fact]

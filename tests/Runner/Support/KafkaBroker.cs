@@ -13,12 +13,15 @@ public sealed class KafkaBroker : IAsyncLifetime
     /// <summary>Its bootstrap list.</summary>
     public string Address { get; private set; } = "";
 
+    /// <summary>Further broker settings, as name=value.</summary>
+    internal string[] Settings { get; init; } = [];
+
     public async Task InitializeAsync()
     {
         if (KafkaLauncher.Path is not null)
         {
             var port = KafkaPort.Free();
-            await KafkaPrograms.Run("", "start", _directory, "-p", $"{port}");
+            await KafkaPrograms.Run("", ["start", _directory, "-p", $"{port}", .. Settings]);
             Address = $"127.0.0.1:{port}";
         }
     }
