@@ -118,7 +118,7 @@ internal sealed class LibraryClient(IBrokerCluster brokers, string clientId = "l
 
     public ValueTask DisposeAsync() => _shard.DisposeAsync();
 
-    private static int Number(ConsumedRecord record)
+    public static int Number(ConsumedRecord record)
     {
         var text = Encoding.ASCII.GetString(record.Value!.Value.Span[..10]).TrimEnd('\0');
         return int.Parse(text, CultureInfo.InvariantCulture);
