@@ -26,7 +26,7 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
             var end = log.EndOffset;
             _ = await log.Finish();
             var problem = await Run(log, end);
-            if (problem is null || partition.Log == log)
+            if (problem is null || partition.Log == log || state.IsClosed)
             {
                 return (end, problem);
             }
@@ -40,6 +40,12 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
         string? problem = null;
         while (next < end && problem is null)
         {
+            if (state.IsClosed || log.IsOffline)
+            {
+                // A closed coordinator ignores the result. Its log may already be truncated or closed.
+                problem = $"its log is offline in {log.Disk.Name}";
+                break;
+            }
             var from = Offset.Max(next, log.StartOffset);
             var slice = await log.Read(from, end, PieceBytes, atLeastOne: true);
             if (slice.Status == IoStatus.Ok && slice.SizeBytes == 0)
@@ -143,6 +149,9 @@ internal sealed class CoordinatorReader(IShard shard, CoordinatorLog kind, ICoor
 /// <summary>The state of a coordinator, which is rebuilt by replaying its log.</summary>
 public interface ICoordinatorState
 {
+    /// <summary>Whether the node has stopped coordinating the partition, which ends the replay.</summary>
+    bool IsClosed { get; }
+
     /// <summary>Called for each record outside a transaction. A null value is a tombstone.</summary>
     void Replay(ICoordinatorKey key, ICoordinatorValue? value);
 

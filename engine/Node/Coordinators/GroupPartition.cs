@@ -27,7 +27,6 @@ internal sealed class GroupPartition
     private readonly CoordinatorWriter _writer;
     private readonly DeadlineQueue<string> _due;
     private readonly WireWriter _scratch;
-    private bool _isClosed;
 
     // True if the groups may have missed timers and topic changes, because the log was loading or too few
     // replicas were in sync. Before the next write, all groups must then restart their timeouts and apply the
@@ -57,6 +56,8 @@ internal sealed class GroupPartition
 
     /// <summary>Whether loading failed. The groups are then unavailable until the leader changes.</summary>
     public bool IsBroken { get; private set; }
+
+    public bool IsClosed { get; private set; }
 
     public Instant Now => _shard.Now;
 
@@ -92,7 +93,7 @@ internal sealed class GroupPartition
     public async EngineTask Load()
     {
         var (end, problem) = await new CoordinatorReader(_shard, CoordinatorLog.Group, this).Load(_partition);
-        if (_isClosed)
+        if (IsClosed)
         {
             return;
         }
@@ -115,7 +116,7 @@ internal sealed class GroupPartition
     /// <summary>Stops coordinating these groups and fails their pending requests.</summary>
     public void Close()
     {
-        _isClosed = true;
+        IsClosed = true;
         IsLoaded = false;
         _shard.Trace.Emit(new GroupsLeft(_partition.Name));
         Groups.OnLeft();
@@ -137,7 +138,7 @@ internal sealed class GroupPartition
 
     public void WakeBy(string groupId, Instant at)
     {
-        if (!_isClosed)
+        if (!IsClosed)
         {
             _due.Add(at, groupId);
         }
@@ -151,7 +152,7 @@ internal sealed class GroupPartition
             return;
         }
         var formatted = records.Select(Format).ToList();
-        if (!_isClosed)
+        if (!IsClosed)
         {
             _shard.Trace.Emit(new GroupRecordsWritten(_partition.Name, records, Groups));
         }

@@ -31,7 +31,6 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
     private readonly WaitList _completions;    // requests that wait for a prepared transaction
     private readonly long _concurrentWaitMs;
     private readonly TimerId[] _timers = new TimerId[2];    // by token; set while the partition is loaded
-    private bool _isClosed;
 
     public TransactionPartition(NodeContext node, Partition partition, ProducerIds ids, MarkerSender markers)
     {
@@ -47,12 +46,14 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
 
     public bool IsBroken { get; private set; }
 
+    public bool IsClosed { get; private set; }
+
     /// <summary>Loads the log, and completes the transactions that the last coordinator prepared.</summary>
     public async EngineTask Load()
     {
         var reader = new CoordinatorReader(_shard, CoordinatorLog.Transaction, this);
         var (end, problem) = await reader.Load(_partition);
-        if (_isClosed)
+        if (IsClosed)
         {
             return;
         }
@@ -81,7 +82,7 @@ internal sealed class TransactionPartition : ICoordinatorPartition, ICoordinator
             _shard.Cancel(_timers[AbortToken]);
             _shard.Cancel(_timers[ExpiryToken]);
         }
-        (_isClosed, IsLoaded) = (true, false);
+        (IsClosed, IsLoaded) = (true, false);
         _writer.Close();
         _completions.WakeAll();
     }
