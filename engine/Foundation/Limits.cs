@@ -74,6 +74,12 @@ public static class Limits
     public const int OffsetsPerWrite = 500;
 
     /// <summary>
+    /// The maximum number of transactions in an AddPartitionsToTxn or WriteTxnMarkers request. Each takes
+    /// only a few bytes, but causes a write and a wait.
+    /// </summary>
+    public const int TransactionsPerRequest = 1_000;
+
+    /// <summary>
     /// The maximum number of settings in a DescribeConfigs response. A topic's settings count only when the
     /// request names that topic again. Resources beyond the limit get POLICY_VIOLATION.
     /// </summary>

@@ -30,8 +30,8 @@ internal static class TransactionalVerdicts
         error == ErrorCode.None || error.IsRetriable() ? OfControl(error) : OfWrite(error);
 
     /// <summary>
-    /// Classifies the last error of a commit. INVALID_TXN_STATE means that the coordinator has aborted the
-    /// transaction, and with transaction version 2 the producer can continue after its own abort.
+    /// Classifies the last error of a commit. Kafka 4.3 responds with INVALID_TXN_STATE if a transaction of
+    /// version 2 has timed out. The producer can then continue after its own abort.
     /// </summary>
     public static TransactionalResult OfCommit(ErrorCode error) =>
         error is ErrorCode.TransactionAbortable or ErrorCode.InvalidTxnState

@@ -25,7 +25,6 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
     where TResult : class
 {
     private const long TimeoutMs = 5_000;
-    private const int ItemsPerRequestMax = 1_000;
 
     private readonly SortedDictionary<int, Link> _links = [];
     private bool _isStopped;
@@ -62,7 +61,7 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
         while (link.Queued.Count > 0)
         {
             var batch = new List<(TItem Item, EngineOp<TResult?> Result)>();
-            while (batch.Count < ItemsPerRequestMax && link.Queued.TryDequeue(out var queued))
+            while (batch.Count < Limits.TransactionsPerRequest && link.Queued.TryDequeue(out var queued))
             {
                 batch.Add(queued);
             }

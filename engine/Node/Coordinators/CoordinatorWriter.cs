@@ -232,7 +232,7 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter, IDeadlineSink<En
 
     private void WaitFor(List<Action<ErrorCode>> callbacks)
     {
-        _lastTag++;
+        _lastTag = unchecked(_lastTag + 1);
         _uncommitted.Add(_lastTag, callbacks);
         _partition.Waits.For(_end, isCommitted: true, this, _lastTag);
     }

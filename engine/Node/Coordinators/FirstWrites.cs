@@ -30,11 +30,13 @@ internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
     public FirstWrite Begin(Partition partition, ProducerStamp producer, int sequence)
     {
         var key = (partition.Name, producer.Id.Value);
-        var known = _guards.GetValueOrDefault(key);
-        if (known is not null && known.Producer == producer && IsValid(known, partition))
+        if (_guards.TryGetValue(key, out var known) && known.Producer == producer)
         {
-            known.SequenceMin = Math.Min(known.SequenceMin, sequence);
-            return known;
+            sequence = known.SequenceMin = Math.Min(known.SequenceMin, sequence);
+            if (IsValid(known, partition))
+            {
+                return known;
+            }
         }
         var guard = new FirstWrite(partition.Name, producer, partition.Leading) { SequenceMin = sequence };
         OnMarker(partition.Name, producer.Id);

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
@@ -14,6 +15,13 @@ namespace Testbed.Node.Coordinators;
 /// <summary>Appends transaction markers to the partitions that this node leads.</summary>
 internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, FirstWrites firstWrites)
 {
+    /// <summary>
+    /// Limits the wait for a slow partition, so that the coordinator can retry the other partitions. It is
+    /// below the timeout of the coordinator's request.
+    /// </summary>
+    private const long CommitTimeoutMs = 2_000;
+
+    private readonly DeadlineQueue<PendingMarker> _timeouts = new(node.Shard, new TimeoutSink());
     private readonly RecordBatchBuilder _builder = new(node.Shard.Buffers);
 
     /// <summary>
@@ -21,11 +29,12 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
     /// </summary>
     public EngineOp<MarkerResult> Write(Marker marker)
     {
-        var pending = new PendingMarker(node.Shard, marker.ProducerId);
+        var pending = new PendingMarker(node.Shard, _timeouts, marker.ProducerId);
+        var seen = new HashSet<TopicPartition>();
         foreach (var topic in marker.Topics)
         {
             pending.AddTopic(topic.Name);
-            foreach (var index in topic.PartitionIndexes)
+            foreach (var index in topic.PartitionIndexes.Where(one => seen.Add(new(topic.Name, one))))
             {
                 var partition = node.Find(topic.Name, null, index, out var error);
                 if (partition is not null)
@@ -64,7 +73,8 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
 
     private static ErrorCode Check(Partition partition, Marker marker)
     {
-        var error = marker.ProducerId < 0 || marker.ProducerEpoch < 0 ? ErrorCode.InvalidRequest
+        var error = marker is { ProducerId: < 0 } or { ProducerEpoch: < 0 } or { CoordinatorEpoch: < -1 }
+            ? ErrorCode.InvalidRequest
             : partition.Name.Topic == TransactionCoordinator.Topic ? ErrorCode.InvalidTopicException
             : partition.CheckAppend();
         if (error != ErrorCode.None)
@@ -101,12 +111,19 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
         return end;
     }
 
+    private sealed class TimeoutSink : IDeadlineSink<PendingMarker>
+    {
+        public void OnDeadline(PendingMarker row) => row.Finish();
+    }
+
     /// <summary>Collects the result of one marker for each of its partitions.</summary>
-    private sealed class PendingMarker(IShard shard, long producerId) : IAppendWaiter
+    private sealed class PendingMarker(IShard shard, DeadlineQueue<PendingMarker> timeouts, long producerId)
+        : IAppendWaiter
     {
         private readonly MarkerResult _result = new() { ProducerId = producerId };
         private readonly List<PartitionResult> _appended = [];    // the index is the tag of the wait
         private readonly EngineOp<MarkerResult> _done = new(shard);
+        private HeapHandle _timeout;
         private int _missing = 1;    // uncommitted appends, plus one until Seal
 
         public void AddTopic(string name) => _result.Topics.Add(new() { Name = name });
@@ -117,6 +134,7 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
             _result.Topics[^1].Partitions.Add(result);
             if (error == ErrorCode.None)
             {
+                result.ErrorCode = ErrorCode.RequestTimedOut;    // until the partition reports the commit
                 _missing++;
                 _appended.Add(result);
                 partition!.Waits.For(partition.Log.EndOffset, isCommitted: true, this, _appended.Count - 1);
@@ -125,6 +143,7 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
 
         public EngineOp<MarkerResult> Seal()
         {
+            _timeout = timeouts.Add(shard.Now.PlusMs(CommitTimeoutMs), this);
             CountDown();
             return _done;
         }
@@ -135,11 +154,13 @@ internal sealed class MarkerWriter(NodeContext node, GroupCoordinator groups, Fi
             CountDown();
         }
 
+        public void Finish() => _done.Complete(_result);
+
         private void CountDown()
         {
-            if (--_missing == 0)
+            if (--_missing == 0 && timeouts.Remove(_timeout))
             {
-                _done.Complete(_result);
+                Finish();
             }
         }
     }

@@ -125,7 +125,11 @@ public static class TransactionRules
     {
         if (entry is { IsVersion2: true, Previous.IsNone: false } && sender == entry.Previous)
         {
-            return RepeatEnd(entry, isCommit);
+            // A commit that comes after the timeout is not the producer's mistake. Kafka Streams recovers
+            // from PRODUCER_FENCED, but not from INVALID_TXN_STATE (KAFKA-20785).
+            return isCommit && !entry.IsCommit
+                ? new TransactionDecision(ErrorCode.ProducerFenced)
+                : RepeatEnd(entry, isCommit);
         }
         var error = CheckSender(entry, sender);
         if (error != ErrorCode.None)

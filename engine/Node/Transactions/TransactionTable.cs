@@ -24,6 +24,11 @@ public sealed class TransactionTable
     /// <summary>Applies a record, live or during loading. A null entry removes the id.</summary>
     public void Apply(string id, TransactionEntry? entry, Instant now, long wallMs)
     {
+        // Compaction may have removed the records between two ongoing transactions.
+        if (entry?.Status != TransactionStatus.Ongoing || entry.StartedMs != Find(id)?.StartedMs)
+        {
+            _deadlines.Remove(id);
+        }
         if (entry is null)
         {
             _entries.Remove(id);
@@ -36,10 +41,6 @@ public sealed class TransactionTable
         {
             var usedMs = Math.Clamp(wallMs - entry.StartedMs, 0, Math.Max(0, entry.TimeoutMs));
             _deadlines.TryAdd(id, now.PlusMs(entry.TimeoutMs - usedMs));
-        }
-        else
-        {
-            _deadlines.Remove(id);
         }
     }
 

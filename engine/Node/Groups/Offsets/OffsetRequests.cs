@@ -84,12 +84,15 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
         }
     }
 
-    /// <summary>Deletes the offsets of the given deleted topics from all groups.</summary>
+    /// <summary>
+    /// Deletes the offsets of the given deleted topics from all groups. Keeps those that an open transaction
+    /// may replace, because the tombstone would also cancel its offset for a new topic of the same name.
+    /// </summary>
     public void ForgetTopics(IReadOnlySet<Uuid> deleted)
     {
         foreach (var group in groups.All.ToList())
         {
-            var obsolete = group.Offsets.Of(deleted);
+            var obsolete = group.Offsets.Of(deleted).Except(groups.Pending.Of(group.Id)).ToList();
             if (obsolete.Count > 0)
             {
                 Drop(group, obsolete);

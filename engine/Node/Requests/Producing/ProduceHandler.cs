@@ -227,12 +227,12 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         in Attempt attempt, Partition partition, Memory<byte> records, in BatchFacts facts)
     {
         var batch = new RecordBatch(records.Span);
+        var verdict = partition.Log.CanAppend(Sequence(batch));    // first, because it expires producers
         if (batch.ProducerId >= 0 && TransactionRefusal(attempt, partition, batch) is { } refusal)
         {
             return refusal;
         }
         var owner = attempt.Exchange.RequestBuffer;
-        var verdict = partition.Log.CanAppend(Sequence(batch));
         return verdict.Kind switch
         {
             SequenceVerdictKind.Append => Write(partition, records, owner, facts),

@@ -44,6 +44,10 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
 
     protected override async EngineTask<IResponse> Answer(AddPartitionsToTxnRequest request, short version)
     {
+        if (request.Transactions.Count > Limits.TransactionsPerRequest)
+        {
+            return new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.InvalidRequest };
+        }
         if (version >= FirstVersionOfBrokers)
         {
             var results = new List<AddPartitionsToTxnResponseResult>();

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Log;
 using Testbed.Node.Controller;
@@ -10,15 +11,21 @@ namespace Testbed.Node.Requests.Transactions;
 /// <summary>Handles DescribeProducers (KIP-664). Any replica describes its own producer state.</summary>
 internal sealed class DescribeProducersHandler(NodeContext node) : RequestHandler<DescribeProducersRequest>
 {
-    protected override void Handle(Exchange exchange, DescribeProducersRequest request) =>
+    protected override void Handle(Exchange exchange, DescribeProducersRequest request)
+    {
+        // A partition that is named again is not described again, because its description can be large.
+        var seen = new HashSet<(string, int)>();
         exchange.Respond(new DescribeProducersResponse
         {
             Topics = request.Topics.ConvertAll(topic => new DescribeProducersResponseTopicResponse
             {
                 Name = topic.Name,
-                Partitions = topic.PartitionIndexes.ConvertAll(index => Describe(topic.Name, index)),
+                Partitions = topic.PartitionIndexes
+                    .FindAll(index => seen.Add((topic.Name, index)))
+                    .ConvertAll(index => Describe(topic.Name, index)),
             }),
         });
+    }
 
     private DescribeProducersResponsePartitionResponse Describe(string topic, int index)
     {

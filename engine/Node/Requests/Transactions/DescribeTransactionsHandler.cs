@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
@@ -14,7 +15,7 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordin
     protected override async EngineTask<IResponse> Answer(DescribeTransactionsRequest request, short version)
     {
         var response = new DescribeTransactionsResponse();
-        foreach (var started in request.TransactionalIds.ConvertAll(Describe))
+        foreach (var started in request.TransactionalIds.Distinct().Select(Describe).ToList())
         {
             response.TransactionStates.Add(await started);
         }

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Coordinators;
@@ -79,7 +80,8 @@ internal sealed class TxnOffsetCommitHandler(
         }
         node.Shard.Trace.Emit(
             new OffsetCommitAccepted(request.GroupId, commit.MemberId, commit.Generation, commit.Partitions));
-        found.WritePending(producer, request.GroupId, offsets);
+        offsets.Reverse();    // of duplicates, the last one wins
+        found.WritePending(producer, request.GroupId, [.. offsets.DistinctBy(static one => one.At)]);
         return await found.WhenVisible(groups.CommitTimeoutMs);
     }
 

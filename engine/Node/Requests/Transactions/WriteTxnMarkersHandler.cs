@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
 using Testbed.Wire;
@@ -7,14 +8,15 @@ namespace Testbed.Node.Requests.Transactions;
 
 /// <summary>
 /// Handles WriteTxnMarkers, versions 1 and 2. Transaction coordinators send it, and so do operators who abort
-/// a hanging transaction (KIP-664).
+/// a hanging transaction (KIP-664). Markers beyond the limit get no result, so their sender retries them.
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : AwaitingHandler<WriteTxnMarkersRequest>
 {
     protected override async EngineTask<IResponse> Answer(WriteTxnMarkersRequest request, short version)
     {
         var response = new WriteTxnMarkersResponse();
-        foreach (var appended in request.Markers.ConvertAll(writer.Write))
+        var markers = request.Markers.Take(Limits.TransactionsPerRequest).ToList();
+        foreach (var appended in markers.ConvertAll(writer.Write))
         {
             response.Markers.Add(await appended);
         }

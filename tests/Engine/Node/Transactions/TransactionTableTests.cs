@@ -39,6 +39,15 @@ public sealed class TransactionTableTests
     }
 
     [Fact]
+    public void A_later_transaction_gets_its_own_deadline_although_the_end_of_the_first_is_compacted_away()
+    {
+        var table = new TransactionTable();
+        table.Apply("x", Ongoing, Start, 20_000);
+        table.Apply("x", Ongoing with { StartedMs = 20_000 }, Start, 20_000);
+        Assert.False(table.IsTimedOut("x", Start.PlusMs(499)));
+    }
+
+    [Fact]
     public void Only_ids_without_a_transaction_expire()
     {
         var table = new TransactionTable();
