@@ -16,9 +16,10 @@ internal sealed class ReplicatedTopic(ClusterProcesses cluster, string name, int
     /// <param name="settings">As name=value.</param>
     public async Task Create(params string[] settings)
     {
+        // A broker forwards the request again if the controller is slow, and the topic then exists already.
         var command = cluster.TestbedCommand(
         [
-            "topics", "--create", "--topic", name, "--partitions", Text(partitionCount),
+            "topics", "--create", "--if-not-exists", "--topic", name, "--partitions", Text(partitionCount),
             "--replication-factor", Text(ClusterProcesses.NodeCount),
             .. settings.SelectMany(static one => new[] { "--config", one }),
         ]);
