@@ -1,6 +1,9 @@
+using System.Diagnostics;
 using System.Globalization;
+using System.Linq;
 using System.Threading.Tasks;
 using BenchmarkDotNet.Running;
+using Testbed.Foundation;
 
 namespace Testbed.Tests.Benchmarks;
 
@@ -8,11 +11,14 @@ namespace Testbed.Tests.Benchmarks;
 /// `dotnet run -c Release --project tests/Benchmarks -- --filter '*'` runs the benchmarks.
 /// `-- log [DIR]` measures a partition's log on the disk of DIR (default: the temporary folder).
 /// `-- groups HOST:PORT [MEMBERS] [PARTITIONS]` measures how long groups take to rebalance.
+/// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
+/// processor time of the brokers with these process ids.
 /// </summary>
 public static class Program
 {
     private const string LogWord = "log";
     private const string GroupsWord = "groups";
+    private const string TransactionsWord = "transactions";
 
     public static async Task Main(string[] args)
     {
@@ -23,10 +29,24 @@ public static class Program
         }
         if (args is [GroupsWord, var bootstrap, ..])
         {
-            await GroupMeasurement.Run(bootstrap, Number(args, 2, 100), Number(args, 3, 1_000));
+            await GroupMeasurement.Run(Address(bootstrap), Number(args, 2, 100), Number(args, 3, 1_000));
+            return;
+        }
+        if (args is [TransactionsWord, var broker, ..])
+        {
+            var brokers = args.Skip(4).Select(static id => Process.GetProcessById(int.Parse(id))).ToArray();
+            await TransactionMeasurement.Run(
+                Address(broker), Number(args, 2, 1_000), Number(args, 3, 1), brokers);
             return;
         }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
+    }
+
+    private static NetworkAddress Address(string text)
+    {
+        var colon = text.LastIndexOf(':');
+        return new NetworkAddress(
+            text[..colon], int.Parse(text[(colon + 1)..], CultureInfo.InvariantCulture));
     }
 
     private static int Number(string[] args, int index, int otherwise) =>

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
-using System.Globalization;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -35,11 +34,8 @@ internal sealed class GroupMeasurement : IAsyncDisposable
         _host.Start(static _ => { });
     }
 
-    public static async Task Run(string bootstrap, int members, int partitions)
+    public static async Task Run(NetworkAddress address, int members, int partitions)
     {
-        var colon = bootstrap.LastIndexOf(':');
-        var port = int.Parse(bootstrap[(colon + 1)..], CultureInfo.InvariantCulture);
-        var address = new NetworkAddress(bootstrap[..colon], port);
         Console.WriteLine($"{members} members, {partitions} partitions; until all are shared out, in ms");
         Console.WriteLine($"{"protocol",-10}{"all come",10}{"one comes",10}{"one leaves",11}");
         foreach (var protocol in Enum.GetValues<GroupProtocol>())
