@@ -24,6 +24,9 @@ public sealed class ConformanceFixture : IAsyncLifetime
 
     internal IReadOnlyList<ScenarioResult> Results { get; private set; } = [];
 
+    /// <summary>The results of <see cref="SpreadScenarios"/>.</summary>
+    internal IReadOnlyList<ScenarioResult> SpreadResults { get; private set; } = [];
+
     /// <summary>The keys of the APIs that the broker serves.</summary>
     internal IReadOnlySet<int> Served { get; private set; } = new HashSet<int>();
 
@@ -36,6 +39,7 @@ public sealed class ConformanceFixture : IAsyncLifetime
         // The cluster's scenarios wait most of the time.
         var runs = await Task.WhenAll(RunAlone(), RunCluster());
         Results = [.. runs.SelectMany(static one => one)];
+        SpreadResults = await RunSpread();
     }
 
     public Task DisposeAsync() => Task.CompletedTask;
@@ -46,13 +50,13 @@ public sealed class ConformanceFixture : IAsyncLifetime
         await using (var broker = await BrokerProcess.Start())
         {
             Served = await AskServed(broker);
-            results = await Run(
-                broker, broker.Bootstrap, [.. Areas.Where(static area => area is not (Tuned or Cluster))]);
+            var areas = Areas.Where(static area => area is not (Tuned or Cluster));
+            results = await Run(broker, broker.Bootstrap, areas.Select(Clients.ScenarioFile));
         }
         var settings = await ClientProgram.Run(
             Clients.ConformanceCommand(["scenario", "--settings", Clients.ScenarioFile(Tuned)]));
         await using var tuned = await BrokerProcess.Start([.. settings.Lines]);
-        return [.. results, .. await Run(tuned, tuned.Bootstrap, [Tuned])];
+        return [.. results, .. await Run(tuned, tuned.Bootstrap, [Clients.ScenarioFile(Tuned)])];
     }
 
     private static async Task<IReadOnlyList<ScenarioResult>> RunCluster()
@@ -60,17 +64,28 @@ public sealed class ConformanceFixture : IAsyncLifetime
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
         // On a busy machine the first topic can take longer than the scenarios have patience.
         await new ReplicatedTopic(cluster, "first", partitionCount: 3).Create();
-        return await Run(cluster.Node(1), cluster.Bootstrap, [Cluster]);
+        return await Run(cluster.Node(1), cluster.Bootstrap, [Clients.ScenarioFile(Cluster)]);
+    }
+
+    private static async Task<IReadOnlyList<ScenarioResult>> RunSpread()
+    {
+        using var folder = new TemporaryFolder();
+        await using var cluster =
+            await ClusterProcesses.Start(new LoopbackNetwork(), SpreadScenarios.Settings);
+        await new ReplicatedTopic(cluster, "first", partitionCount: 3).Create();
+        await SpreadScenarios.PlaceCoordinators(cluster);
+        var files = SpreadScenarios.Areas.Select(area => SpreadScenarios.Write(area, folder));
+        return await Run(cluster.Node(1), cluster.Bootstrap, files);
     }
 
     /// <param name="broker">Whose words to show when the run is cut short.</param>
     /// <param name="bootstrap">All brokers to ask.</param>
-    /// <param name="areas">Their scenarios are run.</param>
+    /// <param name="files">The scenarios to run.</param>
     private static async Task<IReadOnlyList<ScenarioResult>> Run(
-        BrokerProcess broker, string bootstrap, IReadOnlyList<string> areas)
+        BrokerProcess broker, string bootstrap, IEnumerable<string> files)
     {
         var run = await ClientProgram.Run(Clients.ConformanceCommand(
-            ["scenario", "-j", "2", bootstrap, .. areas.Select(Clients.ScenarioFile)]));
+            ["scenario", "-j", "2", bootstrap, .. files]));
         try
         {
             return ScenarioResult.ParseAll(run.Lines);

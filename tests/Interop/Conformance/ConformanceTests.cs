@@ -29,6 +29,10 @@ public sealed class ConformanceTests(ConformanceFixture run) : IClassFixture<Con
     }
 
     [ClientFact(Clients.Conformance)]
+    public void Answers_are_the_same_when_leader_and_coordinators_are_three_nodes() => Assert.Equal(
+        "", string.Join(Environment.NewLine, Listed.Judge(run.SpreadResults, SpreadScenarios.Areas)));
+
+    [ClientFact(Clients.Conformance)]
     public void What_comes_later_waits_for_an_api_that_is_not_served()
     {
         foreach (var line in Listed.Listed.Where(static line => line.Kind == DifferenceKind.Later))
