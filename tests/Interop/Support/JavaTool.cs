@@ -19,6 +19,12 @@ internal static class JavaTool
         return command with { Environment = JavaFlags.OfTools };
     }
 
-    private static string ReleasedName(string tool) =>
-        tool == "producer-perf" ? "kafka-producer-perf-test.sh" : $"kafka-{tool}.sh";
+    private static string ReleasedName(string tool) => tool switch
+    {
+        "producer-perf" => "kafka-producer-perf-test.sh",
+        "class" => "kafka-run-class.sh",
+        "connect-distributed" => "connect-distributed.sh",
+        "mirror-maker" => "connect-mirror-maker.sh",
+        _ => $"kafka-{tool}.sh",
+    };
 }

@@ -13,6 +13,7 @@ public sealed class LongestFirst : ITestCollectionOrderer
     [
         nameof(ConformanceTests),
         nameof(GroupFaultTests),
+        nameof(TransactionFaultTests),
         nameof(LibraryWorkloadTests),
         nameof(StoppedLeaderTests),
         nameof(UnreachableLeaderTests),

@@ -1,0 +1,31 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>Third-party transactional clients, while brokers are killed.</summary>
+public sealed class TransactionFaultTests(TransactionsUnderFaults run, ITestOutputHelper output)
+    : IClassFixture<TransactionsUnderFaults>
+{
+    [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    public void Kafka_Streams_counts_each_word_exactly_once() => Check(ProcessorKind.Streams);
+
+    [ClientFact(Clients.Kcat, Clients.JavaTools)]
+    public void The_Java_client_copies_each_record_exactly_once() => Check(ProcessorKind.JavaCopier);
+
+    [ClientFact(Clients.Kcat, Clients.ConfluentPython)]
+    public void Confluents_Python_client_copies_each_record_exactly_once() =>
+        Check(ProcessorKind.ConfluentPython);
+
+    [ClientFact(Clients.Kcat)]
+    public void Confluents_DotNet_client_copies_each_record_exactly_once() =>
+        Check(ProcessorKind.ConfluentDotNet);
+
+    private void Check(ProcessorKind kind)
+    {
+        var result = run.Results[kind];
+        output.WriteLine(result.Report);
+        output.WriteLine(run.Timeline);
+        Assert.True(result.Problems.Count == 0, string.Join('\n', [.. result.Problems, run.BrokerLog]));
+    }
+}
