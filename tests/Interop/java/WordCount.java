@@ -33,10 +33,10 @@ public class WordCount {
         settings.put("heartbeat.interval.ms", 1000);
 
         var streams = new KafkaStreams(builder.build(), settings);
-        streams.setStateListener((state, before) -> {
-            if (state == KafkaStreams.State.ERROR) {
-                Runtime.getRuntime().halt(1);
-            }
+        streams.setUncaughtExceptionHandler(failure -> {
+            failure.printStackTrace();
+            Runtime.getRuntime().halt(1);
+            return null;
         });
         streams.start();
     }
