@@ -180,6 +180,12 @@ public sealed class PartitionLog
 
         _shard.Trace.EmitIfListening(
             new BatchAppended(Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
+        if (stored.Attributes.IsTransactional && _shard.Trace.IsListening)
+        {
+            _shard.Trace.Emit(new TransactionalBatchAppended(
+                Partition, stored, BatchMarker.TryRead(batch.Span, out var marker) ? marker : null));
+        }
+
         return new AppendedBatch(stored.BaseOffset, stored.EndOffset);
     }
 

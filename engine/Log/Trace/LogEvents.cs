@@ -20,6 +20,26 @@ public readonly record struct BatchAppended(
     }
 }
 
+/// <summary>Follows <see cref="BatchAppended"/> if the batch is a marker or data of a transaction.</summary>
+/// <param name="Partition">The partition.</param>
+/// <param name="Batch">The batch's header.</param>
+/// <param name="Marker">Null for data, and for a marker that compaction has emptied.</param>
+public readonly record struct TransactionalBatchAppended(
+    TopicPartition Partition, StoredBatch Batch, BatchMarker? Marker) : ITraceEvent
+{
+    public string Name => "transactional-batch-appended";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("base", Batch.BaseOffset.Value);
+        fields.Add("producer", Batch.Producer.ProducerId.Value);
+        fields.Add("producer-epoch", Batch.Producer.ProducerEpoch);
+        fields.Add("kind", Marker?.Type.ToString() ?? (Batch.Attributes.IsControl ? "Emptied" : "Data"));
+    }
+}
+
 /// <summary>
 /// All batches below <paramref name="EndOffset"/> are written, and synced if the settings require it.
 /// </summary>
