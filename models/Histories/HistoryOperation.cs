@@ -11,6 +11,7 @@ public sealed class HistoryOperation
     internal const int NoTransaction = -1;
 
     private bool _isSeen;
+    private bool _isTorn;
 
     internal HistoryOperation(HistoryClient client, int transaction)
     {
@@ -23,7 +24,8 @@ public sealed class HistoryOperation
     /// <summary>The transaction's index in start order, or <see cref="NoTransaction"/>.</summary>
     internal int Transaction { get; }
 
-    internal bool IsTransaction => Transaction != NoTransaction;
+    /// <summary>Whether the operation is a transaction that must be atomic.</summary>
+    internal bool IsTransaction => Transaction != NoTransaction && !_isTorn;
 
     internal Outcome Outcome { get; private set; }
 
@@ -83,6 +85,12 @@ public sealed class HistoryOperation
             Client.OnAssigned();
         }
     }
+
+    /// <summary>
+    /// Call after the end if a marker of an earlier transaction has ended some of the records, which the
+    /// protocol before KIP-890 allows (KAFKA-17754). Each record then has its own unknown outcome.
+    /// </summary>
+    public void OnTorn() => (_isTorn, Outcome) = (true, Outcome.Unknown);
 
     public override string ToString() =>
         IsTransaction ? $"transaction {Transaction} of {Client.Name}" : Client.Name;

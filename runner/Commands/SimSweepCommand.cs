@@ -104,7 +104,9 @@ internal sealed class SimSweepCommand
         IsFailFast = parsed.GetValue(_failFast),
         FailuresFolder = parsed.GetValue(_failures)!,
         Programs = Programs(parsed.GetValue(_twice)),
-        Required = _plan.Seconds(parsed) < SecondsForMarks ? [] : RequiredMarks.Of(_plan.Mode(parsed)),
+        Required = _plan.Seconds(parsed) < SecondsForMarks
+            ? []
+            : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed)),
     };
 
     private static IReadOnlyList<WorkerProgram> Programs(bool isTwice) =>

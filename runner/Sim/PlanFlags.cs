@@ -43,8 +43,16 @@ internal sealed class PlanFlags
         CustomParser = static result => ReadWord<OrderShare>(result, "--orders"),
     };
 
+    private readonly Option<TransactionShare?> _transactions = new("--transactions")
+    {
+        Description = "The share of seeds whose clients use transactions. Default: some, which is a third.",
+        HelpName = "none|some|all",
+        CustomParser = static result => ReadWord<TransactionShare>(result, "--transactions"),
+    };
+
     public void AddTo(Command command)
     {
+        command.Add(_transactions);
         command.Add(_orders);
         command.Add(_replicas);
         command.Add(_mode);
@@ -58,9 +66,13 @@ internal sealed class PlanFlags
         FlagRules.Allow(result, _seconds, seed);
         FlagRules.Allow(result, _replicas, seed);
         FlagRules.Allow(result, _orders, seed);
+        FlagRules.Allow(result, _transactions, seed);
     }
 
     public SearchMode? Mode(ParseResult parsed) => parsed.GetValue(_mode);
+
+    public TransactionShare Transactions(ParseResult parsed) =>
+        parsed.GetValue(_transactions) ?? TransactionShare.Some;
 
     /// <summary>Returns --seconds; null if the seed determines the duration.</summary>
     public long? Seconds(ParseResult parsed) => parsed.GetValue(_seconds);
@@ -71,7 +83,8 @@ internal sealed class PlanFlags
         var (mode, seconds) = (Mode(parsed), Seconds(parsed));
         var replicasMax = parsed.GetValue(_replicas);
         var orders = parsed.GetValue(_orders) ?? OrderShare.Half;
-        return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders);
+        var transactions = Transactions(parsed);
+        return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions);
     }
 
     /// <summary>Formats the given flags, for appending after the seed in a command line.</summary>
@@ -81,7 +94,9 @@ internal sealed class PlanFlags
         var seconds = Seconds(parsed) is { } count ? $" --seconds {count}" : "";
         var replicas = parsed.GetValue(_replicas) is { } most ? $" --replicas {most}" : "";
         var orders = parsed.GetValue(_orders) is { } share ? $" --orders {NameOf(share)}" : "";
-        return mode + seconds + replicas + orders;
+        var transactions =
+            parsed.GetValue(_transactions) is { } some ? $" --transactions {NameOf(some)}" : "";
+        return mode + seconds + replicas + orders + transactions;
     }
 
     private static T? ReadWord<T>(ArgumentResult result, string flag)

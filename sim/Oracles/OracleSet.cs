@@ -28,6 +28,7 @@ public sealed class OracleSet
     private readonly PartitionSteps _steps;
     private readonly ReplicasAreAlike _alike;
     private readonly GroupOracle _groups;
+    private readonly CompactedTransactions _compacted;
 
     private OracleSet(
         World world,
@@ -45,12 +46,16 @@ public sealed class OracleSet
         var replicas = new ReplicaLogs();
         _alike = new ReplicasAreAlike(replicas, () => _brokers.Newest);
         _groups = new GroupOracle(replicas, () => _brokers.Newest);
-        _looks = new PartitionOffsetChecks(_committed);
+        Transactions = new TransactionSteps(replicas);
+        TransactionsEnd = new TransactionsEnd(Transactions, () => _brokers.Newest);
+        _compacted = new CompactedTransactions(Transactions);
+        _looks = new PartitionOffsetChecks(_committed, new StableOffsetIsExact(Transactions, replicas));
         var (failed, marker, sent) = (new FailedDirectory(), new CleanMarker(), new SentIsSound());
         var epochs = new EpochsBeforeRecovery();
         IReadOnlyList<IOracle> oracles =
         [
-            stored, _logs, replicas, _looks, new CleaningLeavesActive(), failed, marker, sent, _inspection,
+            stored, _logs, replicas, Transactions, _looks, new CleaningLeavesActive(), failed, marker, sent,
+            _inspection, _compacted, new LoadedStateIsLogged(Transactions, replicas),
             new QuorumSteps(voters), new MetadataIsTheSame(), new DamageIsNotCut(identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), new LeaderIsReached(voters), _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
@@ -119,6 +124,10 @@ public sealed class OracleSet
         NodeId broker, string group, TopicPartition partition, long offset, Instant asked) =>
         _groups.OnOffsetTold(_world, broker, group, partition, offset, asked);
 
+    internal TransactionSteps Transactions { get; }
+
+    internal TransactionsEnd TransactionsEnd { get; }
+
     /// <summary>The latest metadata image that any node has applied.</summary>
     public MetadataImage NewestMetadata => _brokers.Newest;
 
@@ -145,6 +154,7 @@ public sealed class OracleSet
     {
         _looks.Look(_world);
         _inspection.Run(_world);
+        _compacted.OnRest(_world);
         if (!_world.Damage.IsAny)
         {
             _alike.Check(_world);

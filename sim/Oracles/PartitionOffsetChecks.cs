@@ -7,7 +7,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks a partition's offsets after a node has emitted a trace event about its log. The check waits for a
 /// later scheduler event, because the node may be in the middle of an update.
 /// </summary>
-internal sealed class PartitionOffsetChecks(ReadIsCommitted committed) : IOracle
+internal sealed class PartitionOffsetChecks(ReadIsCommitted committed, StableOffsetIsExact stable) : IOracle
 {
     private readonly List<(NodeId Node, TopicPartition Partition)> _waiting = [];
     private long _since;    // the scheduler event that queued the waiting partitions
@@ -38,6 +38,7 @@ internal sealed class PartitionOffsetChecks(ReadIsCommitted committed) : IOracle
                 world.Fail(broken, node);
             }
             committed.CheckHighWatermark(world, node, view);
+            stable.Check(world, node, view);
         }
         _waiting.Clear();
     }

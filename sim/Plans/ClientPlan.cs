@@ -17,6 +17,10 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(TunerPlan), "tuner")]
 [JsonDerivedType(typeof(StaleLeaderPlan), "stale-leader")]
 [JsonDerivedType(typeof(StrangerPlan), "stranger")]
+[JsonDerivedType(typeof(TransactionalProducerPlan), "transactional-producer")]
+[JsonDerivedType(typeof(TransformerPlan), "transformer")]
+[JsonDerivedType(typeof(CommittedReaderPlan), "committed-reader")]
+[JsonDerivedType(typeof(VersionChangerPlan), "version-changer")]
 public abstract record ClientPlan
 {
     /// <summary>The client's node id, from 101 to 1000.</summary>

@@ -2,7 +2,7 @@ namespace Testbed.Sim.Plans;
 
 /// <summary>
 /// An admin client that changes a topic while other clients use it. All guarantees must still hold. The topic
-/// may also be __consumer_offsets, although that topic is not among the plan's topics.
+/// may also be __consumer_offsets or __transaction_state, although the plan does not list these topics.
 /// </summary>
 public abstract record OperatorPlan : ClientPlan
 {

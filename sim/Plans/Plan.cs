@@ -74,6 +74,10 @@ public sealed record Plan
     internal bool IsRecreated(TopicPlan topic) =>
         Clients.Any(client => client is TopicLifePlan && client.Topic == topic.Name);
 
+    /// <summary>Whether transactions write the topic, so that its offsets have gaps for consumers.</summary>
+    internal bool IsTransactional(string topic) =>
+        Clients.OfType<TransactionalPlan>().Any(client => client.Written.Contains(topic));
+
     /// <summary>
     /// Whether the topic's records are synced before they are acknowledged. The metadata log always is.
     /// Topics that the plan does not list use the brokers' defaults.

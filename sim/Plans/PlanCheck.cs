@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Node.Controller;
-using Testbed.Node.Coordinators;
 
 namespace Testbed.Sim.Plans;
 
@@ -31,7 +30,7 @@ internal static class PlanCheck
     private static IEnumerable<string> Problems(Plan plan) =>
     [
         .. OfShape(plan), .. OfTopics(plan), .. OfClients(plan), .. OfFaults(plan),
-        .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan),
+        .. WorldCheck.Problems(plan), .. SettingsCheck.Problems(plan), .. TransactionCheck.Problems(plan),
     ];
 
     private static IEnumerable<string> OfShape(Plan plan)
@@ -118,10 +117,10 @@ internal static class PlanCheck
                 yield return $"clients: {client.Id} is taken or not in {free}.";
             }
             var topic = plan.Topics.FirstOrDefault(topic => topic.Name == client.Topic);
-            if (topic is not null && client is not OperatorPlan
+            if (topic is not null && client is not (OperatorPlan or TransactionalPlan or CommittedReaderPlan)
                 && topic.IsCompacted != client is KeyedProducerPlan)
             {
-                yield return $"clients: {client.Id}: compacted topics are for keyed producers only.";
+                yield return $"clients: {client.Id}: compacted topics need keyed producers or transactions.";
             }
             if (topic is not null && client is TopicLifePlan cycle
                 && (cycle.PartitionsAtFirst < 1 || cycle.PartitionsAtFirst > topic.Partitions
@@ -155,7 +154,7 @@ internal static class PlanCheck
                 yield return $"clients: {client.Id} calls controllers, but a single node has no listener "
                     + "for them.";
             }
-            if (topic is null && !(client is OperatorPlan && client.Topic == GroupCoordinator.Topic))
+            if (topic is null && !(client is OperatorPlan && TopicNames.IsInternal(client.Topic)))
             {
                 yield return $"clients: {client.Id} uses '{client.Topic}', which is none of the topics.";
             }

@@ -112,11 +112,10 @@ public sealed class PlanRun
     /// </summary>
     private void ReadBack(Instant deadline)
     {
-        var workers = _plan.Clients.Where(static client => client is ProducerPlan or TunerPlan)
-            .Select(static client => client.Id).ToList();
+        var workers = IdsOf(static client => client is ProducerPlan or TunerPlan or TransactionalPlan);
         Converge(workers, _expected.Done.Contains, "a client did not finish its pending work", deadline);
-        var consumers = _plan.Clients.Where(static client => client is ConsumerPlan or GroupMemberPlan)
-            .Select(static client => client.Id).ToList();
+        AwaitTransactions(deadline);
+        var consumers = IdsOf(static one => one is ConsumerPlan or GroupMemberPlan or CommittedReaderPlan);
         Converge(consumers, IsCaughtUp, "a consumer did not catch up", deadline);
         if (World.Now >= _until)
         {
@@ -137,6 +136,22 @@ public sealed class PlanRun
             _expected.Judge();
         }
     }
+
+    private List<int> IdsOf(Func<ClientPlan, bool> isWanted) =>
+        [.. _plan.Clients.Where(isWanted).Select(static client => client.Id)];
+
+    /// <summary>Runs until every transaction has ended, by its client or by its timeout.</summary>
+    private void AwaitTransactions(Instant deadline)
+    {
+        var limit = Instant.Min(deadline, _until);
+        var isDone = World.RunWhile(() => Unfinished() is not null, limit);
+        if (!isDone && limit == deadline && _plan.Promises == PromiseScope.All && Unfinished() is { } broken)
+        {
+            World.Fail(broken, NodeId.None);
+        }
+    }
+
+    private BrokenPromise? Unfinished() => _expected.IsDamaged ? null : _oracles.TransactionsEnd.Unfinished();
 
     private void AwaitReplicas(Instant deadline)
     {
@@ -171,7 +186,9 @@ public sealed class PlanRun
         }
         var words = $"within {_plan.ConvergeMs} ms after the last fault {promise}";
         var culprit = clients.Find(client => !isReady(client));
-        World.Fail(new BrokenPromise(RunPromises.Answers, words), new NodeId(culprit));
+
+        // A transaction that hangs also blocks clients, and says more about the cause.
+        World.Fail(Unfinished() ?? new BrokenPromise(RunPromises.Answers, words), new NodeId(culprit));
     }
 }
 

@@ -58,6 +58,25 @@ public static class RequiredMarks
         new("cleaning-overtaken", 20_000),
     ];
 
+    /// <summary>The counts are for sweeps in which a third of the seeds have transactions.</summary>
+    private static ImmutableArray<RequiredMark> WithTransactions { get; } =
+    [
+        new("client.transaction-committed", 500),
+        new("client.transaction-aborted", 500),
+        new("client.old-transaction-committed", 500),
+        new("client.old-transaction-aborted", 500),
+        new("client.transactional-producer-replaced", 500),
+        new("client.transaction-version-set", 500),
+        new("transaction-taken-over", 500),
+        new("transaction-timed-out", 500),
+        new("transactional-id-expired", 500),
+        new("transaction-resumed", 1_000),
+        new("marker-retried", 1_000),
+        new("marker-gets-its-delete-horizon", 1_000),
+        new("verification-outdated", 2_000),
+        new("client.transactional-offsets-refused", 2_000),
+    ];
+
     private static ImmutableArray<RequiredMark> InDamage { get; } =
     [
         new("node.replica-lost", 500),
@@ -72,11 +91,14 @@ public static class RequiredMarks
     ];
 
     /// <param name="mode">How the sweep chooses faults; null if the modes alternate.</param>
-    public static IReadOnlyList<RequiredMark> Of(SearchMode? mode) =>
+    /// <param name="transactions">The share of plans that have transactions.</param>
+    public static IReadOnlyList<RequiredMark> Of(
+        SearchMode? mode, TransactionShare transactions = TransactionShare.Some) =>
     [
         .. FaultKinds.All.Where(kind => mode == SearchMode.Damage || !kind.IsDamage)
             .Select(kind => new RequiredMark(kind.Mark, mode == SearchMode.Edge ? 1_000 : 500)),
         .. Always,
+        .. transactions == TransactionShare.None ? [] : WithTransactions,
         .. mode switch { null => InPortfolio, SearchMode.Damage => InDamage, _ => [] },
     ];
 }

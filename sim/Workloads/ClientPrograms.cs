@@ -53,7 +53,8 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
                     Context(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
                 break;
             default:
-                throw new InvariantException($"client {client.Id} has an unknown kind of plan");
+                StartTransactional(client, shard);
+                break;
         }
     }
 
@@ -62,7 +63,12 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
     /// </summary>
     public void StartReader(TopicPlan topic, IShard shard)
     {
-        if (topic.IsCompacted)
+        if (cluster.Plan.IsTransactional(topic.Name))
+        {
+            var plan = new CommittedReaderPlan { Id = shard.Id.Node.Value, Topic = topic.Name };
+            _ = new CommittedReaderProgram(Context(shard), expected.Topic(topic.Name), plan).ReadBack();
+        }
+        else if (topic.IsCompacted)
         {
             _ = new KeyedReader(Context(shard), expected.Topic(topic.Name)).Run();
         }
@@ -73,8 +79,19 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         }
     }
 
+    private void StartTransactional(ClientPlan client, IShard shard) => _ = client switch
+    {
+        TransactionalProducerPlan plan =>
+            new TransactionalProducerProgram(Context(shard, plan.RequestTimeoutMs), plan).Run(),
+        TransformerPlan plan => new TransformerProgram(Context(shard, plan.RequestTimeoutMs), plan).Run(),
+        CommittedReaderPlan plan =>
+            new CommittedReaderProgram(Context(shard), expected.Topic(plan.Topic), plan).Follow(),
+        VersionChangerPlan plan => new VersionChangerProgram(Context(shard), plan).Run(),
+        _ => throw new InvariantException($"client {client.Id} has an unknown kind of plan"),
+    };
+
     /// <summary>
-    /// Returns the expected state of an admin client's topic. __consumer_offsets gets a placeholder, because
+    /// Returns the expected state of an admin client's topic. An internal topic gets a placeholder, because
     /// brokers create it themselves and no client reads it.
     /// </summary>
     private ExpectedTopic Operated(OperatorPlan plan) => expected.Find(plan.Topic) ?? new ExpectedTopic(
@@ -86,13 +103,13 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         },
         new ClientHistory());
 
-    private ClientContext Context(IShard shard) => new(
+    private ClientContext Context(IShard shard, long requestTimeoutMs = RequestTimeoutMs) => new(
         shard,
         expected,
         new ClusterClient(shard, new ClusterOptions
         {
             Bootstrap = cluster.Bootstrap,
-            RequestTimeoutMs = RequestTimeoutMs,
+            RequestTimeoutMs = requestTimeoutMs,
             AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
         }),
         expected.History.AddClient($"client {shard.Id.Node} since {expected.Now} s"));

@@ -36,6 +36,11 @@ public sealed class ExpectedState
         {
             _topics.Add(topic.Name, new ExpectedTopic(topic, History));
         }
+        Transactions = new ExpectedTransactions(world, oracles.Transactions);
+        foreach (var transformer in plan.Clients.OfType<TransformerPlan>())
+        {
+            Transformations.TryAdd(transformer.Group, new ExactlyOnce(transformer));
+        }
     }
 
     /// <summary>The oracles of the run. Clients report their responses to them.</summary>
@@ -48,6 +53,15 @@ public sealed class ExpectedState
 
     /// <summary>The ids of the clients that have finished their workload.</summary>
     public SortedSet<int> Done { get; } = [];
+
+    internal ExpectedTransactions Transactions { get; }
+
+    /// <summary>The work of each group of transformers, by group id.</summary>
+    internal SortedDictionary<string, ExactlyOnce> Transformations { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether all clients that create new records have finished.</summary>
+    internal bool HaveProducersFinished => !IsWorkTime && _plan.Clients.All(
+        client => client is not (ProducerPlan or TransactionalProducerPlan) || Done.Contains(client.Id));
 
     /// <summary>The clients that keep consuming until the run ends, by node id.</summary>
     internal SortedDictionary<int, IConsumingClient> Consumers { get; } = [];
@@ -204,9 +218,15 @@ public sealed class ExpectedState
     /// <summary>Checks the complete client history, after all topics were read back.</summary>
     internal void Judge()
     {
-        if (!IsDamaged && HistoryJudge.Judge(History).Broken is [var first, ..])
+        if (IsDamaged)
         {
-            _world.Fail(first, NodeId.None);
+            return;
+        }
+        Transactions.Judge();
+        Check(HistoryJudge.Judge(History).Broken is [var first, ..] ? first : null, NodeId.None);
+        foreach (var transformation in Transformations.Values)
+        {
+            Check(transformation.Judge(this), NodeId.None);
         }
     }
 }

@@ -61,6 +61,9 @@ internal sealed class ExpectedTopic
     /// <summary>For a compacted topic, the expected contents of each record.</summary>
     public KeyedValues Values { get; }
 
+    /// <summary>For a topic with transactions, the records that the final read has returned.</summary>
+    public List<(int Partition, Offset Offset, RecordIdentity Identity)> ReadBack { get; } = [];
+
     public TopicPartition Partition(int index) => new(Name, index);
 
     public void OnDeleted(int partition, Offset below) => DeletedBelow[partition] =

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Coordinators;
@@ -21,6 +22,10 @@ internal sealed class OffsetExpiryWatcher(ExpectedState expected) : IOracle
         foreach (var record in written.Records.Where(static one => one.Value is null))
         {
             var id = GroupRecord.GroupOf(record.Key) ?? "";
+            if (record.Key is OffsetCommitKey expired)
+            {
+                expected.Transformations.GetValueOrDefault(id)?.OnForgotten(expired.Partition);
+            }
             if (expected.FindGroup(id) is not { } group)
             {
                 continue;

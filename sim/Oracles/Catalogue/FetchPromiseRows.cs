@@ -11,10 +11,10 @@ internal static class FetchPromiseRows
             "F1",
             "Consumers receive only committed records, within the offsets that the response reports.",
             "ReadIsCommitted, ConsumerProgram"),
-        PromiseRow.Waits(
+        PromiseRow.Oracle(
             "F2",
             "A read_committed fetch lists every aborted transaction in the returned records.",
-            "transactions"),
+            "CommittedReaderProgram"),
         PromiseRow.Clients(
             "F3",
             "A consumer receives increasing offsets and skips no existing record.",

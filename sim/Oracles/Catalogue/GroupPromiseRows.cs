@@ -30,10 +30,10 @@ internal static class GroupPromiseRows
             "A coordinator that has not loaded a group returns an error instead of reporting no offsets.",
             "KnownBeforeTold"),
         PromiseRow.Oracle("G8", "Offsets expire only when no member uses them.", "NeededOffsetsStay"),
-        PromiseRow.Waits(
+        PromiseRow.Oracle(
             "G9",
             "Offsets committed in a transaction take effect when it commits.",
-            "transactions"),
+            "GroupOracle"),
         PromiseRow.Clients(
             "G10",
             "Every record is read by some member, and processed once where that is promised.",

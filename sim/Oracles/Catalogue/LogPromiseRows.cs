@@ -51,10 +51,10 @@ internal static class LogPromiseRows
             "P4",
             "A tombstone is kept for delete.retention.ms after compaction first reaches it.",
             "TombstonesStay"),
-        PromiseRow.Waits(
+        PromiseRow.Oracle(
             "P5",
             "The marker of a transaction stays as long as any of its records.",
-            "transactions"),
+            "CompactedTransactions"),
         PromiseRow.Tests(
             "P6",
             "A crash during compaction leaves either the old log or the new log.",
@@ -63,10 +63,10 @@ internal static class LogPromiseRows
             "P7",
             "Compaction never advances beyond the written end of the log.",
             "CleaningStaysInLog"),
-        PromiseRow.Waits(
+        PromiseRow.Oracle(
             "P8",
             "Compaction drops aborted records and never lets one replace a committed one.",
-            "transactions"),
+            "CompactedTransactions, CommittedReaderProgram"),
         PromiseRow.Oracle(
             "R1",
             "Retention deletes only written, committed records that exceed the time or size limit.",

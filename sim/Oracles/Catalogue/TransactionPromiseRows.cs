@@ -13,23 +13,41 @@ internal static class TransactionPromiseRows
                 + "is recognized as a duplicate.",
             "SequencesHaveNoGap, ProducerProgram"),
         PromiseRow.Oracle("T2", "A log's producer state matches its batches.", "SnapshotIsOfLog"),
-        PromiseRow.Waits("T3", "A fenced producer cannot write.", "transactions"),
-        PromiseRow.Waits("T4", "A record can be added only to an open transaction.", "transactions"),
-        PromiseRow.Waits("T5", "A transaction commits everywhere or nowhere.", "transactions"),
-        PromiseRow.Waits("T6", "A marker never decides a later transaction.", "transactions"),
-        PromiseRow.Waits(
+        PromiseRow.Oracle(
+            "T3",
+            "A fenced producer cannot write.",
+            "TransactionSteps, ExpectedTransactions"),
+        PromiseRow.Oracle(
+            "T4",
+            "A record can be added only to an open transaction.",
+            "TransactionSteps"),
+        PromiseRow.Oracle(
+            "T5",
+            "A transaction commits everywhere or nowhere.",
+            "TransactionSteps, ExpectedTransactions"),
+        PromiseRow.Oracle(
+            "T6",
+            "A marker never decides a later transaction.",
+            "TransactionSteps"),
+        PromiseRow.Oracle(
             "T7",
             "The last stable offset is where the first open transaction begins, and moves on when it ends.",
-            "transactions"),
-        PromiseRow.Waits("T8", "Each pair of producer id and epoch is issued only once.", "transactions"),
-        PromiseRow.Waits(
+            "StableOffsetIsExact, TransactionsEnd"),
+        PromiseRow.Oracle(
+            "T8",
+            "Each pair of producer id and epoch is issued only once.",
+            "TransactionSteps, ExpectedTransactions"),
+        PromiseRow.Oracle(
             "T9",
             "A transaction survives the change of its coordinator as a whole.",
-            "transactions"),
-        PromiseRow.Waits("T10", "An append that failed leaves no transaction open.", "transactions"),
-        PromiseRow.Waits(
+            "TransactionSteps, LoadedStateIsLogged"),
+        PromiseRow.Oracle(
+            "T10",
+            "An append that failed leaves no transaction open.",
+            "TransactionsEnd"),
+        PromiseRow.Oracle(
             "T11",
             "Transactions are isolated as Kafka's are: nothing uncommitted is read.",
-            "transactions"),
+            "CommittedReaderProgram"),
     ];
 }

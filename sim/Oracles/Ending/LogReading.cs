@@ -1,16 +1,17 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
+using Testbed.Node.Coordinators;
 
 namespace Testbed.Sim.Oracles;
 
 /// <summary>Reads the segments of one log in order, and runs all checks on each batch.</summary>
-internal sealed class LogReading(AppendedBatches appended, bool isCompacted)
+internal sealed class LogReading(TopicPartition partition, AppendedBatches appended, bool isCompacted)
 {
     private readonly IReadOnlyList<IStoredPromise> _promises =
     [
         new StoredIsSound(), new SegmentsFollow(), new StoredEpochsRise(), new StoredIsAppended(),
-        new SurvivorsKeepPlaces(), new SequencesHaveNoGap(),
+        new SurvivorsKeepPlaces(), new SequencesHaveNoGap(partition.Topic == GroupCoordinator.Topic),
     ];
 
     private readonly StoredSum _sum = new();

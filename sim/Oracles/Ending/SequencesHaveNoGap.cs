@@ -7,7 +7,8 @@ namespace Testbed.Sim.Oracles;
 /// producer epoch. Its first stored batch may have any sequence, because retention may have deleted earlier
 /// batches.
 /// </summary>
-internal sealed class SequencesHaveNoGap : IStoredPromise
+/// <param name="isOfOffsets">True for __consumer_offsets, where each batch has sequence 0.</param>
+internal sealed class SequencesHaveNoGap(bool isOfOffsets) : IStoredPromise
 {
     public const string PromiseId = "T1";
     private readonly SortedDictionary<long, (short Epoch, int Next)> _producers = [];
@@ -24,7 +25,7 @@ internal sealed class SequencesHaveNoGap : IStoredPromise
         }
         var isKnown = _producers.TryGetValue(id, out var before);
         _producers[id] = (epoch, batch.Header.NextSequence);
-        var expected = before.Epoch == epoch ? before.Next : 0;
+        var expected = before.Epoch == epoch && !isOfOffsets ? before.Next : 0;
         return isKnown && sequence != expected
             ? $"producer {id} in epoch {epoch} has sequence {sequence} where {expected} is next"
             : null;

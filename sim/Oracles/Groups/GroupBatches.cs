@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -10,13 +11,13 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class GroupBatches(ReplicaLogs replicas)
 {
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), Queue<LoggedRecord>> _waiting =
+    private readonly SortedDictionary<(int Node, TopicPartition Partition), Queue<GroupLogEntry>> _waiting =
         [];
 
-    private readonly SortedDictionary<(TopicPartition Partition, int Epoch, long Base), List<LoggedRecord>>
+    private readonly SortedDictionary<(TopicPartition Partition, int Epoch, long Base), List<GroupLogEntry>>
         _batches = [];
 
-    public void OnWritten(NodeId node, TopicPartition partition, IEnumerable<LoggedRecord> records)
+    public void OnWritten(NodeId node, TopicPartition partition, IEnumerable<GroupLogEntry> records)
     {
         if (!_waiting.TryGetValue((node.Value, partition), out var waiting))
         {
@@ -37,7 +38,7 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
         var count = batch.EndOffset.Value - batch.BaseOffset.Value;
         if (_waiting.TryGetValue((node.Value, batch.Partition), out var waiting) && waiting.Count >= count)
         {
-            var records = new List<LoggedRecord>();
+            var records = new List<GroupLogEntry>();
             for (; count > 0; count--)
             {
                 records.Add(waiting.Dequeue());
@@ -46,13 +47,20 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
         }
     }
 
-    /// <summary>
-    /// Returns all records of a replica, in order. Returns null if some did not come from a group coordinator
-    /// (such as those of a transaction), or were compacted before the replica was created.
-    /// </summary>
-    public IReadOnlyList<LoggedRecord>? Of(NodeId node, TopicPartition partition)
+    public void OnMarker(in TransactionalBatchAppended appended)
     {
-        var (all, next) = (new List<LoggedRecord>(), Offset.Zero);
+        var (batch, isCommit) = (appended.Batch, appended.Marker?.Type == ControlRecordType.Commit);
+        _batches[(appended.Partition, batch.Epoch.Value, batch.BaseOffset.Value)] =
+            [new GroupLogEntry(null, batch.Producer.ProducerId, isCommit)];
+    }
+
+    /// <summary>
+    /// Returns all records and markers of a replica, in order. Returns null if some were compacted before the
+    /// replica got them.
+    /// </summary>
+    public IReadOnlyList<GroupLogEntry>? Of(NodeId node, TopicPartition partition)
+    {
+        var (all, next) = (new List<GroupLogEntry>(), Offset.Zero);
         foreach (var batch in replicas.Of(node, partition).From(Offset.Zero))
         {
             var key = (partition, batch.Epoch.Value, batch.BaseOffset.Value);
@@ -66,3 +74,10 @@ internal sealed class GroupBatches(ReplicaLogs replicas)
         return all;
     }
 }
+
+/// <summary>A record or a transaction marker in __consumer_offsets.</summary>
+/// <param name="Record">The record; null for a marker.</param>
+/// <param name="Producer">The producer of the transaction; null for a record outside a transaction.</param>
+/// <param name="IsCommit">Whether the entry is a commit marker.</param>
+internal readonly record struct GroupLogEntry(
+    LoggedRecord? Record, ProducerId? Producer = null, bool IsCommit = false);

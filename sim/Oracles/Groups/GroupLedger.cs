@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire.Messages;
 
@@ -27,6 +28,8 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
 
     public bool IsLeft => _left != Instant.Never;
 
+    public UndecidedOffsets Undecided { get; } = new();
+
     public IReadOnlyCollection<string> Names => _groups.Keys;
 
     public LoggedGroup Of(string group) => _groups.GetValueOrDefault(group) ?? LoggedGroup.Empty;
@@ -35,9 +38,9 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
     /// Applies the records that the node loaded. The node may serve only the last committed offset of each
     /// group and partition, so earlier commits are not remembered.
     /// </summary>
-    public void Load(IEnumerable<LoggedRecord> records)
+    public void Load(IEnumerable<GroupLogEntry> entries)
     {
-        foreach (var record in records)
+        foreach (var record in entries.SelectMany(Undecided.Apply))
         {
             _groups[record.Group] = Of(record.Group).With(record);
         }
@@ -50,18 +53,11 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
         }
     }
 
-    public void Add(LoggedRecord record, Instant now)
+    public void Add(GroupLogEntry entry, Instant now)
     {
-        _groups[record.Group] = Of(record.Group).With(record);
-        if (record.Key is OffsetCommitKey key)
+        foreach (var record in Undecided.Apply(entry))
         {
-            var offsetKey = (key.Group, new TopicPartition(key.Topic, key.Partition));
-            if (!_offsets.TryGetValue(offsetKey, out var offsets))
-            {
-                offsets = [(loaded, NoOffset)];
-                _offsets.Add(offsetKey, offsets);
-            }
-            offsets.Add((now, (record.Value as OffsetCommitValue)?.Offset ?? NoOffset));
+            Add(record, now);
         }
     }
 
@@ -101,5 +97,20 @@ internal sealed class GroupLedger(Instant loaded, GroupLedger? earlier)
             }
         }
         return false;
+    }
+
+    private void Add(LoggedRecord record, Instant now)
+    {
+        _groups[record.Group] = Of(record.Group).With(record);
+        if (record.Key is OffsetCommitKey key)
+        {
+            var offsetKey = (key.Group, new TopicPartition(key.Topic, key.Partition));
+            if (!_offsets.TryGetValue(offsetKey, out var offsets))
+            {
+                offsets = [(loaded, NoOffset)];
+                _offsets.Add(offsetKey, offsets);
+            }
+            offsets.Add((now, (record.Value as OffsetCommitValue)?.Offset ?? NoOffset));
+        }
     }
 }

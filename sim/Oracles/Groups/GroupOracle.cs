@@ -16,6 +16,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest) : IOracle
 {
+    private const string PendingPromiseId = "G9";
+
     private readonly SortedDictionary<(int Node, TopicPartition Partition), GroupLedger> _ledgers = [];
     private readonly GroupBatches _batches = new(replicas);
     private readonly RecordCopies _copies = new();
@@ -35,6 +37,19 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
                 break;
             case BatchAppended batch when batch.Partition.Topic == GroupCoordinator.Topic:
                 _batches.OnAppended(node, batch);
+                break;
+            case TransactionalBatchAppended { Partition.Topic: GroupCoordinator.Topic, Marker: not null } end:
+                _batches.OnMarker(end);
+                break;
+            case PendingOffsetsWritten written:
+                var entries = written.Records.Select(
+                    record => new GroupLogEntry(_copies.Of(record), written.Producer)).ToList();
+                _batches.OnWritten(node, written.Partition, entries);
+                Transact(world, node, written.Partition, entries, written.Groups);
+                break;
+            case PendingOffsetsDecided decided:
+                var marker = new GroupLogEntry(null, decided.Producer, decided.IsCommit);
+                Transact(world, node, decided.Partition, [marker], decided.Groups);
                 break;
             case OffsetCommitAccepted accepted:
                 Judge(world, node, accepted);
@@ -88,7 +103,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
     private void Write(World world, NodeId node, in GroupRecordsWritten written)
     {
         var records = written.Records.Select(_copies.Of).ToList();
-        _batches.OnWritten(node, written.Partition, records);
+        _batches.OnWritten(node, written.Partition, records.Select(static one => new GroupLogEntry(one)));
         var ledger = _ledgers.GetValueOrDefault((node.Value, written.Partition));
         foreach (var group in records.GroupBy(static record => record.Group))
         {
@@ -100,11 +115,31 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
             var before = ledger!.Of(group.Key);
             foreach (var record in group)
             {
-                ledger.Add(record, world.Now);
+                ledger.Add(new GroupLogEntry(record), world.Now);
             }
             Judge(world, node, ledger, group.Key, before, written.Groups);
         }
     }
+
+    /// <summary>Checks that a transaction's offsets take effect with its commit marker (G9).</summary>
+    private void Transact(
+        World world, NodeId node, TopicPartition partition, List<GroupLogEntry> entries, GroupTable groups)
+    {
+        var ledger = _ledgers[(node.Value, partition)];
+        entries.ForEach(entry => ledger.Add(entry, world.Now));
+        foreach (var name in ledger.IsPartial ? [] : ledger.Names.Union(groups.All.Select(one => one.Id)))
+        {
+            var words = OffsetsAreLogged.Judge(ledger.Of(name), LiveGroup.Of(groups.Find(name), _copies));
+            Report(world, node, PendingPromiseId, name, words ?? JudgePending(ledger, name, groups));
+        }
+    }
+
+    /// <summary>The coordinator needs these partitions to respond with UNSTABLE_OFFSET_COMMIT.</summary>
+    private static string? JudgePending(GroupLedger ledger, string name, GroupTable groups) =>
+        ledger.Undecided.Of(name).SequenceEqual(groups.Pending.Of(name))
+            ? null
+            : $"open transactions have [{string.Join(' ', ledger.Undecided.Of(name))}] in the log, "
+                + $"but [{string.Join(' ', groups.Pending.Of(name))}] in memory";
 
     private void Leave(World world, NodeId node, TopicPartition partition)
     {
@@ -126,6 +161,7 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         {
             Report(world, node, promise.Id, name, promise.Judge(change));
         }
+        Report(world, node, PendingPromiseId, name, JudgePending(ledger, name, groups));
     }
 
     /// <summary>

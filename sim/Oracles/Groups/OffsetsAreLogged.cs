@@ -13,10 +13,12 @@ internal sealed class OffsetsAreLogged : IGroupPromise
 
     public string Id => PromiseId;
 
-    public string? Judge(in GroupChange change)
+    public string? Judge(in GroupChange change) => Judge(change.After, change.Live);
+
+    public static string? Judge(LoggedGroup group, LiveGroup inMemory)
     {
-        var logged = change.After.Records.Values.Where(static one => one.Key is OffsetCommitKey).ToList();
-        var live = change.Live.Offsets;
+        var logged = group.Records.Values.Where(static one => one.Key is OffsetCommitKey).ToList();
+        var live = inMemory.Offsets;
         if (live.Count != logged.Count)
         {
             return $"its coordinator knows {live.Count} offsets, and its log {logged.Count}";

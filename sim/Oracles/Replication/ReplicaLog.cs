@@ -16,6 +16,20 @@ public sealed class ReplicaLog
     public IEnumerable<BatchAppended> From(Offset start) =>
         _batches.Values.Where(batch => batch.BaseOffset >= start);
 
+    /// <summary>Returns the batches that end above the start and at or below the end, in order.</summary>
+    public IEnumerable<BatchAppended> Between(Offset start, Offset end)
+    {
+        var index = _batches.Count;
+        while (index > 0 && _batches.Values[index - 1].EndOffset > start)
+        {
+            index--;
+        }
+        for (; index < _batches.Count && _batches.Values[index].EndOffset <= end; index++)
+        {
+            yield return _batches.Values[index];
+        }
+    }
+
     /// <summary>Returns the batch that contains the offset, or null.</summary>
     public BatchAppended? Find(Offset offset)
     {

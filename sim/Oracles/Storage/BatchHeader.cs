@@ -9,6 +9,7 @@ namespace Testbed.Sim.Oracles;
 /// <code>
 ///  0 base offset   8 length of the rest   12 leader epoch   16 magic   17 CRC   21 attributes
 /// 23 last offset delta   35 max timestamp   43 producer id   51 producer epoch   53 base sequence
+/// 57 record count
 /// </code>
 /// </summary>
 internal readonly record struct BatchHeader(
@@ -25,9 +26,20 @@ internal readonly record struct BatchHeader(
     private const int UncountedBytes = 12;
     private const int FormatPosition = 16;
     private const int Format = 2;
+    private const int TransactionalBit = 0x10;
+    private const int ControlBit = 0x20;
 
     /// <summary>The position of the first byte that the checksum covers.</summary>
     public const int CrcStart = 21;
+
+    public int RecordsCount { get; private init; }
+
+    /// <summary>Whether the batch is a marker or data of a transaction.</summary>
+    public bool IsTransactional => (Attributes & TransactionalBit) != 0;
+
+    public bool IsControl => (Attributes & ControlBit) != 0;
+
+    private short Attributes { get; init; }
 
     /// <summary>The sequence after the batch's last record. Sequences wrap from int.MaxValue to 0.</summary>
     public int NextSequence => (int)((Sequence + (End - Base)) & int.MaxValue);
@@ -64,7 +76,11 @@ internal readonly record struct BatchHeader(
                 BinaryPrimitives.ReadUInt32BigEndian(bytes[17..]),
                 BinaryPrimitives.ReadInt64BigEndian(bytes[43..]),
                 BinaryPrimitives.ReadInt16BigEndian(bytes[51..]),
-                BinaryPrimitives.ReadInt32BigEndian(bytes[53..]));
+                BinaryPrimitives.ReadInt32BigEndian(bytes[53..]))
+            {
+                Attributes = BinaryPrimitives.ReadInt16BigEndian(bytes[CrcStart..]),
+                RecordsCount = BinaryPrimitives.ReadInt32BigEndian(bytes[57..]),
+            };
     }
 }
 

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 /// <remarks>
 /// The entry count is at byte 6. Entries start at byte 10 and have 46 bytes each: producer id (8), epoch (2),
-/// last sequence (4), last offset (8), and fields that are not checked.
+/// last sequence (4), last offset (8), unchecked fields (16), and the start of the open transaction (8).
 /// </remarks>
 internal sealed class SnapshotIsOfLog : IDiskWatcher
 {
@@ -64,16 +64,24 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
         return null;
     }
 
+    private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch)
+    {
+        var isOpen = BinaryPrimitives.ReadInt64BigEndian(row[38..]) >= 0;
+        return batch.IsControl
+            ? !isOpen && BinaryPrimitives.ReadInt16BigEndian(row[8..]) == batch.ProducerEpoch
+            : isOpen == batch.IsTransactional && IsOfData(row, last, batch);
+    }
+
     /// <summary>
     /// Whether the entry matches the batch. It may also name a later batch that compaction removed.
     /// </summary>
-    private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch) =>
+    private static bool IsOfData(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch) =>
         last > batch.End - 1
         || (last == batch.End - 1
             && BinaryPrimitives.ReadInt16BigEndian(row[8..]) == batch.ProducerEpoch
             && (BinaryPrimitives.ReadInt32BigEndian(row[10..]) + 1 & int.MaxValue) == batch.NextSequence);
 
-    /// <summary>The last batch of each idempotent producer in the segment that ends at an offset.</summary>
+    /// <summary>The last batch or marker of each producer in the segment that ends at an offset.</summary>
     private static SortedDictionary<long, BatchHeader> LatestBatches(
         SimDisk disk, string directory, Offset end)
     {
@@ -85,7 +93,7 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
         }
         for (var position = 0L; BatchHeader.At(segment, position) is { } batch && batch.End <= end;)
         {
-            if (batch.Producer >= 0 && batch.Sequence >= 0)
+            if (batch.Producer >= 0)
             {
                 latest[batch.Producer] = batch;
             }

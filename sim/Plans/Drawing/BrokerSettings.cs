@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Globalization;
 using Testbed.Foundation;
@@ -43,6 +44,15 @@ internal static class BrokerSettings
         void Add(string name, long least, long most) =>
             settings.Add(name, Text(random.Between(least, most)));
     }
+
+    /// <summary>Generates the further settings for a plan with transactions.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> OfTransactions(Prng random) =>
+    [
+        new("transaction.state.log.num.partitions", Text(random.Between(1, OffsetsPartitionsMax))),
+        new("transaction.abort.timed.out.transaction.cleanup.interval.ms", Text(random.Between(50, 1_000))),
+        new("transaction.remove.expired.transaction.cleanup.interval.ms", Text(random.Between(200, 2_000))),
+        new("transactional.id.expiration.ms", Text(random.Between(1_000, 20_000))),
+    ];
 
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -25,17 +25,20 @@ public static class PlanDraw
     /// uses 1 for a third of the seeds and 5 for the others.
     /// </param>
     /// <param name="orders">The share of plans that reorder events.</param>
+    /// <param name="transactions">The share of plans that have transactions.</param>
     public static Plan Of(
         ulong seed,
         SearchMode? mode = null,
         long? durationMs = null,
         int? replicasMax = null,
-        OrderShare orders = OrderShare.Half)
+        OrderShare orders = OrderShare.Half,
+        TransactionShare transactions = TransactionShare.Some)
     {
         var random = Stream(seed, "plan");
         var drawnMs = random.Between(ShortestMs, LongestMs);
         var replicas = replicasMax ?? (Stream(seed, "replication").Chance(1, 3) ? 1 : ClusterDraw.BrokersMax);
         var nodes = ClusterDraw.Nodes(seed, replicas > 1);
+        replicas = Math.Min(replicas, nodes.Count(static node => node.IsBroker));
         var shape = new Plan
         {
             Seed = seed,
@@ -44,16 +47,21 @@ public static class PlanDraw
             DurationMs = durationMs ?? drawnMs,
             PostDelayTicksMax = random.Chance(1, 2) ? random.Between(1, 20_000) : 0,
             Nodes = nodes,
-            Topics = TopicDraw.Topics(
-                seed, Math.Min(replicas, nodes.Count(static node => node.IsBroker))),
+            Topics = TopicDraw.Topics(seed, replicas),
             Network = Network(Stream(seed, "network")),
             Disk = Disk(Stream(seed, "disk")),
         };
         shape = shape with { Order = Order(Stream(seed, "order"), orders) };
         shape = shape with { Clients = ClientDraw.Clients(seed, shape.Topics, shape.Nodes) };
+        if (transactions == TransactionShare.All
+            || (transactions == TransactionShare.Some && Stream(seed, "has-transactions").Chance(1, 3)))
+        {
+            shape = TransactionDraw.AddTo(shape, replicas);
+        }
+        var faults = FaultSchedule.Draw(shape).Concat(TransactionFaults.Draw(shape));
         return Stream(seed, "calm").Chance(1, CalmOneIn) && shape.Clients.OfType<GroupMemberPlan>().Any()
             ? Calm(shape)
-            : shape with { Faults = [.. FaultSchedule.Draw(shape).OrderBy(static fault => fault.AtMs)] };
+            : shape with { Faults = [.. faults.OrderBy(static fault => fault.AtMs)] };
     }
 
     /// <summary>

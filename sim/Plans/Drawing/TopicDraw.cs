@@ -38,6 +38,26 @@ internal static class TopicDraw
             PlanDraw.Stream(seed, "replicas", index), topic, replicasMax, isCached), isCached))];
     }
 
+    /// <summary>Generates a topic for transactions that retains all records.</summary>
+    public static TopicPlan Lasting(ulong seed, string name, int replicasMax)
+    {
+        var (random, isCached) = (PlanDraw.Stream(seed, $"topic-{name}"), IsCached(seed));
+        return Replicated(random, History(random, isCached) with { Name = name }, replicasMax, isCached);
+    }
+
+    /// <summary>Generates a topic for transactions that is compacted or has a short retention.</summary>
+    public static TopicPlan Shrinking(ulong seed, int replicasMax)
+    {
+        var (random, isCached) = (PlanDraw.Stream(seed, "topic-shrinking"), IsCached(seed));
+        var topic = random.Chance(2, 3)
+            ? Latest(random, isCached) with { Name = "balances" }
+            : Brief(random, isCached) with { Name = "journal" };
+        return Replicated(random, topic, replicasMax, isCached);
+    }
+
+    /// <summary>Repeats the first draw of <see cref="Topics"/>, so that all topics of a plan agree.</summary>
+    private static bool IsCached(ulong seed) => PlanDraw.Stream(seed, "topics").Chance(1, 6);
+
     /// <summary>
     /// Gives some topics Kafka's flush settings. A synced topic may use flush.messages=1 instead of
     /// durability=fsync. Other topics may get a limit on unsynced data.
