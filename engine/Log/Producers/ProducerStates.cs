@@ -47,7 +47,7 @@ public sealed class ProducerStates
 
     /// <summary>Returns the last stable offset of this partition.</summary>
     public Offset LastStableOffset(Offset highWatermark) =>
-        LastStableOffset(highWatermark, _transactions.FirstOpen, _transactions.FirstUndecided);
+        LastStableOffset(highWatermark, _transactions.FirstOpen, _transactions.FirstUndecided(highWatermark));
 
     /// <summary>Returns the producer's state, or null if the producer is unknown.</summary>
     public ProducerState? Find(ProducerId id) => _byId.GetValueOrDefault(id.Value);

@@ -16,13 +16,13 @@ internal sealed class TransactionBounds
 
     public Offset? FirstOpen => _open.Count == 0 ? null : new Offset(_open.Min);
 
-    public Offset? FirstUndecided => _undecided.First;
-
-    public Offset? FirstUnstable => (FirstOpen, FirstUndecided) switch
+    public Offset? FirstUnstable => (FirstOpen, _undecided.First) switch
     {
         ({ } open, { } undecided) => Offset.Min(open, undecided),
         var (open, undecided) => open ?? undecided,
     };
+
+    public Offset? FirstUndecided(Offset highWatermark) => _undecided.FirstAt(highWatermark);
 
     public void Begin(Offset first)
     {

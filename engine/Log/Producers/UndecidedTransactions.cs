@@ -15,6 +15,13 @@ internal sealed class UndecidedTransactions
     /// <summary>The lowest first offset of these transactions, or null if there are none.</summary>
     public Offset? First => _firsts.Count == 0 ? null : new Offset(_firsts.Min);
 
+    /// <summary>
+    /// Like <see cref="First"/>, but ignores markers below this high watermark. A state that a truncation has
+    /// rebuilt has such markers until the high watermark moves again, which an idle partition never does.
+    /// </summary>
+    public Offset? FirstAt(Offset highWatermark) =>
+        _byMarker.TryPeek(out var oldest) && oldest.Last < highWatermark ? Search(highWatermark) : First;
+
     public void Add(in CompletedTransaction completed)
     {
         var isNew = _firsts.Add(completed.First.Value);
@@ -31,5 +38,18 @@ internal sealed class UndecidedTransactions
             _firsts.Remove(oldest.First.Value);
         }
         Invariant.Assert(_firsts.Count == _byMarker.Count);
+    }
+
+    private Offset? Search(Offset highWatermark)
+    {
+        Offset? first = null;
+        foreach (var completed in _byMarker)
+        {
+            if (completed.Last >= highWatermark)
+            {
+                first = Offset.Min(first ?? completed.First, completed.First);
+            }
+        }
+        return first;
     }
 }
