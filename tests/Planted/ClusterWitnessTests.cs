@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>The witnesses of the bugs of quorum, replication and groups.</summary>
+/// <summary>The witnesses of the bugs of quorum, replication, groups and transactions.</summary>
 /// <remarks>Apart from the others because classes run side by side.</remarks>
 public sealed class ClusterWitnessTests(ITestOutputHelper output)
 {

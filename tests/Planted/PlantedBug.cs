@@ -18,6 +18,9 @@ internal sealed record PlantedBug(
     /// <summary>Topics of the runs that find it have up to so many replicas.</summary>
     public int Replicas { get; init; } = 1;
 
+    /// <summary>Whether only plans with transactions can show it.</summary>
+    public bool NeedsTransactions { get; init; }
+
     /// <summary>A plan that shows it at once.</summary>
     public string Witness => Path.Combine(AppContext.BaseDirectory, "Witnesses", $"{Name}.json");
 

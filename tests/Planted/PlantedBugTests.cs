@@ -53,6 +53,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         [
             "sim", "sweep", "--seeds", Seeds, "--fail-fast", "--failures", "found",
             "--replicas", $"{bug.Replicas}", .. mode,
+            "--transactions", bug.NeedsTransactions ? "all" : "none",
         ]);
         output.WriteLine(sweep.Output);
         Assert.Equal(1, sweep.ExitCode);

@@ -21,7 +21,10 @@ internal static class PlantedBugs
     public static TheoryData<string> ClusterNames => NamesOf(OfCluster);
 
     private static IReadOnlyList<PlantedBug> OfCluster =>
-        [.. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All];
+    [
+        .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
+        .. PlantedTransactionBugs.All,
+    ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =
     [
