@@ -64,22 +64,19 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
         return null;
     }
 
-    private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch)
-    {
-        var isOpen = BinaryPrimitives.ReadInt64BigEndian(row[38..]) >= 0;
-        return batch.IsControl
-            ? !isOpen && BinaryPrimitives.ReadInt16BigEndian(row[8..]) == batch.ProducerEpoch
-            : isOpen == batch.IsTransactional && IsOfData(row, last, batch);
-    }
-
     /// <summary>
     /// Whether the entry matches the batch. It may also name a later batch that compaction removed.
     /// </summary>
-    private static bool IsOfData(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch) =>
-        last > batch.End - 1
-        || (last == batch.End - 1
-            && BinaryPrimitives.ReadInt16BigEndian(row[8..]) == batch.ProducerEpoch
-            && (BinaryPrimitives.ReadInt32BigEndian(row[10..]) + 1 & int.MaxValue) == batch.NextSequence);
+    private static bool IsOf(ReadOnlySpan<byte> row, Offset last, in BatchHeader batch)
+    {
+        var epoch = BinaryPrimitives.ReadInt16BigEndian(row[8..]);
+        var nextSequence = BinaryPrimitives.ReadInt32BigEndian(row[10..]) + 1 & int.MaxValue;
+        var isOpen = BinaryPrimitives.ReadInt64BigEndian(row[38..]) >= 0;
+        return last > batch.End - 1 || (batch.IsControl
+            ? !isOpen && epoch >= batch.ProducerEpoch
+            : isOpen == batch.IsTransactional
+                && (last, epoch, nextSequence) == (batch.End - 1, batch.ProducerEpoch, batch.NextSequence));
+    }
 
     /// <summary>The last batch or marker of each producer in the segment that ends at an offset.</summary>
     private static SortedDictionary<long, BatchHeader> LatestBatches(
