@@ -1,10 +1,8 @@
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Replication;
 using Testbed.Node.Transactions;
-using Testbed.Sim;
 using Testbed.Wire.Records;
 using Xunit;
 
