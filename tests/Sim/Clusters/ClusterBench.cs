@@ -75,10 +75,10 @@ internal sealed class ClusterBench
     /// <summary>Begins to stop a node in order.</summary>
     public void Stop(NodeId id) => World.Node(id).Shard!.Post(new Step(() => _ = _nodes[id.Value].Stop()), 0);
 
-    public void Crash(NodeId id, CrashKind kind)
+    public void Crash(NodeId id, CrashKind kind, CrashDamage damage = CrashDamage.Drawn)
     {
         _nodes.Remove(id.Value);
-        World.Crash(id, kind);
+        World.Crash(id, kind, damage);
     }
 
     /// <summary>Neither hears of the other.</summary>

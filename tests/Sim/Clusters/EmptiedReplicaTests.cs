@@ -42,7 +42,7 @@ public sealed class EmptiedReplicaTests
         var proposedAt = _bench.World.Now;
         var life = leading.EpochOf(_second.Value);
 
-        _bench.Crash(_second, CrashKind.PowerCut);
+        _bench.Crash(_second, CrashKind.PowerCut, CrashDamage.TornSectors);
         _bench.World.Restart(_second);
         _bench.Until(() => leading.EpochOf(_second.Value) > life);
         Assert.True(leading.Followers[0].End < leading.HighWatermark);
