@@ -35,10 +35,10 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
     public IReadOnlyList<BegunTransaction> Torn => _torn;
 
     /// <summary>The latest committed record of each transactional id.</summary>
-    public IReadOnlyDictionary<string, TransactionEntry> Entries => _entries;
+    public SortedDictionary<string, TransactionEntry> Entries => _entries;
 
     /// <summary>The partitions to which a transaction has appended.</summary>
-    public IReadOnlyDictionary<TopicPartition, CommittedTransactions> Partitions => _partitions;
+    public SortedDictionary<TopicPartition, CommittedTransactions> Partitions => _partitions;
 
     public IReadOnlyList<ModelOpenTxn> OpenTransactions() => _trace.OpenTransactions();
 
