@@ -124,6 +124,12 @@ public sealed class OracleSet
         NodeId broker, string group, TopicPartition partition, long offset, Instant asked) =>
         _groups.OnOffsetTold(_world, broker, group, partition, offset, asked);
 
+    /// <summary>
+    /// Turns off the checks of transactions. Call it before a test breaks atomicity as an operator can: by
+    /// writing its own markers, disabling verification, or deleting a topic of an open transaction.
+    /// </summary>
+    public void SkipTransactionChecks() => Transactions.IsSkipped = true;
+
     internal TransactionSteps Transactions { get; }
 
     internal TransactionsEnd TransactionsEnd { get; }

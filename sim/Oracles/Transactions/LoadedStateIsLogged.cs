@@ -26,7 +26,7 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
             _ids.TryAdd(written.Partition, new SortedSet<string>(StringComparer.Ordinal));
             _ids[written.Partition].Add(written.Id);
         }
-        else if (happened is TransactionsLoaded loaded && !world.Damage.IsAny)
+        else if (happened is TransactionsLoaded loaded && !world.Damage.IsAny && !steps.IsSkipped)
         {
             Check(world, node, loaded);
         }

@@ -26,6 +26,9 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
     private readonly SortedDictionary<long, BegunTransaction> _latest = [];    // by producer id
     private readonly List<BegunTransaction> _torn = [];
 
+    /// <summary>If true, no events are recorded, and the other transaction oracles check nothing.</summary>
+    public bool IsSkipped { get; set; }
+
     public StateBatches States { get; } = new();
 
     /// <summary>
@@ -51,6 +54,10 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
+        if (IsSkipped)
+        {
+            return;
+        }
         switch (happened)
         {
             case TransactionsLoaded loaded:

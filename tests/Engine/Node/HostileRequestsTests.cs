@@ -44,6 +44,7 @@ public sealed class HostileRequestsTests(ITestOutputHelper output)
     {
         var random = new Random(seed);
         var bench = new NodeBench((ulong)(uint)seed, Settings);
+        bench.Oracles.SkipTransactionChecks();    // the clients write arbitrary markers
         var apis = ServedBy(bench, port);
         var requests = new HostileRequests(random, apis);
         Furnish(bench, requests);

@@ -46,7 +46,7 @@ internal sealed class NodeBench
         _settings = reading.Settings
             ?? throw new ArgumentException(string.Join("; ", reading.Errors), nameof(settings));
         World = new World(seed);
-        OracleSet.AddTo(World, static topic => topic == "__cluster_metadata");
+        Oracles = OracleSet.AddTo(World, static topic => topic == "__cluster_metadata");
         var options = new NodeOptions { DiskNames = _settings.LogDirectories };
         World.AddNode(Broker, shard => _ = Boot(shard), options);
         foreach (var disk in World.Node(Broker).Disks)
@@ -58,6 +58,8 @@ internal sealed class NodeBench
     }
 
     public World World { get; }
+
+    public OracleSet Oracles { get; }
 
     /// <summary>How the newest start of the node ended.</summary>
     public BootOutcome? Outcome { get; private set; }

@@ -70,12 +70,17 @@ public sealed class JavaToolTests(BrokerFixture fixture) : IClassFixture<BrokerF
     }
 
     [ClientFact(Clients.JavaTools)]
-    public async Task A_transactional_producer_ends_with_an_error_and_does_not_retry()
+    public async Task A_transactional_producer_commits_its_records()
     {
-        var run = await Refused(
-            "producer-perf", "--topic", "tool-transactions", "--num-records", "1", "--record-size", "10",
+        const string Topic = "tool-transactions";
+        await Run("topics", "--create", "--topic", Topic, "--partitions", "1");
+        await Run(
+            "producer-perf", "--topic", Topic, "--num-records", "1", "--record-size", "10",
             "--throughput", "-1", "--transactional-id", "tool");
-        Assert.Contains("TransactionalIdAuthorizationException", run.Errors);
+        var read = await Run(
+            "console-consumer", "--topic", Topic, "--partition", "0", "--offset", "0", "--max-messages", "1",
+            "--isolation-level", "read_committed");
+        Assert.Equal(10, Assert.Single(read.Lines).Length);
     }
 
     [ClientFact(Clients.JavaTools)]

@@ -14,6 +14,7 @@ namespace Testbed.Tests.Engine.Node.Transcripts;
 /// # a remark
 /// ! set NAME=VALUE             a setting of the node; before everything else
 /// ! crash, ! power cut         the node goes down and restarts; the client reconnects
+/// ! operator                   the scene breaks transactions on purpose, so their oracles are off
 /// ! wait MS                    virtual milliseconds go by
 /// > API VERSION JSON           a request; lines that begin with blanks continue it
 /// > API VERSION JSON - PATH    the same, without the lines of the response that begin with PATH
@@ -73,6 +74,10 @@ internal sealed class TranscriptPlayer
         {
             _bench.Crash(first == "! crash" ? CrashKind.Process : CrashKind.PowerCut);
             _client = _bench.Connect();
+        }
+        else if (first == "! operator")
+        {
+            _bench.Oracles.SkipTransactionChecks();
         }
         else if (first.StartsWith(Wait, StringComparison.Ordinal))
         {
