@@ -37,7 +37,12 @@ internal sealed class MutatedProgram : IDisposable
     /// <summary>Runs a command to its end.</summary>
     public async Task<(int ExitCode, string Output)> Run(params string[] arguments)
     {
-        using var process = Process.Start(Command(arguments))!;
+        var command = Command(arguments);
+        if (arguments is ["sim", "replay", ..])
+        {
+            command.Environment["DOTNET_TC_CallCounting"] = "0";    // too short to gain from optimized code
+        }
+        using var process = Process.Start(command)!;
         try
         {
             var output = await process.StandardOutput.ReadToEndAsync().WaitAsync(Limit);
