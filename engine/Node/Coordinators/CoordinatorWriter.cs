@@ -76,12 +76,12 @@ internal sealed class CoordinatorWriter : IWork, IAppendWaiter, IDeadlineSink<En
     }
 
     /// <summary>
-    /// Appends records to a producer's transaction now. The partition must accept appends. As in Kafka, the
+    /// Appends records to a producer's transaction now. Call <see cref="Flush"/> first. As in Kafka, the
     /// batch has sequence 0, because the coordinator never retries it.
     /// </summary>
     public void AppendTransactional(ProducerStamp producer, IEnumerable<(byte[] Key, byte[]? Value)> records)
     {
-        Flush();
+        Invariant.Assert(_pending.Count == 0);
         _builder.Begin(new RecordBatchOptions
         {
             ProducerId = producer.Id.Value,

@@ -115,15 +115,16 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         IReadOnlyCollection<TopicPartition> unstable,
         List<OffsetFetchRequestTopics>? wanted)
     {
-        var all = offsets.All.Select(static one => one.Key).Union(unstable);
         wanted ??=
         [
-            .. all.GroupBy(static one => one.Topic).Select(topic => new OffsetFetchRequestTopics
-            {
-                Name = topic.Key,
-                TopicId = node.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
-                PartitionIndexes = [.. topic.Select(static one => one.Partition)],
-            }),
+            .. offsets.All.Select(static one => one.Key).Union(unstable)
+                .GroupBy(static one => one.Topic)
+                .Select(topic => new OffsetFetchRequestTopics
+                {
+                    Name = topic.Key,
+                    TopicId = node.Image.Topic(topic.Key)?.Id ?? Uuid.Zero,
+                    PartitionIndexes = [.. topic.Select(static one => one.Partition)],
+                }),
         ];
         return wanted.ConvertAll(topic =>
         {
