@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Models.Transactions;
+using Testbed.Wire.Records;
 
 namespace Testbed.Sim.Oracles;
 
@@ -12,6 +13,8 @@ internal sealed class CommittedTransactions
 {
     private readonly List<TransactionRun> _runs = [];                   // by first offset
     private readonly SortedDictionary<long, TransactionRun> _open = []; // by producer id
+    private readonly List<StoredBatch> _commitMarkers = [];             // appended since the last rebuild
+    private readonly List<StoredBatch> _rebuiltMarkers = [];
 
     // Neither is enumerated. The key of a batch is its leader epoch and base offset.
     private readonly Dictionary<(LeaderEpoch, Offset), TransactionalBatchAppended> _appended = [];
@@ -27,8 +30,30 @@ internal sealed class CommittedTransactions
         _appended.TryGetValue((batch.Epoch, batch.BaseOffset), out var found) ? found : null;
 
     /// <summary>Remembers a batch. The leader reports it first, and followers may get it compacted.</summary>
-    public void OnAppended(in TransactionalBatchAppended appended) =>
+    public void OnAppended(in TransactionalBatchAppended appended)
+    {
         _appended.TryAdd((appended.Batch.Epoch, appended.Batch.BaseOffset), appended);
+        if (appended.Marker is { Type: ControlRecordType.Commit })
+        {
+            _commitMarkers.Add(appended.Batch);
+        }
+    }
+
+    /// <summary>Call when a replica has rebuilt its producer state for a log that ends here.</summary>
+    public void OnRebuilt(Offset end)
+    {
+        _rebuiltMarkers.AddRange(_commitMarkers.FindAll(marker => marker.BaseOffset < end));
+        _commitMarkers.RemoveAll(marker => marker.BaseOffset < end);
+    }
+
+    /// <summary>
+    /// Whether a replica may serve this record although its commit marker is above the high watermark. A
+    /// producer snapshot does not list such transactions, as in Kafka.
+    /// </summary>
+    public bool IsCommittedByRebuild(Offset offset) =>
+        RunAt(offset) is { } run
+        && _rebuiltMarkers.Exists(marker =>
+            marker.Producer.ProducerId == run.Producer && marker.BaseOffset > offset);
 
     public void OnData(in StoredBatch batch)
     {

@@ -75,6 +75,12 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
                 _partitions[appended.Partition].OnAppended(appended);
                 _lastCommitted.TryAdd(appended.Partition, default);
                 break;
+            case LogOpened opened:
+                _partitions.GetValueOrDefault(opened.Partition)?.OnRebuilt(opened.EndOffset);
+                break;
+            case LogTruncated truncated:
+                _partitions.GetValueOrDefault(truncated.Partition)?.OnRebuilt(truncated.EndOffset);
+                break;
             case HighWatermarkMoved { IsLeader: true } moved when !world.Damage.IsAny:
                 OnCommitted(world, node, moved);
                 break;

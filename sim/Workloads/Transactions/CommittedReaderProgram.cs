@@ -49,7 +49,8 @@ internal sealed class CommittedReaderProgram(
             : expected.Transactions.FateAt(partition, record.Offset) switch
             {
                 TxnFate.Aborted => new BrokenPromise("F2", $"read_committed returned the aborted {place}"),
-                TxnFate.Open => new BrokenPromise("T11", $"read_committed returned the undecided {place}"),
+                TxnFate.Open when !expected.Transactions.IsCommittedByRebuild(partition, record.Offset) =>
+                    new BrokenPromise("T11", $"read_committed returned the undecided {place}"),
                 _ => history.OnRead(record.Offset.Value, identity),
             });
         return identity;
