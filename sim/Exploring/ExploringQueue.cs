@@ -18,7 +18,6 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
     private readonly IOrderSearch? _search = choice as IOrderSearch;
     private readonly OwnTimes? _times = bounds.HasOwnTimes ? new OwnTimes() : null;
     private readonly WaitingEvents _waiting = new();
-    private readonly List<ReadyEvent> _earlier = [];     // events that FindReady has already visited
     private readonly List<ReadyEvent> _ready = [];
     private readonly List<int> _readyAt = [];            // for each event in _ready, its index in _waiting
     private readonly List<OrderPick> _picks = [];
@@ -160,23 +159,35 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
     {
         _ready.Clear();
         _readyAt.Clear();
-        _earlier.Clear();
         var end = _waiting[0].Due.Ticks + bounds.LateTicksMax;
         var max = bounds.HasOwnTimes ? _waiting.Count : ReadyMax;
         for (var index = 0; index < _waiting.Count && index < max; index++)
         {
-            var next = _waiting[index];
+            ref readonly var next = ref _waiting[index];
             if (index > 0 && (next.Due.Ticks > end || next.Due >= bounds.End))
             {
                 return;
             }
-            if (!_earlier.Exists(other => EventOrder.IsKept(other.Event, next.Event)))
+            if (!FollowsAnother(index))
             {
                 _ready.Add(next);
                 _readyAt.Add(index);
             }
-            _earlier.Add(next);
         }
+    }
+
+    /// <summary>Whether an earlier event must run before the event at this index.</summary>
+    private bool FollowsAnother(int index)
+    {
+        var next = _waiting[index].Event;
+        for (var earlier = index - 1; earlier >= 0; earlier--)
+        {
+            if (EventOrder.IsKept(_waiting[earlier].Event, next))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 }
 

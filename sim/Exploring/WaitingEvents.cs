@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using Testbed.Foundation;
 
 namespace Testbed.Sim.Exploring;
@@ -7,43 +8,49 @@ namespace Testbed.Sim.Exploring;
 internal sealed class WaitingEvents
 {
     private readonly ActorTable _actors = new();
-    private readonly List<Entry> _entries = [];
+
+    // Sorted with the earliest event last, because most changes are near it. The keys hold no references, so
+    // moving them costs the garbage collector nothing.
+    private readonly List<Key> _keys = [];
     private readonly List<Slot> _slots = [];
     private readonly Stack<int> _freeSlots = [];
 
-    public int Count => _entries.Count;
+    public int Count => _keys.Count;
 
     /// <summary>The sequence number that the next event gets.</summary>
     public long NextNumber { get; private set; }
 
-    public ReadyEvent this[int index] => _entries[index].Event;
+    /// <summary>Index 0 is the earliest event. The reference is valid until the next change.</summary>
+    public ref readonly ReadyEvent this[int index] => ref SlotAt(_keys[^(index + 1)].Slot).Event;
 
     public HeapHandle Add(Instant due, in SimEvent happening)
     {
-        if (!_freeSlots.TryPop(out var slot))
+        if (!_freeSlots.TryPop(out var number))
         {
-            slot = _slots.Count;
+            number = _slots.Count;
             _slots.Add(default);
         }
-        var version = _slots[slot].Version + 1;
-        var added = new ReadyEvent(NextNumber++, _actors.ActorOf(in happening), due, happening);
-        _slots[slot] = new Slot(version, due, added.Number);
-        _entries.Insert(IndexOf(due, added.Number), new Entry(added, slot));
-        return new HeapHandle(slot, version);
+        ref var slot = ref SlotAt(number);
+        slot.Version++;
+        slot.Event = new ReadyEvent(NextNumber++, _actors.ActorOf(in happening), due, happening);
+        Insert(number);
+        return new HeapHandle(number, slot.Version);
     }
 
     /// <summary>Returns -1 if the event was already popped or removed.</summary>
     public int IndexOf(HeapHandle handle) =>
-        handle.IsNone || handle.Slot >= _slots.Count || _slots[handle.Slot].Version != handle.Version
+        handle.IsNone || handle.Slot >= _slots.Count || SlotAt(handle.Slot).Version != handle.Version
             ? -1
-            : IndexOf(_slots[handle.Slot].Due, _slots[handle.Slot].Number);
+            : Count - 1 - PositionOf(handle.Slot);
 
     public void RemoveAt(int index)
     {
-        var slot = _entries[index].Slot;
-        _slots[slot] = new Slot(_slots[slot].Version + 1, default, 0);
-        _freeSlots.Push(slot);
-        _entries.RemoveAt(index);
+        var position = Count - 1 - index;
+        ref var slot = ref SlotAt(_keys[position].Slot);
+        slot.Version++;
+        slot.Event = default;
+        _freeSlots.Push(_keys[position].Slot);
+        _keys.RemoveAt(position);
     }
 
     /// <summary>
@@ -52,35 +59,49 @@ internal sealed class WaitingEvents
     /// </summary>
     public void Postpone(SimShard shard, Instant until)
     {
-        var moved = _entries.FindAll(entry =>
-            entry.Event.Due < until && ReferenceEquals(entry.Event.Event.Shard, shard));
-        foreach (var (earlier, slot) in moved)
+        var moved = _keys.FindAll(key =>
+            key.Due < until && ReferenceEquals(SlotAt(key.Slot).Event.Event.Shard, shard));
+        moved.Reverse();
+        foreach (var key in moved)
         {
-            _entries.RemoveAt(IndexOf(earlier.Due, earlier.Number));
-            var later = earlier with { Due = until, Number = NextNumber++ };
-            _slots[slot] = new Slot(_slots[slot].Version, later.Due, later.Number);
-            _entries.Insert(IndexOf(later.Due, later.Number), new Entry(later, slot));
+            _keys.RemoveAt(PositionOf(key.Slot));
+            ref var slot = ref SlotAt(key.Slot);
+            slot.Event = slot.Event with { Due = until, Number = NextNumber++ };
+            Insert(key.Slot);
         }
     }
 
-    /// <summary>Finds the event's index or insertion point by binary search.</summary>
-    private int IndexOf(Instant due, long number)
+    private ref Slot SlotAt(int number) => ref CollectionsMarshal.AsSpan(_slots)[number];
+
+    private void Insert(int slot)
     {
-        var (low, high) = (0, _entries.Count);
+        ref var added = ref SlotAt(slot).Event;
+        _keys.Insert(PositionOf(slot), new Key(added.Due, added.Number, slot));
+    }
+
+    /// <summary>Finds the position of the slot's key, or its insertion point, by binary search.</summary>
+    private int PositionOf(int slot)
+    {
+        var (due, number) = (SlotAt(slot).Event.Due, SlotAt(slot).Event.Number);
+        var (low, high) = (0, _keys.Count);
         while (low < high)
         {
             var middle = (low + high) / 2;
-            var entry = _entries[middle].Event;
-            var isBefore = entry.Due != due ? entry.Due < due : entry.Number < number;
-            (low, high) = isBefore ? (middle + 1, high) : (low, middle);
+            var key = _keys[middle];
+            var isLater = key.Due != due ? key.Due > due : key.Number > number;
+            (low, high) = isLater ? (middle + 1, high) : (low, middle);
         }
         return low;
     }
 
-    private readonly record struct Entry(ReadyEvent Event, int Slot);
+    private readonly record struct Key(Instant Due, long Number, int Slot);
 
-    /// <summary>Maps a handle to its event's sort key. The version is odd while the slot is in use.</summary>
-    private readonly record struct Slot(int Version, Instant Due, long Number);
+    /// <summary>The storage of one event. The version is odd while the slot is in use.</summary>
+    private struct Slot
+    {
+        public int Version;
+        public ReadyEvent Event;
+    }
 }
 
 /// <summary>

@@ -16,9 +16,18 @@ public sealed record WorkerProgram(
 
     /// <summary>
     /// Runtime settings for a process that runs many plans. They make the JIT compile each method once with
-    /// all optimizations. Plans then take about two thirds as long as with tiered or precompiled code.
+    /// all optimizations. Plans then take about two thirds as long as with tiered or precompiled code. The
+    /// garbage collector gets 256 MiB for young objects, so that most of a run's objects die there.
     /// </summary>
-    public static IReadOnlyList<string> Fast { get; } = ["DOTNET_TieredCompilation=0", "DOTNET_ReadyToRun=0"];
+    public static IReadOnlyList<string> Fast { get; } =
+    [
+        "DOTNET_TieredCompilation=0",
+        "DOTNET_ReadyToRun=0",
+        "DOTNET_gcConcurrent=0",
+        "DOTNET_GCgen0size=10000000",       // hexadecimal
+        "DOTNET_GCgen1MaxSize=10000000",
+        "DOTNET_GCRetainVM=1",
+    ];
 
     /// <summary>Returns a worker that is another instance of this program.</summary>
     public static WorkerProgram Own(params IReadOnlyList<string> settings)
