@@ -80,7 +80,7 @@ public sealed class World
     public IReadOnlyCollection<SimNode> Nodes => _nodes.Values;
 
     /// <summary>
-    /// Adds a node and starts it: <paramref name="boot"/> is called with a fresh shard now and at every
+    /// Adds a node and starts it. <paramref name="boot"/> is called with a fresh shard now and at every
     /// restart, each time as a unit of work of that shard. Clients are nodes too.
     /// </summary>
     public SimNode AddNode(NodeId id, Action<IShard> boot, NodeOptions? options = null)

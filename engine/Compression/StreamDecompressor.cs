@@ -11,7 +11,7 @@ namespace Testbed.Compression;
 /// <remarks>
 /// The caller drops consumed bytes from the start of the output, but keeps the last
 /// <see cref="HistoryBytes"/> for gzip's back-references. Other memory use depends on the codec's largest
-/// block: up to 128 MiB for a zstd window, and 22 times the input for a raw snappy block.
+/// block. It is up to 128 MiB for a zstd window, and 22 times the input for a raw snappy block.
 /// </remarks>
 public unsafe ref struct StreamDecompressor
 {

@@ -83,7 +83,7 @@ public static class Limits
     /// The maximum number of settings in a DescribeConfigs response. A topic's settings count only when the
     /// request names that topic again. Resources beyond the limit get POLICY_VIOLATION.
     /// </summary>
-    public const int ConfigEntriesPerAnswer = 500_000;
+    public const int ConfigEntriesPerResponse = 500_000;
 
     /// <summary>
     /// The maximum number of topics waiting for auto-creation. Further topics are not created until a client

@@ -23,13 +23,10 @@ public sealed class PartitionLog
     private ILogListener? _listener;
     private SegmentRoller _roller;
 
-    internal PartitionLog(
-        IShard shard, TopicPartition partition, LogStore store, LogSettings settings, LogState state)
+    internal PartitionLog(IShard shard, LogStore store, LogState state)
     {
         _shard = shard;
         _store = store;
-        Settings = settings;
-        Partition = partition;
         LacksRecords = state.LacksRecords;
         Epochs = state.Epochs;
         Producers = state.Producers;
@@ -37,21 +34,21 @@ public sealed class PartitionLog
         SyncedEnd = state.IsSynced ? state.EndOffset : state.RecoveryPoint;
         RecoveryPoint = state.RecoveryPoint;
         OfflineReason = state.OfflineReason;
-        _flushTimer = new FlushTimer(shard, this);
-        _loader = new SegmentLoader(shard, this, store);
+        _flushTimer = new FlushTimer(shard, SyncWritten);
+        _loader = new SegmentLoader(shard, store);
         _epochFile = new EpochFile(store, Epochs, state.SavedEpochs);
-        _writer = new LogWriter(shard, this, store, _epochFile, settings);
-        _reader = new LogReader(shard, this, store, _loader);
+        _writer = new LogWriter(shard, this, store, _epochFile);
+        _reader = new LogReader(shard, store, _loader, Epochs);
         _roller = new SegmentRoller(shard, Producers);
         if (store.HasActive && !IsOffline)
         {
-            _roller.Resume(store.Active, state.FirstTimestampMs, settings);
-            store.Active.HasSpareSpace = settings.IsPreallocated;
+            _roller.Resume(store.Active, state.FirstTimestampMs, Settings);
+            store.Active.HasSpareSpace = Settings.IsPreallocated;
         }
         _upkeep = new LogUpkeep(shard, this, _writer);
     }
 
-    public TopicPartition Partition { get; }
+    public TopicPartition Partition => _store.Partition;
 
     /// <summary>The log directory that contains this log.</summary>
     public LogDirectory LogDir => _store.LogDir;
@@ -61,7 +58,7 @@ public sealed class PartitionLog
 
     public IDisk Disk => _store.Disk;
 
-    public LogSettings Settings { get; private set; }
+    public LogSettings Settings => _store.Settings;
 
     /// <summary>The log start offset. Records below it are deleted but may still be on disk.</summary>
     public Offset StartOffset { get; private set; }
@@ -122,8 +119,7 @@ public sealed class PartitionLog
     public void Apply(LogSettings settings)
     {
         var isFlushedSooner = settings.IsFlushedSooner(Settings);
-        Settings = settings;
-        _writer.Apply(settings);
+        _store.Settings = settings;
         if (isFlushedSooner)
         {
             SyncWritten();
@@ -275,10 +271,6 @@ public sealed class PartitionLog
     /// </summary>
     public EngineTask Retire() => _upkeep.Retire();
 
-    /// <summary>Whether compaction may have left a gap just below the offset.</summary>
-    internal bool MayHaveGap(Offset offset) =>
-        Settings.IsCompacted || offset <= LogDir.GapsEnd(Partition);
-
     internal void OnRetired() => _flushTimer.End();
 
     internal void GoOffline(string reason)
@@ -331,7 +323,7 @@ public sealed class PartitionLog
         }
         else
         {
-            _flushTimer.Begin();
+            _flushTimer.Begin(Settings.FlushMs);
         }
         _shard.Trace.EmitIfListening(new LogWritten(Partition, end, isSynced));
         _listener?.OnWritten(this, sizeBytes);

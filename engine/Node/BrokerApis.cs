@@ -66,13 +66,13 @@ internal static class BrokerApis
         served.Add(new DescribeClusterHandler(node));
         served.Add(new DescribeTopicPartitionsHandler(node));
         served.Add(new ImmediateHandler<ListConfigResourcesRequest>(
-            (request, version) => ConfigResourceListing.Answer(
+            (request, version) => ConfigResourceListing.Respond(
                 node.Image,
                 version == 0 ? [(sbyte)ConfigResourceType.ClientMetrics] : request.ResourceTypes)));
         served.Add(new ImmediateHandler<DescribeClientQuotasRequest>(
-            request => QuotaDescription.Answer(node.Image, request)));
+            request => QuotaDescription.Respond(node.Image, request)));
         served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
-            request => ScramDescription.Answer(node.Image, request)));
+            request => ScramDescription.Respond(node.Image, request)));
     }
 
     private static void AddLogDirectories(ServedApis served, AdminContext admin)
@@ -110,7 +110,7 @@ internal static class BrokerApis
         Add<RemoveRaftVoterRequest>(static _ => DefaultTimeoutMs);
         served.Add(new DescribeQuorumHandler(async request =>
             await admin.Controller.Ask<DescribeQuorumResponse>(request, DefaultTimeoutMs)
-                ?? TimeoutResponses.Expired.Answer(request)));
+                ?? TimeoutResponses.Expired.Respond(request)));
         Add<IncrementalAlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterClientQuotasRequest>(static _ => DefaultTimeoutMs);

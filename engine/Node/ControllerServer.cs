@@ -53,11 +53,11 @@ internal sealed class ControllerServer(NodeContext node)
         admin.AddTo(_served);
         _served.Add(new DescribeConfigsHandler(node));
         _served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
-            request => ScramDescription.Answer(node.Image, request)));
+            request => ScramDescription.Respond(node.Image, request)));
         WithoutSecurity.AddTo(_served);
         _served.Add(new EnvelopeHandler(node.Shard, controller));
         _served.Add(new ImmediateHandler<DescribeClusterRequest>(
-            request => ControllersDescription.Answer(quorum, request)));
+            request => ControllersDescription.Respond(quorum, request)));
         foreach (var api in controller.Decisions)
         {
             _served.Add(new DecisionHandler(api, controller));

@@ -152,7 +152,7 @@ internal sealed class ClassicGenerations(GroupBounds bounds, ClassicRules rules,
     /// </summary>
     private void Sync(ClassicModelState state, int member, Steps steps)
     {
-        var told = rules.AnswersLoaded ? state.Newest : log.Told(state);
+        var told = rules.RespondsLoaded ? state.Newest : log.Told(state);
         var client = state.Clients[member];
         if (state.Phase == ClassicPhase.Stable
             && state.Members.Has(member)

@@ -15,21 +15,21 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
     public ClassicModelState Write(ClassicModelState state, ClassicContent next)
     {
         Invariant.Assert(HasRoom(state));
-        return Answer(state with { Log = state.Log.Add(next) });
+        return Respond(state with { Log = state.Log.Add(next) });
     }
 
     /// <summary>
     /// Returns the group state that responses may reveal, which is normally the committed state.
     /// </summary>
     public ClassicContent Told(ClassicModelState state) =>
-        rules.AnswersUncommitted ? state.Newest : state.Log[0];
+        rules.RespondsUncommitted ? state.Newest : state.Log[0];
 
     public void AddSteps(ClassicModelState state, Steps steps)
     {
         if (state.Log.Length > 1)
         {
             var committed = state with { Log = state.Log.RemoveAt(0) };
-            steps.Add(ClassicStepKind.Commit, Answer(committed));
+            steps.Add(ClassicStepKind.Commit, Respond(committed));
         }
         if (state.Phase == ClassicPhase.Loading)
         {
@@ -57,7 +57,7 @@ internal sealed class ClassicLog(GroupBounds bounds, ClassicRules rules)
     }
 
     /// <summary>Completes the requests that were waiting for their records to be committed.</summary>
-    private ClassicModelState Answer(ClassicModelState state)
+    private ClassicModelState Respond(ClassicModelState state)
     {
         var told = Told(state);
         var isAssigned = state.Phase == ClassicPhase.Assigning && told.Generation == state.Generation;

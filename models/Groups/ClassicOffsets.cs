@@ -73,7 +73,7 @@ internal sealed class ClassicOffsets(GroupBounds bounds, ClassicRules rules, Cla
             var number = log.Told(state).Offsets[partition];
             steps.Add(ClassicStepKind.Fetch, state, partition: partition, number: number);
         }
-        else if (rules.AnswersWhileLoading)
+        else if (rules.RespondsWhileLoading)
         {
             steps.Add(ClassicStepKind.Fetch, state, partition: partition, number: 0);
         }

@@ -9,16 +9,16 @@ public sealed record ClassicRules
     /// <summary>
     /// The coordinator responds with assignments and offsets before their records are committed (KAFKA-5600).
     /// </summary>
-    public bool AnswersUncommitted { get; init; }
+    public bool RespondsUncommitted { get; init; }
 
     /// <summary>
     /// After loading its log, the coordinator sends assignments from uncommitted records that could still be
     /// lost.
     /// </summary>
-    public bool AnswersLoaded { get; init; }
+    public bool RespondsLoaded { get; init; }
 
     /// <summary>The coordinator serves OffsetFetch while it is loading, and so reports no offsets.</summary>
-    public bool AnswersWhileLoading { get; init; }
+    public bool RespondsWhileLoading { get; init; }
 
     /// <summary>The coordinator accepts offset commits from any generation.</summary>
     public bool AcceptsOldGenerations { get; init; }

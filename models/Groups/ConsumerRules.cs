@@ -21,7 +21,7 @@ public sealed record ConsumerRules
     public bool StaysInEpoch { get; init; }
 
     /// <summary>Members receive assignments whose records are not committed yet.</summary>
-    public bool AnswersUncommitted { get; init; }
+    public bool RespondsUncommitted { get; init; }
 
     /// <summary>The coordinator accepts offset commits with any member epoch.</summary>
     public bool AcceptsOldEpochs { get; init; }

@@ -116,7 +116,7 @@ public sealed class ConsumerSpecification(GroupBounds bounds, ConsumerRules rule
     {
         var told = state.Newest.Members[member];
         var client = new ConsumerClient(told.Epoch, told.Assigned);
-        var isCommitted = told == state.Log[0].Members[member] || rules.AnswersUncommitted;
+        var isCommitted = told == state.Log[0].Members[member] || rules.RespondsUncommitted;
         if (told.Epoch > 0 && isCommitted && client != state.Clients[member])
         {
             Add(ConsumerStepKind.Hear, state.With(member, client), steps, member, client.Holds);

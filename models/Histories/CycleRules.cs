@@ -50,15 +50,15 @@ internal sealed class CycleRules(
         foreach (var order in orders)
         {
             HistoryRecord? before = null;
-            foreach (var place in order.Positions)
+            foreach (var position in order.Positions)
             {
-                if (place.Record.Sender is { IsTransaction: true } sender)
+                if (position.Record.Sender is { IsTransaction: true } sender)
                 {
                     if (before is not null)
                     {
                         Add(writes, before.Sender!, sender, DependencyKind.WriteWrite, before);
                     }
-                    before = place.Record;
+                    before = position.Record;
                 }
             }
         }

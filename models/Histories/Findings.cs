@@ -4,8 +4,8 @@ using System.Collections.Generic;
 namespace Testbed.Models.Histories;
 
 /// <summary>
-/// Collects violations. One bug may break a rule for every record and consumer, so only the first few
-/// violations of each rule are kept, along with a total count.
+/// Collects violations. One bug may break a rule for every record and consumer. Only the first few violations
+/// of each rule are therefore kept, along with a total count.
 /// </summary>
 internal sealed class Findings
 {

@@ -49,7 +49,7 @@ public sealed class HistoryJudge
     {
         var judge = new HistoryJudge(history);
         judge.JudgeReads();
-        judge.JudgePlaces();
+        judge.JudgePositions();
         judge.JudgeLosses();
         new OrderRules(history.Events, judge._orders, judge._offsets, judge._broken, judge._allowed).Judge();
         new CycleRules(history, judge._orders, judge._broken, judge._allowed).Judge();
@@ -68,8 +68,8 @@ public sealed class HistoryJudge
             _isReadBack[record.Number] |= poll.Client == polled.Partition.ReadBackBy;
             if (BrokenBy(record, polled.Partition, i) is var (id, words))
             {
-                var place = $"offset {polled.Offset} of {polled.Partition}";
-                _broken.Add(id, $"{poll} polled {record} at {place}, {words}");
+                var position = $"offset {polled.Offset} of {polled.Partition}";
+                _broken.Add(id, $"{poll} polled {record} at {position}, {words}");
             }
         }
     }
@@ -90,27 +90,29 @@ public sealed class HistoryJudge
             : null;
     }
 
-    private void JudgePlaces()
+    private void JudgePositions()
     {
         for (var i = 0; i < _orders.Count; i++)
         {
             var name = _history.Partitions[i].Name;
             HistoryPosition? before = null;
-            foreach (var place in _orders[i].Positions)
+            foreach (var position in _orders[i].Positions)
             {
-                if (before is { } last && last.Offset == place.Offset)
+                if (before is { } last && last.Offset == position.Offset)
                 {
                     _broken.Add(
                         "inconsistent-offsets",
-                        $"offset {place.Offset} of {name} was reported for {last.Record} and {place.Record}");
+                        $"offset {position.Offset} of {name} was reported "
+                            + $"for {last.Record} and {position.Record}");
                 }
-                if (_offsets[place.Record.Number] is { } first)
+                if (_offsets[position.Record.Number] is { } first)
                 {
                     _broken.Add(
-                        "duplicate", $"{place.Record} is at offset {first} and at {place.Offset} of {name}");
+                        "duplicate",
+                        $"{position.Record} is at offset {first} and at {position.Offset} of {name}");
                 }
-                _offsets[place.Record.Number] ??= place.Offset;
-                before = place;
+                _offsets[position.Record.Number] ??= position.Offset;
+                before = position;
             }
         }
     }
@@ -148,10 +150,10 @@ public sealed class HistoryJudge
             { Sender: { Outcome: Outcome.Ok } sender } => $"{sender} was told that it is stored",
             _ => $"other records of {record.Sender} were polled, so this one is stored",
         };
-        var place = offset is null ? "an unknown offset" : $"offset {offset}";
+        var position = offset is null ? "an unknown offset" : $"offset {offset}";
         _broken.Add(
             offset >= partition.KnownEnd ? "unseen" : "lost-write",
-            $"{partition} lacks {record}: {proof} at {place}, "
+            $"{partition} lacks {record}: {proof} at {position}, "
                 + $"and {reader.Name} read everything up to the end at {partition.KnownEnd} without it");
     }
 

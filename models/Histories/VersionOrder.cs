@@ -9,25 +9,25 @@ namespace Testbed.Models.Histories;
 internal sealed class VersionOrder
 {
     private readonly HistoryPartition _partition;
-    private readonly List<HistoryPosition> _places = [];
+    private readonly List<HistoryPosition> _positions = [];
 
     public VersionOrder(HistoryPartition partition)
     {
         _partition = partition;
         var told = partition.Positions.FindAll(
-            static place => place.IsPolled ? !place.Record.IsFailed : place.Record.Sender!.IsCommitted);
+            static one => one.IsPolled ? !one.Record.IsFailed : one.Record.Sender!.IsCommitted);
         told.Sort();
-        foreach (var place in told)
+        foreach (var position in told)
         {
-            if (_places.Count == 0 || _places[^1].CompareTo(place) != 0)
+            if (_positions.Count == 0 || _positions[^1].CompareTo(position) != 0)
             {
-                _places.Add(place);
+                _positions.Add(position);
             }
         }
     }
 
     /// <summary>The distinct pairs of offset and record, sorted by offset.</summary>
-    public IReadOnlyList<HistoryPosition> Positions => _places;
+    public IReadOnlyList<HistoryPosition> Positions => _positions;
 
     /// <summary>
     /// Returns the first record strictly between the offsets that must still exist, or null.
@@ -39,16 +39,16 @@ internal sealed class VersionOrder
             return null;    // most polls continue at the next offset
         }
         var index = FirstFrom(long.Max(after + 1, _partition.OwedFrom));
-        return index < _places.Count && _places[index].Offset < before ? _places[index] : null;
+        return index < _positions.Count && _positions[index].Offset < before ? _positions[index] : null;
     }
 
     private int FirstFrom(long offset)
     {
-        var (first, end) = (0, _places.Count);
+        var (first, end) = (0, _positions.Count);
         while (first < end)
         {
             var middle = first + (end - first) / 2;
-            (first, end) = _places[middle].Offset < offset ? (middle + 1, end) : (first, middle);
+            (first, end) = _positions[middle].Offset < offset ? (middle + 1, end) : (first, middle);
         }
         return first;
     }

@@ -22,7 +22,7 @@ public sealed record ModelRead(Offset From, Offset Bound, int MaxBytes, bool AtL
     /// </summary>
     public string? Problem(
         IReadOnlyList<ModelBatch> batches,
-        ReadOnlySpan<byte> answer,
+        ReadOnlySpan<byte> response,
         Func<Offset, Offset, bool> mayEndIn,
         int coarseBytes)
     {
@@ -31,14 +31,14 @@ public sealed record ModelRead(Offset From, Offset Bound, int MaxBytes, bool AtL
             : [];
         var given = 0;
         var size = 0;
-        for (; size < answer.Length; given++)
+        for (; size < response.Length; given++)
         {
             if (given == wanted.Count)
             {
-                return $"{this} gets {answer.Length - size} bytes more than there are";
+                return $"{this} gets {response.Length - size} bytes more than there are";
             }
             var bytes = wanted[given].Bytes.Span;
-            if (!answer[size..].StartsWith(bytes))
+            if (!response[size..].StartsWith(bytes))
             {
                 return $"{this} gets other bytes than those of the batch at {wanted[given].BaseOffset}";
             }

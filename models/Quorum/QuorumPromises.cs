@@ -24,7 +24,7 @@ public static class QuorumPromises
 
     public static string? Judge(QuorumState before, QuorumStep step, QuorumState after) => step.Kind switch
     {
-        QuorumStepKind.Ask => JudgeQuestion(before[step.Node], after[step.Node], step.Node),
+        QuorumStepKind.Ask => JudgePreVote(before[step.Node], after[step.Node], step.Node),
         QuorumStepKind.Vote => JudgeVote(before[step.Node], step),
         QuorumStepKind.Lead => JudgeElected(before, after[step.Node], step.Node),
         QuorumStepKind.Commit => JudgeCommit(before, step, after),
@@ -54,7 +54,7 @@ public static class QuorumPromises
     /// A pre-vote must not raise the epoch. Otherwise a node that returns from a network partition would
     /// disrupt the leader.
     /// </summary>
-    private static string? JudgeQuestion(QuorumNode before, QuorumNode after, NodeId id) =>
+    private static string? JudgePreVote(QuorumNode before, QuorumNode after, NodeId id) =>
         after.Epoch == before.Epoch ? null : $"node {id} begins epoch {after.Epoch} before a majority agrees";
 
     private static string? JudgeVote(QuorumNode voter, QuorumStep step) =>

@@ -69,8 +69,8 @@ internal sealed class ReplicationLeading(ReplicationBounds bounds, ReplicationRu
     }
 
     /// <summary>
-    /// Commits the records that all members of the current and the proposed ISR have (KIP-497), but only if
-    /// the current ISR has at least min.insync.replicas members (KIP-966).
+    /// Commits the records that all members of the current and the proposed ISR have (KIP-497). Commits
+    /// nothing unless the current ISR has at least min.insync.replicas members (KIP-966).
     /// </summary>
     private void Commit(ReplicationState state, NodeId id, ReplicationLeader leading, Steps steps)
     {

@@ -49,8 +49,8 @@ public sealed record ReplicationRules
     public bool CountsOldIncarnations { get; init; }
 
     /// <summary>
-    /// A new leader adds a follower to the ISR as soon as the follower reaches the leader's high watermark,
-    /// although the previous leader has committed more records.
+    /// A new leader adds a follower to the ISR as soon as the follower reaches the leader's high watermark.
+    /// But the previous leader has committed more records.
     /// </summary>
     public bool AdmitsBelowEpochStart { get; init; }
 

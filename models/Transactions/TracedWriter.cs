@@ -24,7 +24,7 @@ internal sealed class TracedWriter(TopicPartition partition, ProducerId id, Trac
     public int StrayMarkerCount { get; private set; }
 
     /// <summary>Whether the topic was deleted after the latest transaction had added the partition.</summary>
-    public bool IsGone { get; private set; }
+    public bool IsDeleted { get; private set; }
 
     public void OnAdded(TracedTransaction transaction)
     {
@@ -36,7 +36,7 @@ internal sealed class TracedWriter(TopicPartition partition, ProducerId id, Trac
         {
             _earlier[marker] = _latest;
         }
-        (_latest, _isMarked, IsGone) = (transaction, false, false);
+        (_latest, _isMarked, IsDeleted) = (transaction, false, false);
     }
 
     public BrokenPromise? OnData(short epoch, Offset offset)
@@ -87,7 +87,7 @@ internal sealed class TracedWriter(TopicPartition partition, ProducerId id, Trac
     }
 
     /// <summary>Keeps the transactions, because their markers may reach a recreated topic.</summary>
-    public void OnGone() => (Open, _epochMax, _isMarked, IsGone) = (null, -1, false, true);
+    public void OnDeleted() => (Open, _epochMax, _isMarked, IsDeleted) = (null, -1, false, true);
 
     private BrokenPromise Wrong(string promise, Offset offset, string words) =>
         new(promise, $"{partition} at offset {offset}: producer {id} has {words}");

@@ -102,14 +102,14 @@ public sealed class TransactionTrace
     /// The partition's topic is deleted, so no marker is owed. Call before any coordinator acts on the
     /// deletion. Later batches and markers must be those of a new topic with the same name.
     /// </summary>
-    public void OnPartitionGone(TopicPartition partition)
+    public void OnPartitionDeleted(TopicPartition partition)
     {
         if (_partitions.TryGetValue(partition, out var traced))
         {
             traced.Batches.Clear();
             foreach (var writer in traced.Writers.Values)
             {
-                writer.OnGone();
+                writer.OnDeleted();
             }
         }
     }
@@ -163,7 +163,7 @@ public sealed class TransactionTrace
     {
         foreach (var partition in before.Partitions)
         {
-            if (!record.Partitions.Contains(partition) && !Find(partition, record.ProducerId)!.IsGone)
+            if (!record.Partitions.Contains(partition) && !Find(partition, record.ProducerId)!.IsDeleted)
             {
                 return new BrokenPromise("T9", $"{transaction} loses {partition} in {record}");
             }

@@ -53,7 +53,7 @@ internal sealed class TxnCoordinating(TxnBounds bounds, TxnRules rules)
         var unmarked = record.IsPrepared ? record.Partitions : default;
         var coordinator = state.Coordinator with { Durable = record, Pending = null, Unmarked = unmarked };
         var after = state with { Coordinator = SendMarkers(coordinator, record) };
-        if (record.Status == Empty && !rules.AnswersUncommitted)
+        if (record.Status == Empty && !rules.RespondsUncommitted)
         {
             after = after.WithEpoch(record.Cause, record.Epoch);
         }
@@ -85,8 +85,8 @@ internal sealed class TxnCoordinating(TxnBounds bounds, TxnRules rules)
         if (durable.IsIdle && state.Epochs.IndexOf(-1) is >= 0 and var producer)
         {
             var empty = new ModelTxnEntry(Empty, durable.Epoch + 1, default, producer);
-            var answered = rules.AnswersUncommitted ? state.WithEpoch(producer, empty.Epoch) : state;
-            Write(answered, new TxnStep(TxnStepKind.Init, Record: empty), steps);
+            var responded = rules.RespondsUncommitted ? state.WithEpoch(producer, empty.Epoch) : state;
+            Write(responded, new TxnStep(TxnStepKind.Init, Record: empty), steps);
         }
     }
 

@@ -58,9 +58,9 @@ internal ref struct TxnEncoding(Span<byte> bytes, Span<ulong> partitions)
             Add(epoch);
         }
         Add(state.Transactions.Length);
-        foreach (var (producer, epoch, sent, requested, isAnswered, decided) in state.Transactions)
+        foreach (var (producer, epoch, sent, requested, hasResponse, decided) in state.Transactions)
         {
-            Add(producer, epoch, (int)requested, isAnswered ? 1 : 0, (int)decided);
+            Add(producer, epoch, (int)requested, hasResponse ? 1 : 0, (int)decided);
             Add(sent);
         }
     }

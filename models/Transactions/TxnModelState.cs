@@ -32,10 +32,10 @@ public sealed record TxnModelState(
 /// <param name="Epoch">The producer epoch of all its requests.</param>
 /// <param name="Sent">The partitions to which the producer has sent a batch.</param>
 /// <param name="Requested">The outcome in the EndTxn request, or Open before that request.</param>
-/// <param name="IsAnswered">Whether the producer has received a successful EndTxn response.</param>
+/// <param name="HasResponse">Whether the producer has received a successful EndTxn response.</param>
 /// <param name="Decided">The outcome in the first committed Prepare record.</param>
 public readonly record struct ModelTxn(
-    int Producer, int Epoch, NumberSet Sent, TxnFate Requested, bool IsAnswered, TxnFate Decided);
+    int Producer, int Epoch, NumberSet Sent, TxnFate Requested, bool HasResponse, TxnFate Decided);
 
 /// <summary>A partition's producer state, and the transactions whose batches it has.</summary>
 /// <param name="Epoch">The producer epoch of the last batch or marker, or -1 for an unknown producer.</param>

@@ -77,7 +77,7 @@ internal static class TxnPromises
             var contradiction = isAborted ? "also aborted" : "not on request";
             return $"T5: transaction {number} is committed, but {contradiction}";
         }
-        return transaction.IsAnswered && transaction.Decided != transaction.Requested
+        return transaction.HasResponse && transaction.Decided != transaction.Requested
             ? $"T5: transaction {number} is reported as {transaction.Requested}, but is {transaction.Decided}"
             : null;
     }

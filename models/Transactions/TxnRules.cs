@@ -30,7 +30,7 @@ public sealed record TxnRules
     public bool SendsMarkersEarly { get; init; }
 
     /// <summary>InitProducerId and EndTxn get a response before their record is committed.</summary>
-    public bool AnswersUncommitted { get; init; }
+    public bool RespondsUncommitted { get; init; }
 
     /// <summary>A new coordinator does not send the markers of a prepared transaction.</summary>
     public bool SkipsMarkersAfterFailover { get; init; }

@@ -42,9 +42,9 @@ public sealed class TxnSpecification(TxnBounds bounds, TxnRules rules)
             {
                 Send(state, number, steps);
             }
-            else if (!state.Transactions[number].IsAnswered)
+            else if (!state.Transactions[number].HasResponse)
             {
-                Answer(state, number, steps);
+                Respond(state, number, steps);
             }
         }
         _coordinating.AddSteps(state, steps);
@@ -66,7 +66,7 @@ public sealed class TxnSpecification(TxnBounds bounds, TxnRules rules)
         var number = state.Transactions.Length;
         if (number < bounds.Transactions
             && state.Epochs[producer] >= 0
-            && state.Transactions.All(other => other.Producer != producer || other.IsAnswered))
+            && state.Transactions.All(other => other.Producer != producer || other.HasResponse))
         {
             var begun = default(ModelTxn) with { Producer = producer, Epoch = state.Epochs[producer] };
             var after = state with { Transactions = state.Transactions.Add(begun) };
@@ -101,15 +101,15 @@ public sealed class TxnSpecification(TxnBounds bounds, TxnRules rules)
     /// <summary>
     /// Responds to EndTxn or to its retry, without waiting for the markers. The response has the next epoch.
     /// </summary>
-    private void Answer(TxnModelState state, int number, Steps steps)
+    private void Respond(TxnModelState state, int number, Steps steps)
     {
         var (transaction, coordinator) = (state.Transactions[number], state.Coordinator);
-        var record = (rules.AnswersUncommitted ? coordinator.Pending : null) ?? coordinator.Durable;
+        var record = (rules.RespondsUncommitted ? coordinator.Pending : null) ?? coordinator.Durable;
         if (record.Outcome == transaction.Requested && record.Epoch == transaction.Epoch + rules.EpochBump)
         {
-            var after = state.With(number, transaction with { IsAnswered = true })
+            var after = state.With(number, transaction with { HasResponse = true })
                 .WithEpoch(transaction.Producer, record.Epoch);
-            steps.Add(new(new TxnStep(TxnStepKind.Answer, number, Record: record), after));
+            steps.Add(new(new TxnStep(TxnStepKind.Respond, number, Record: record), after));
         }
     }
 }

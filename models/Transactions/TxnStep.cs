@@ -15,7 +15,7 @@ public readonly record struct TxnStep(
         TxnStepKind.Send => $"transaction {Transaction} sends a batch to partition {Partition}",
         TxnStepKind.RequestCommit => $"transaction {Transaction} sends EndTxn to commit",
         TxnStepKind.RequestAbort => $"transaction {Transaction} sends EndTxn to abort",
-        TxnStepKind.Answer => $"transaction {Transaction} gets its EndTxn response from {Record}",
+        TxnStepKind.Respond => $"transaction {Transaction} gets its EndTxn response from {Record}",
         TxnStepKind.Add => $"the batch of transaction {Transaction} adds its partition: {Record} is written",
         TxnStepKind.End => $"EndTxn of transaction {Transaction} arrives: {Record} is written",
         TxnStepKind.Abort => $"the transaction times out or is fenced: {Record} is written",

@@ -8,7 +8,7 @@ public enum TxnStepKind
     Send,
     RequestCommit,
     RequestAbort,
-    Answer,
+    Respond,
 
     // Steps of the coordinator
     Init,

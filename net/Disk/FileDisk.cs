@@ -12,10 +12,10 @@ namespace Testbed.Net;
 /// and complete on the shard.
 /// </summary>
 /// <remarks>
-/// Most I/O takes a faster path. A write of up to 1 MiB or a read of up to 64 KiB runs inline on the shard
-/// thread if the file has no queued operation. Accessing the page cache costs less than switching threads.
-/// After a slow inline operation (write throttling or a cache miss), all operations use the disk thread for
-/// one second. An operation that needs a file descriptor waits until one is free.
+/// Most I/O takes a faster path. A small operation runs inline on the shard thread if the file has no queued
+/// operation. Writes of up to 1 MiB and reads of up to 64 KiB are small. Accessing the page cache costs less
+/// than switching threads. After a slow inline operation (write throttling or a cache miss), all operations
+/// use the disk thread for one second. An operation that needs a file descriptor waits until one is free.
 /// </remarks>
 public sealed class FileDisk : IDisk, IWork
 {

@@ -5,11 +5,11 @@ using Testbed.Node.Boot;
 namespace Testbed.Net;
 
 /// <summary>
-/// Computes an id for the files of a log directory, so that a restored older copy is not mistaken for the
-/// files that a killed broker left. Programs cannot set ctime, so every copy of meta.properties has a
-/// different ctime. A change of owner or permissions also counts as a copy. The id also covers .kept-numbers,
-/// the file in which the broker keeps updating its log end offsets. Tools such as rsync skip an unchanged
-/// meta.properties but replace that file.
+/// Computes an id for the files of a log directory. The id tells a restored older copy from the files that a
+/// killed broker left. Programs cannot set ctime, so every copy of meta.properties has a different ctime. A
+/// change of owner or permissions also counts as a copy. The id also covers .kept-numbers, the file in which
+/// the broker keeps updating its log end offsets. Tools such as rsync skip an unchanged meta.properties but
+/// replace that file.
 /// </summary>
 internal static class FilesIdentity
 {

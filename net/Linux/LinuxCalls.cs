@@ -88,7 +88,7 @@ internal static partial class LinuxCalls
         int directory, string path, int flags, uint wanted, out FileStatus status);
 
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    public static partial int Ioctl(SafeFileHandle file, nuint request, ref byte answer);
+    public static partial int Ioctl(SafeFileHandle file, nuint request, ref byte response);
 
     [LibraryImport("libc", EntryPoint = "posix_fadvise")]
     public static partial int Advise(SafeFileHandle file, long offset, long count, int advice);

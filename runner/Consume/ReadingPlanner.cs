@@ -76,12 +76,12 @@ internal sealed class ReadingPlanner(
     private async EngineTask<Offset> Find(TopicPartition partition, long spec)
     {
         var deadline = cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs);
-        var answer = await _offsets.Find(partition, spec, isolation, deadline);
-        return answer.Error == ErrorCode.None
-            ? answer.Offset
+        var response = await _offsets.Find(partition, spec, isolation, deadline);
+        return response.Error == ErrorCode.None
+            ? response.Offset
             : throw new CommandException(
                 $"partition {partition.Partition} of '{topic}' cannot be read: "
-                + ClientErrors.Words(answer.Error));
+                + ClientErrors.Words(response.Error));
     }
 }
 

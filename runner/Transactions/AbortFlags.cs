@@ -10,7 +10,7 @@ namespace Testbed.Runner;
 /// <summary>The flags of `testbed transactions abort`, which name a transaction in one of two ways.</summary>
 internal sealed class AbortFlags
 {
-    private readonly TransactionFlags _place = new(needsPartition: true);
+    private readonly TransactionFlags _target = new(needsPartition: true);
 
     private readonly Option<long?> _startOffset = new("--start-offset")
     {
@@ -43,7 +43,7 @@ internal sealed class AbortFlags
     public void AddTo(Command command)
     {
         Option[] all =
-            [_place.Topic, _place.Partition, _startOffset, _producerId, _producerEpoch, _coordinatorEpoch];
+            [_target.Topic, _target.Partition, _startOffset, _producerId, _producerEpoch, _coordinatorEpoch];
         foreach (var flag in all)
         {
             command.Add(flag);
@@ -54,7 +54,7 @@ internal sealed class AbortFlags
     /// <summary>Returns the producer to abort. Asks the partition's leader for --start-offset.</summary>
     public async Task<ActiveProducer> Producer(ParseResult parsed, TransactionQueries queries)
     {
-        var partition = _place.Of(parsed);
+        var partition = _target.Of(parsed);
         if (parsed.GetValue(_startOffset) is { } start)
         {
             var producers = await queries.Producers(partition, broker: null);

@@ -9,7 +9,7 @@ namespace Testbed.Runner;
 
 /// <summary>
 /// Finds hanging transactions (KIP-664). A transaction hangs if it is open in a partition, but no coordinator
-/// lists that partition for the producer id, so that no marker will ever end it.
+/// lists that partition for the producer id. No marker will ever end such a transaction.
 /// </summary>
 internal sealed class HangingSearch(TransactionQueries queries)
 {

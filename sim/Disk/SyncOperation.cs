@@ -5,7 +5,7 @@ namespace Testbed.Sim;
 
 /// <summary>
 /// Makes a file durable (fsync), unless <see cref="SimDisk.IsSyncLying"/> is set. After a failed sync the
-/// kernel marks the unwritten pages clean, so later syncs succeed without making them durable (Rebello et
+/// kernel marks the unwritten pages clean. Later syncs then succeed without making them durable (Rebello et
 /// al., "Can Applications Recover from fsync Failures?", 2020).
 /// </summary>
 internal sealed class SyncOperation : PlainOperation

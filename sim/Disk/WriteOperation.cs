@@ -6,8 +6,8 @@ using Testbed.Models.Histories;
 namespace Testbed.Sim;
 
 /// <summary>
-/// Writes a list of buffers to a file. Fails the run if the buffers change before the write completes,
-/// because a pooled buffer released too early would put another request's bytes into the log.
+/// Writes a list of buffers to a file. Fails the run if the buffers change before the write completes. A
+/// pooled buffer released too early would put another request's bytes into the log.
 /// </summary>
 internal sealed class WriteOperation : PlainOperation
 {

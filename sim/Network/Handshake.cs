@@ -5,7 +5,7 @@ namespace Testbed.Sim;
 
 /// <summary>
 /// Simulates the TCP handshake of one connection. If a packet is lost to a cut link or a powered-off machine,
-/// the client retries until the deadline, with exponential backoff from one second (RFC 6298).
+/// the client retries until the deadline. Its exponential backoff starts at one second (RFC 6298).
 /// </summary>
 /// <remarks>
 /// <code>

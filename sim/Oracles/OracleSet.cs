@@ -56,7 +56,8 @@ public sealed class OracleSet
         [
             stored, _logs, replicas, Transactions, _looks, new CleaningLeavesActive(), failed, marker, sent,
             _inspection, _compacted, new LoadedStateIsLogged(Transactions, replicas),
-            new QuorumSteps(voters), new MetadataIsTheSame(), new DamageIsNotCut(identities, isSyncedTopic),
+            new QuorumSteps(voters), new MetadataIsTheSame(), new DamageIsNotTruncated(
+                identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), new LeaderIsReached(voters), _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
             new UnsyncedIsLimited(unsyncedLimit), epochs,
@@ -125,8 +126,8 @@ public sealed class OracleSet
         _groups.OnOffsetTold(_world, broker, group, partition, offset, asked);
 
     /// <summary>
-    /// Turns off the checks of transactions. Call it before a test breaks atomicity as an operator can: by
-    /// writing its own markers, disabling verification, or deleting a topic of an open transaction.
+    /// Turns off the checks of transactions. Call it before a test breaks atomicity as an operator can. Such
+    /// a test writes its own markers, disables verification, or deletes a topic of an open transaction.
     /// </summary>
     public void SkipTransactionChecks() => Transactions.IsSkipped = true;
 

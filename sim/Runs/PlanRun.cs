@@ -188,7 +188,7 @@ public sealed class PlanRun
         var culprit = clients.Find(client => !isReady(client));
 
         // A transaction that hangs also blocks clients, and says more about the cause.
-        World.Fail(Unfinished() ?? new BrokenPromise(RunPromises.Answers, words), new NodeId(culprit));
+        World.Fail(Unfinished() ?? new BrokenPromise(RunPromises.Responds, words), new NodeId(culprit));
     }
 }
 
@@ -199,7 +199,7 @@ public static class RunPromises
     public const string Starts = "V1";
 
     /// <summary>After all faults end, every client operation completes within a bounded time.</summary>
-    public const string Answers = "V2";
+    public const string Responds = "V2";
 
     /// <summary>After all faults end, all replicas get back in sync.</summary>
     public const string Replicates = "V3";

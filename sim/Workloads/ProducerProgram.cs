@@ -143,12 +143,12 @@ internal sealed class ProducerProgram : IProduceListener
             if (!result.IsStored && !IsExcused(result))
             {
                 var got = $"{result.Status} {result.Error}";
-                FailToAnswer($"a record was not stored after all faults had ended: got {got}");
+                FailToRespond($"a record was not stored after all faults had ended: got {got}");
             }
             var tookMs = _client.Expected.Now.MsSince(sentAt);
             if (tookMs >= patienceMs && !_client.Expected.IsDamaged)
             {
-                FailToAnswer("a record was not acknowledged in time after all faults had ended");
+                FailToRespond("a record was not acknowledged in time after all faults had ended");
             }
             if (i == 0 && result.IsStored && result.Offset != Offset.None)
             {
@@ -177,8 +177,8 @@ internal sealed class ProducerProgram : IProduceListener
     private bool IsExcused(in ProduceResult result) => _client.Expected.IsDamaged
         || (result.Error == ErrorCode.InvalidTimestamp && _client.Expected.IsAheadOfBrokers(_client.Node));
 
-    private void FailToAnswer(string promise) =>
-        _client.Check(new BrokenPromise(RunPromises.Answers, promise));
+    private void FailToRespond(string promise) =>
+        _client.Check(new BrokenPromise(RunPromises.Responds, promise));
 
     private ProducerRecord Next(int partition)
     {

@@ -73,7 +73,7 @@ internal sealed class StaleFetches(ClientContext client, string topic)
         session.Fill(request, [fetch]);
         var terms = new RequestOptions(TimeoutMs, VersionMin);
         var outcome = await client.Cluster.Send<FetchResponse>(_broker, request, terms);
-        session.OnAnswered(outcome.Response);
+        session.OnResponse(outcome.Response);
         return outcome.Response;
     }
 
@@ -81,7 +81,7 @@ internal sealed class StaleFetches(ClientContext client, string topic)
     /// Returns the partition's error code; null if the response does not contain the partition.
     /// </summary>
     private static ErrorCode? ErrorIn(FetchResponse? response) =>
-        response?.Responses is [{ Partitions: [var answer] }] ? answer.ErrorCode : null;
+        response?.Responses is [{ Partitions: [var reply] }] ? reply.ErrorCode : null;
 
     private void Judge(FetchResponse? response, string asked)
     {

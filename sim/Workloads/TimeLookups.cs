@@ -55,13 +55,13 @@ internal sealed class TimeLookups(ClientContext client, ExpectedTopic topic)
     private async EngineTask<long?> Ask(int index, long timestampMs)
     {
         var deletedBelow = topic.DeletedBelow.GetValueOrDefault(index);
-        var answer = await _admin.ListOffset(
+        var response = await _admin.ListOffset(
             topic.Partition(index), timestampMs, IsolationLevel.ReadUncommitted, TimeoutMs);
-        if (answer.Error != ErrorCode.None || client.Expected.IsDamaged)
+        if (response.Error != ErrorCode.None || client.Expected.IsDamaged)
         {
             return null;
         }
-        var told = answer.Offset.Value;
+        var told = response.Offset.Value;
         if (told != Offset.None.Value && told < deletedBelow)
         {
             Fail(index, $"a search by time finds {told}, and all below {deletedBelow} was deleted");

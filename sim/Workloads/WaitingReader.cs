@@ -12,7 +12,7 @@ internal sealed class WaitingReader
 {
     private const int WaitMs = 5_000;
     private const long SettleMs = 300;     // time for the fetch to reach the broker
-    private const long AnswerMsMax = 2_000;
+    private const long ResponseMsMax = 2_000;
 
     private readonly ClientContext _client;
     private readonly TopicPartition _partition;
@@ -47,7 +47,7 @@ internal sealed class WaitingReader
     public async EngineTask Check()
     {
         var storedAt = _client.Expected.Now;
-        while (_wokenAt is null && _client.Expected.Now.MsSince(storedAt) < AnswerMsMax)
+        while (_wokenAt is null && _client.Expected.Now.MsSince(storedAt) < ResponseMsMax)
         {
             await _client.Shard.Delay(1);
         }
@@ -55,7 +55,7 @@ internal sealed class WaitingReader
         if (_wokenAt is null && !_client.Expected.IsDamaged)
         {
             var words = $"{_partition}: a waiting fetch had not returned a new record "
-                + $"after {AnswerMsMax} ms";
+                + $"after {ResponseMsMax} ms";
             _client.Check(new BrokenPromise("V2", words));
         }
     }

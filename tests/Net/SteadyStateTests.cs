@@ -33,7 +33,7 @@ public sealed class SteadyStateTests(ITestOutputHelper output) : IDisposable
         await using var shard = new TestShard(portable: false, _directory.Path);
         var file = await shard.Work(async s => (await s.Disks[0].Open("a.log", OpenMode.CreateEmpty)).File!);
         var port = await shard.Listen(await shard.Run(s => new AppendHost(s, file, FrameBytes)));
-        await Measure(shard, port, 8, 5_000, AppendHost.AnswerBytes, "append of 1 KiB");
+        await Measure(shard, port, 8, 5_000, AppendHost.ResponseBytes, "append of 1 KiB");
         Assert.Equal((WarmUpRounds + 5_000) * 8L * FrameBytes, await shard.Run(_ => file.Length));
     }
 

@@ -46,7 +46,7 @@ internal static class PlantedBugs
 
         // The flush.ms timer fires, but the log is not synced until the next segment roll.
         new("flush-time-forgotten", ["S10"], [
-            new("engine/Log/Writing/FlushTimer.cs", "log.SyncWritten();", "_ = token;"),
+            new("engine/Log/Writing/FlushTimer.cs", "sync();", "_ = sync;"),
         ]),
 
         // The recovery point passes records whose leader epochs are in memory only.

@@ -25,14 +25,15 @@ internal static class PlantedOrderBugs
                 "engine/Node/Requests/ServerConnection.cs",
                 "exchange.Writer.SendTo(_connection);",
                 """
-                if (exchange.Head.Api.Key != ApiKey.Produce || !_server.TrySend(exchange.Writer, _connection))
+                if (exchange.Head.Api.Key != ApiKey.Produce
+                    || !Scheduler.TrySend(exchange.Writer, _connection))
                 {
                     exchange.Writer.SendTo(_connection);
                 }
                 """),
             new(
-                "engine/Node/Requests/RequestServer.cs",
-                "internal WireWriter RentWriter()",
+                "engine/Node/Requests/RequestScheduler.cs",
+                "public WireWriter RentWriter()",
                 """
                 private Lease? _body;
                 private bool _isBodyInUse;
@@ -45,14 +46,14 @@ internal static class PlantedOrderBugs
                     {
                         return false;
                     }
-                    var header = Shard.Buffers.Rent(HeaderBytes);
-                    _body ??= Shard.Buffers.Rent(BytesMax);
+                    var header = shard.Buffers.Rent(HeaderBytes);
+                    _body ??= shard.Buffers.Rent(BytesMax);
                     response.Written[..HeaderBytes].CopyTo(header.Memory);
                     response.Written[HeaderBytes..].CopyTo(_body.Memory);
                     connection.Send(header, 0, HeaderBytes);
                     connection.Send(_body.Retain(), 0, response.Written.Length - HeaderBytes);
                     _isBodyInUse = true;
-                    Shard.Post(new BodyRelease(this), 0);
+                    shard.Post(new BodyRelease(this), 0);
                     return true;
                 }
 
@@ -61,7 +62,7 @@ internal static class PlantedOrderBugs
                     public void Run(long token) => server._isBodyInUse = false;
                 }
 
-                internal WireWriter RentWriter()
+                public WireWriter RentWriter()
                 """),
         ]),
 

@@ -113,9 +113,9 @@ internal static class PlantedReplicationBugs
         new("committed-before-cut", ["I12"], [
             new(
                 FollowedPartition,
-                "if (answer.DivergingEpoch.EndOffset >= 0)",
-                "partition.OnLeaderHighWatermark(new Offset(answer.HighWatermark));\n"
-                    + "        if (answer.DivergingEpoch.EndOffset >= 0)"),
+                "if (response.DivergingEpoch.EndOffset >= 0)",
+                "partition.OnLeaderHighWatermark(new Offset(response.HighWatermark));\n"
+                    + "        if (response.DivergingEpoch.EndOffset >= 0)"),
         ]) { Replicas = Most },
 
         // A log is truncated below its recovery point before the recovery point is lowered (KAFKA-10101).

@@ -19,7 +19,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
 {
     private const int UsualKills = 3;
     private const int BasePort = 21_092;
-    private const int AnswerMsMax = 15_000;
+    private const int ResponseMsMax = 15_000;
 
     private static readonly string[] Servers =
         [.. Enumerable.Range(0, 3).Select(static node => $"127.0.0.1:{BasePort + node}")];
@@ -82,7 +82,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
     private static async Task<long> Create(string topic, string servers)
     {
         var watch = Stopwatch.StartNew();
-        while (watch.ElapsedMilliseconds < AnswerMsMax)
+        while (watch.ElapsedMilliseconds < ResponseMsMax)
         {
             var made = await Run($"topics --bootstrap-server {servers} --create --topic {topic} "
                 + "--partitions 3 --if-not-exists");
@@ -91,7 +91,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
                 return watch.ElapsedMilliseconds;
             }
         }
-        throw new TimeoutException($"{topic} is not made within {AnswerMsMax} ms");
+        throw new TimeoutException($"{topic} is not made within {ResponseMsMax} ms");
     }
 
     private static async Task<int> Controller()

@@ -260,11 +260,11 @@ public sealed class Admin(ClusterClient cluster)
         {
             return new DeletedRecords(partition, outcome.Error, Offset.None);
         }
-        var answer = response.Topics.Find(other => other.Name == partition.Topic)
+        var reply = response.Topics.Find(other => other.Name == partition.Topic)
             ?.Partitions.Find(other => other.PartitionIndex == partition.Partition);
-        return answer is null
+        return reply is null
             ? new DeletedRecords(partition, ErrorCode.UnknownServerError, Offset.None)
-            : new DeletedRecords(partition, answer.ErrorCode, new Offset(answer.LowWatermark));
+            : new DeletedRecords(partition, reply.ErrorCode, new Offset(reply.LowWatermark));
     }
 
     /// <summary>Looks up an offset by timestamp; see <see cref="OffsetFinder.Find"/>.</summary>

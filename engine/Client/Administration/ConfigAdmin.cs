@@ -61,7 +61,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
             BrokerOf(kind, name), request, new RequestOptions(timeoutMs), isRepeatable: false);
         if (!outcome.TryResponse(out var response))
         {
-            return NoAnswer<ConfigOutcome, IncrementalAlterConfigsResponse>(BrokerOf(kind, name), outcome);
+            return NoResponse<ConfigOutcome, IncrementalAlterConfigsResponse>(BrokerOf(kind, name), outcome);
         }
         var told = response.Responses[0];
         return AdminResult<ConfigOutcome>.Ok(new ConfigOutcome(name, told.ErrorCode, told.ErrorMessage));
@@ -112,7 +112,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
         var outcome = await Send<DescribeConfigsResponse>(broker, request, terms, isRepeatable: true);
         return outcome.TryResponse(out var response)
             ? AdminResult<IReadOnlyList<ConfigDescription>>.Ok(response.Results.ConvertAll(Read))
-            : NoAnswer<IReadOnlyList<ConfigDescription>, DescribeConfigsResponse>(broker, outcome);
+            : NoResponse<IReadOnlyList<ConfigDescription>, DescribeConfigsResponse>(broker, outcome);
     }
 
     /// <summary>Sends to the given broker after finding its address, or to any broker if null.</summary>
@@ -137,7 +137,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
     /// Builds the result of a request that got no response. A broker that is missing from the metadata is
     /// reported as BROKER_NOT_AVAILABLE.
     /// </summary>
-    private AdminResult<T> NoAnswer<T, TResponse>(NodeId? broker, in RequestOutcome<TResponse> outcome)
+    private AdminResult<T> NoResponse<T, TResponse>(NodeId? broker, in RequestOutcome<TResponse> outcome)
         where T : class
         where TResponse : class, IResponse<TResponse>
     {

@@ -53,15 +53,15 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         while (true)
         {
             var request = new DeleteGroupsRequest { GroupsNames = [groupId] };
-            var answer = await coordinator.Send<DeleteGroupsResponse>(
+            var reply = await coordinator.Send<DeleteGroupsResponse>(
                 request, new RequestOptions(cluster.LeftMs(deadline)));
-            var entry = answer.Response?.Results.Find(one => one.GroupId == groupId);
-            var error = entry?.ErrorCode ?? answer.Error;
-            coordinator.OnAnswered(error);
+            var entry = reply.Response?.Results.Find(one => one.GroupId == groupId);
+            var error = entry?.ErrorCode ?? reply.Error;
+            coordinator.OnResponse(error);
 
             // Do not retry after a lost response. If the group was deleted, the retry would report
             // GROUP_ID_NOT_FOUND.
-            var isUnknown = entry is null && answer.WasSent;
+            var isUnknown = entry is null && reply.WasSent;
             if (isUnknown || !await cluster.PauseToRetry(error, backoff, deadline))
             {
                 return new GroupOutcome(groupId, error, entry?.ErrorMessage);
@@ -100,15 +100,15 @@ internal sealed class GroupAdmin(ClusterClient cluster)
         }
         while (true)
         {
-            var answer = await coordinator.Send<OffsetDeleteResponse>(
+            var reply = await coordinator.Send<OffsetDeleteResponse>(
                 request, new RequestOptions(cluster.LeftMs(deadline)));
-            var error = answer.Response?.ErrorCode ?? answer.Error;
-            coordinator.OnAnswered(error);
+            var error = reply.Response?.ErrorCode ?? reply.Error;
+            coordinator.OnResponse(error);
             if (!await cluster.PauseToRetry(error, backoff, deadline))
             {
-                return new CommitResult(error, answer.WasSent && answer.Response is null)
+                return new CommitResult(error, reply.WasSent && reply.Response is null)
                 {
-                    Refused = answer.Response is null ? [] : Refused(answer.Response),
+                    Refused = reply.Response is null ? [] : Refused(reply.Response),
                 };
             }
         }

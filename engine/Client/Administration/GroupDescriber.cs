@@ -27,7 +27,7 @@ internal sealed class GroupDescriber(ClusterClient cluster)
             {
                 found = await DescribeClassic(coordinator, deadline);
             }
-            coordinator.OnAnswered(found.Error);
+            coordinator.OnResponse(found.Error);
             if (!await cluster.PauseToRetry(found.Error, backoff, deadline))
             {
                 return found.IsOk
@@ -41,11 +41,11 @@ internal sealed class GroupDescriber(ClusterClient cluster)
         CoordinatorLink coordinator, Instant deadline)
     {
         var request = new ConsumerGroupDescribeRequest { GroupIds = [coordinator.GroupId] };
-        var answer = await coordinator.Send<ConsumerGroupDescribeResponse>(
+        var reply = await coordinator.Send<ConsumerGroupDescribeResponse>(
             request, new RequestOptions(cluster.LeftMs(deadline)));
-        if (!answer.TryResponse(out var response))
+        if (!reply.TryResponse(out var response))
         {
-            return AdminResult<GroupDescription>.Failed(answer.Error);
+            return AdminResult<GroupDescription>.Failed(reply.Error);
         }
         var group = response.Groups[0];
         return group.ErrorCode == ErrorCode.None
@@ -57,11 +57,11 @@ internal sealed class GroupDescriber(ClusterClient cluster)
         CoordinatorLink coordinator, Instant deadline)
     {
         var request = new DescribeGroupsRequest { Groups = [coordinator.GroupId] };
-        var answer = await coordinator.Send<DescribeGroupsResponse>(
+        var reply = await coordinator.Send<DescribeGroupsResponse>(
             request, new RequestOptions(cluster.LeftMs(deadline)));
-        if (!answer.TryResponse(out var response))
+        if (!reply.TryResponse(out var response))
         {
-            return AdminResult<GroupDescription>.Failed(answer.Error);
+            return AdminResult<GroupDescription>.Failed(reply.Error);
         }
         var group = response.Groups[0];
         var error = group.ErrorCode == ErrorCode.None && group.GroupState == Dead

@@ -37,7 +37,7 @@ internal sealed class BrokerChoice
         return _current!.Value;
     }
 
-    public void OnAnswered() => _failuresInARow = 0;
+    public void OnResponse() => _failuresInARow = 0;
 
     /// <summary>
     /// Called when the current broker returned useful metadata: all partitions have a leader, and all topics

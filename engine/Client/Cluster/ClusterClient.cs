@@ -211,7 +211,7 @@ public sealed class ClusterClient
             }
             if (!outcome.HasFailed || (outcome.WasSent && !isRepeatable))
             {
-                _brokers.OnAnswered();
+                _brokers.OnResponse();
                 return outcome;
             }
             // Keep an earlier connection error, which says more than a timeout during the reconnect backoff.

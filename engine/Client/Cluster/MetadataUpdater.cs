@@ -114,7 +114,7 @@ internal sealed class MetadataUpdater
         LastError = outcome.TryResponse(out var response) ? response.ErrorCode : outcome.Error;
         if (response is not null && LastError == ErrorCode.None)
         {
-            _brokers.OnAnswered();
+            _brokers.OnResponse();
             if (_cache.Apply(response, number, _shard.Now))
             {
                 _brokers.OnFreshResponse();

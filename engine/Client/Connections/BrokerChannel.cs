@@ -144,7 +144,7 @@ internal sealed class BrokerChannel : IConnectionSink
         request.Read(ref reader);
         _inFlight.Dequeue();
         request.Finish();
-        _owner.OnAnswered(request);
+        _owner.OnResponse(request);
     }
 }
 
@@ -152,7 +152,7 @@ internal sealed class BrokerChannel : IConnectionSink
 internal interface IChannelOwner
 {
     /// <summary>Called after a response has arrived. The channel may now accept another request.</summary>
-    void OnAnswered(PendingRequest request);
+    void OnResponse(PendingRequest request);
 
     /// <summary>Called when the send queue has emptied. The channel may now accept another request.</summary>
     void OnDrained();

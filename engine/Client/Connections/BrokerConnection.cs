@@ -137,7 +137,7 @@ public sealed class BrokerConnection :
         }
     }
 
-    void IChannelOwner.OnAnswered(PendingRequest request)
+    void IChannelOwner.OnResponse(PendingRequest request)
     {
         _deadlines.Remove(request.Deadline);
         _usedAt = _shard.Now;

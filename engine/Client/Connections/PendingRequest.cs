@@ -51,7 +51,7 @@ internal abstract class PendingRequest(IRequest request, RequestOptions terms)
     public void Fail(RequestStatus status, CloseReason reason)
     {
         Invariant.Assert(!IsDone);
-        Invariant.Assert(status != RequestStatus.Answered);
+        Invariant.Assert(status != RequestStatus.Responded);
         IsDone = true;
         OnFailed(status, reason);
     }

@@ -17,7 +17,7 @@ public readonly record struct RequestOutcome<TResponse>(
 {
     private const short NotSent = -1;
 
-    public bool IsAnswered => Status == RequestStatus.Answered;
+    public bool HasResponse => Status == RequestStatus.Responded;
 
     /// <summary>
     /// True if the broker was unreachable or did not respond, so another broker is worth trying.
@@ -37,7 +37,7 @@ public readonly record struct RequestOutcome<TResponse>(
     /// <summary>The status as a Kafka error code; None on success.</summary>
     public ErrorCode Error => Status switch
     {
-        RequestStatus.Answered => ErrorCode.None,
+        RequestStatus.Responded => ErrorCode.None,
         RequestStatus.Closed => ErrorCode.NetworkException,
         RequestStatus.TimedOut => ErrorCode.RequestTimedOut,
         RequestStatus.Unsupported => ErrorCode.UnsupportedVersion,
@@ -45,8 +45,8 @@ public readonly record struct RequestOutcome<TResponse>(
         _ => throw new InvariantException($"no such status: {Status}"),
     };
 
-    public static RequestOutcome<TResponse> Answered(TResponse? response, short version) =>
-        new(RequestStatus.Answered, response, version, default);
+    public static RequestOutcome<TResponse> Responded(TResponse? response, short version) =>
+        new(RequestStatus.Responded, response, version, default);
 
     public static RequestOutcome<TResponse> Failed(
         RequestStatus status, short version = NotSent, CloseReason reason = default) =>
@@ -57,7 +57,7 @@ public readonly record struct RequestOutcome<TResponse>(
 public enum RequestStatus
 {
     /// <summary>The broker responded. The response may contain error codes.</summary>
-    Answered,
+    Responded,
 
     /// <summary>Connecting failed, or the connection closed before the response arrived.</summary>
     Closed,

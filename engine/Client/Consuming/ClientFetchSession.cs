@@ -59,7 +59,7 @@ public sealed class ClientFetchSession
     }
 
     /// <summary>Advances or resets the session. Pass null if the last request got no response.</summary>
-    public void OnAnswered(FetchResponse? response)
+    public void OnResponse(FetchResponse? response)
     {
         var isKept = response is { ErrorCode: ErrorCode.None, SessionId: not 0 };
         if (isKept)

@@ -56,8 +56,8 @@ internal sealed class ConsumerFetchCall(Fetcher fetcher, NodeId node, ClientFetc
 
     public void Run(long token)
     {
-        session.OnAnswered(Outcome.TryResponse(out var response) ? response : null);
-        fetcher.OnAnswered(this);
+        session.OnResponse(Outcome.TryResponse(out var response) ? response : null);
+        fetcher.OnResponse(this);
     }
 
     /// <summary>True if an incremental response omits the partition because nothing has changed.</summary>
@@ -73,9 +73,9 @@ internal sealed class ConsumerFetchCall(Fetcher fetcher, NodeId node, ClientFetc
         foreach (var topic in response.Responses)
         {
             var isIt = isById ? topic.TopicId == part.Leader.TopicId : topic.Topic == part.Partition.Id.Topic;
-            if (isIt && topic.Partitions.Find(part.IsAnsweredBy) is { } answer)
+            if (isIt && topic.Partitions.Find(part.IsResponseOf) is { } reply)
             {
-                return answer;
+                return reply;
             }
         }
         return null;
@@ -92,8 +92,8 @@ internal readonly record struct RequestedPartition(
     /// <summary>False if a seek or an unassignment has happened since the request was built.</summary>
     public bool IsCurrent => Partition.Version == Version;
 
-    public bool IsAnsweredBy(FetchResponsePartitionData answer) =>
-        answer.PartitionIndex == Partition.Id.Partition;
+    public bool IsResponseOf(FetchResponsePartitionData reply) =>
+        reply.PartitionIndex == Partition.Id.Partition;
 
     public PartitionFetchSpec ToFetchSpec(int bytesMax) =>
         new(

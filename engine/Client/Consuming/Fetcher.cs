@@ -66,7 +66,7 @@ internal sealed class Fetcher : IWork
 
     public void WakeAll() => _arrivals.WakeAll();
 
-    public void OnAnswered(ConsumerFetchCall call)
+    public void OnResponse(ConsumerFetchCall call)
     {
         _busy.Remove(call.Node.Value);
         foreach (var part in call.Parts)

@@ -35,10 +35,10 @@ public sealed class OffsetFinder(ClusterClient cluster)
         var backoff = cluster.NewBackoff("client.offset-retry");
         while (true)
         {
-            var answer = await FindOnce(partition, timestampMs, isolation, deadline);
-            if (!await cluster.PauseToRetry(answer.Error, backoff, deadline))
+            var reply = await FindOnce(partition, timestampMs, isolation, deadline);
+            if (!await cluster.PauseToRetry(reply.Error, backoff, deadline))
             {
-                return answer;
+                return reply;
             }
             cluster.MarkStale(partition.Topic);
         }
@@ -82,10 +82,10 @@ public sealed class OffsetFinder(ClusterClient cluster)
     private static OffsetLookupResult Read(ListOffsetsResponse response, TopicPartition partition)
     {
         var topic = response.Topics.Find(other => other.Name == partition.Topic);
-        var answer = topic?.Partitions.Find(other => other.PartitionIndex == partition.Partition);
-        return answer is null
+        var reply = topic?.Partitions.Find(other => other.PartitionIndex == partition.Partition);
+        return reply is null
             ? Failed(ErrorCode.UnknownServerError)
-            : new OffsetLookupResult(answer.ErrorCode, new Offset(answer.Offset), answer.Timestamp);
+            : new OffsetLookupResult(reply.ErrorCode, new Offset(reply.Offset), reply.Timestamp);
     }
 
     private static OffsetLookupResult Failed(ErrorCode error) => new(error, Offset.None, OffsetFinder.Latest);

@@ -166,10 +166,10 @@ internal sealed class ClassicProtocolMembership : GroupMembership
             GroupInstanceId = member.InstanceId,
         };
         var terms = new RequestOptions(Options.RequestTimeoutMs, VersionMin: 3);
-        var answer = await Coordinator.Send<HeartbeatResponse>(request, terms);
-        if (answer.TryResponse(out var response))
+        var reply = await Coordinator.Send<HeartbeatResponse>(request, terms);
+        if (reply.TryResponse(out var response))
         {
-            Coordinator.OnAnswered(response.ErrorCode);
+            Coordinator.OnResponse(response.ErrorCode);
             OnRefused(member, response.ErrorCode);
         }
     }

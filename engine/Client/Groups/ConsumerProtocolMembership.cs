@@ -133,13 +133,13 @@ internal sealed class ConsumerProtocolMembership(
     {
         var isWhole = _needsFull;
         _needsFull = false;
-        var answer = await _heartbeat.Send(Member, isWhole);
+        var reply = await _heartbeat.Send(Member, isWhole);
         if (round != Round || Cluster.IsClosed)
         {
             return true;
         }
-        var error = answer.TryResponse(out var response) ? response.ErrorCode : answer.Error;
-        Coordinator.OnAnswered(error);
+        var error = reply.TryResponse(out var response) ? response.ErrorCode : reply.Error;
+        Coordinator.OnResponse(error);
         if (error == ErrorCode.None)
         {
             HandleResponse(response!);

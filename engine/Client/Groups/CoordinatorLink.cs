@@ -70,9 +70,9 @@ internal sealed class CoordinatorLink(
         do
         {
             var left = terms with { TimeoutMs = cluster.LeftMs(deadline) };
-            var answer = await Send<TResponse>(request, left);
-            error = answer.TryResponse(out var response) ? errorOf(response) : answer.Error;
-            OnAnswered(error);
+            var reply = await Send<TResponse>(request, left);
+            error = reply.TryResponse(out var response) ? errorOf(response) : reply.Error;
+            OnResponse(error);
         }
         while (await cluster.PauseToRetry(error, backoff, deadline));
     }
@@ -80,7 +80,7 @@ internal sealed class CoordinatorLink(
     /// <summary>
     /// Drops the cached coordinator if a response's error says that it has moved or is unavailable.
     /// </summary>
-    public void OnAnswered(ErrorCode error)
+    public void OnResponse(ErrorCode error)
     {
         if (error is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable)
         {
@@ -116,7 +116,7 @@ internal sealed class CoordinatorLink(
             request,
             new RequestOptions(cluster.LeftMs(deadline), VersionMin),
             isRepeatable: true,
-            static answer => answer.Coordinators is [var only] ? only.ErrorCode : ErrorCode.None);
+            static reply => reply.Coordinators is [var only] ? only.ErrorCode : ErrorCode.None);
         if (!outcome.TryResponse(out var response))
         {
             return outcome.Error;

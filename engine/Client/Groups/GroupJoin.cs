@@ -25,15 +25,15 @@ internal sealed class GroupJoin(
         // The rebalance may outlast this timeout. The caller then retries, and the coordinator responds to
         // the newer request.
         var terms = new RequestOptions(options.RequestTimeoutMs, JoinVersionMin);
-        var answer = await coordinator.Send<JoinGroupResponse>(
+        var response = await coordinator.Send<JoinGroupResponse>(
             Request(member, self, reason), terms, ConnectionLane.Membership);
-        if (!answer.TryResponse(out var joined))
+        if (!response.TryResponse(out var joined))
         {
-            return JoinOutcome.Failed(member, answer.Error);
+            return JoinOutcome.Failed(member, response.Error);
         }
         if (joined.ErrorCode != ErrorCode.None)
         {
-            coordinator.OnAnswered(joined.ErrorCode);
+            coordinator.OnResponse(joined.ErrorCode);
             var known = joined.ErrorCode == ErrorCode.MemberIdRequired ? joined.MemberId : member.Id;
             return JoinOutcome.Failed(member with { Id = known }, joined.ErrorCode);
         }
@@ -95,13 +95,13 @@ internal sealed class GroupJoin(
             ProtocolName = joined.ProtocolName,
             Assignments = assignments,
         };
-        var answer = await coordinator.Send<SyncGroupResponse>(
+        var response = await coordinator.Send<SyncGroupResponse>(
             request, new RequestOptions(options.RequestTimeoutMs, SyncVersionMin), ConnectionLane.Membership);
-        if (!answer.TryResponse(out var synced))
+        if (!response.TryResponse(out var synced))
         {
-            return JoinOutcome.Failed(member, answer.Error);
+            return JoinOutcome.Failed(member, response.Error);
         }
-        coordinator.OnAnswered(synced.ErrorCode);
+        coordinator.OnResponse(synced.ErrorCode);
         if (synced.ErrorCode != ErrorCode.None)
         {
             return JoinOutcome.Failed(member, synced.ErrorCode);

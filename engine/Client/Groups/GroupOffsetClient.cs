@@ -63,10 +63,10 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
             versionMax = offset.TopicId.IsZero ? NamesVersionMax : versionMax;
         }
         var terms = new RequestOptions(cluster.LeftMs(deadline), CommitVersionMin, versionMax);
-        var answer = await coordinator.Send<OffsetCommitResponse>(request, terms);
-        return answer.TryResponse(out var response)
+        var reply = await coordinator.Send<OffsetCommitResponse>(request, terms);
+        return reply.TryResponse(out var response)
             ? Read(request, response)
-            : new CommitResult(answer.Error, answer.WasSent);
+            : new CommitResult(reply.Error, reply.WasSent);
     }
 
     /// <summary>Fetches committed offsets, and retries UNSTABLE_OFFSET_COMMIT.</summary>
@@ -106,10 +106,10 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
         var isById = group.Topics?.TrueForAll(static topic => !topic.TopicId.IsZero) == true;
         var versionMax = isById ? IdsVersionMax : NamesVersionMax;
         var terms = new RequestOptions(cluster.LeftMs(deadline), FetchVersionMin, versionMax);
-        var answer = await coordinator.Send<OffsetFetchResponse>(request, terms);
-        if (!answer.TryResponse(out var response))
+        var reply = await coordinator.Send<OffsetFetchResponse>(request, terms);
+        if (!reply.TryResponse(out var response))
         {
-            return CommittedOffsets.Failed(answer.Error);
+            return CommittedOffsets.Failed(reply.Error);
         }
         var reported = response.Groups.Find(one => one.GroupId == coordinator.GroupId);
         return reported is null
@@ -139,7 +139,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
 
     private CommittedOffsets Read(OffsetFetchResponseGroup reported, OffsetFetchRequestGroup asked)
     {
-        coordinator.OnAnswered(reported.ErrorCode);
+        coordinator.OnResponse(reported.ErrorCode);
         var offsets = new SortedDictionary<TopicPartition, OffsetAndMetadata>();
         var unknown = new List<TopicPartition>();
         var error = reported.ErrorCode;
@@ -225,7 +225,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
             }
         }
         mayBeStored &= error != ErrorCode.None;
-        coordinator.OnAnswered(error);
+        coordinator.OnResponse(error);
         return new CommitResult(error, mayBeStored) { Refused = refused };
     }
 }

@@ -41,7 +41,7 @@ internal sealed class IdentitySource
         if (!_isAsking && Refusal == ErrorCode.None)
         {
             _isAsking = true;
-            _ = AskUntilAnswered();
+            _ = SendUntilResponse();
         }
     }
 
@@ -60,7 +60,7 @@ internal sealed class IdentitySource
     /// </summary>
     public void ForgetRefusal() => Refusal = ErrorCode.None;
 
-    private async EngineTask AskUntilAnswered()
+    private async EngineTask SendUntilResponse()
     {
         while (!_cluster.IsClosed)
         {
@@ -85,7 +85,7 @@ internal sealed class IdentitySource
         };
         var terms = new RequestOptions(_cluster.Options.RequestTimeoutMs);
         var outcome = await _cluster.SendToAny<InitProducerIdResponse>(
-            request, terms, isRepeatable: true, static answer => answer.ErrorCode);
+            request, terms, isRepeatable: true, static reply => reply.ErrorCode);
         if (!outcome.TryResponse(out var response))
         {
             return outcome.Error;

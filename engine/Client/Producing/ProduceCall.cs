@@ -60,8 +60,8 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
         {
             versionMax = OldTransactionsVersionMax;
         }
-        var hasNoAnswer = options.Acks == Acks.None;
-        var terms = new RequestOptions(options.RequestTimeoutMs, versionMin, versionMax, hasNoAnswer)
+        var hasNoResponse = options.Acks == Acks.None;
+        var terms = new RequestOptions(options.RequestTimeoutMs, versionMin, versionMax, hasNoResponse)
         {
             OutlastsThrottling = true,
         };
@@ -69,7 +69,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
         _outcome.Then(this, 0);
     }
 
-    public void Run(long token) => sender.OnAnswered(this);
+    public void Run(long token) => sender.OnResponse(this);
 
     /// <summary>
     /// Finds the partition response for the batch at <paramref name="index"/>; null if it is missing.
@@ -82,7 +82,7 @@ internal sealed class ProduceCall(ProduceSender sender, NodeId node) : IWork
         {
             if (isById ? topic.TopicId == topicId : topic.Name == batch.Partition.Id.Topic)
             {
-                return topic.PartitionResponses.Find(answer => answer.Index == batch.Partition.Id.Partition);
+                return topic.PartitionResponses.Find(reply => reply.Index == batch.Partition.Id.Partition);
             }
         }
         return null;

@@ -99,7 +99,7 @@ internal sealed class ProduceSender : IWork
         }
     }
 
-    public void OnAnswered(ProduceCall call)
+    public void OnResponse(ProduceCall call)
     {
         _callsAt[call.Node.Value]--;
         _settler.Settle(call);

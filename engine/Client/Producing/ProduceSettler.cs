@@ -46,13 +46,13 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
         for (var i = 0; i < call.Parts.Count; i++)
         {
             var batch = call.Parts[i].Batch;
-            batch.MayBeStored |= outcome.WasSent && !outcome.IsAnswered;
-            var answer = outcome.TryResponse(out var response)
-                ? call.ResponseFor(i, response) ?? NoAnswer(ErrorCode.UnknownServerError)
-                : NoAnswer(outcome.Error);
-            batch.MayBeStored |= response is not null && ProduceVerdicts.MayBeStored(answer.ErrorCode);
-            LearnLeader(batch.Partition.Id, answer, response);
-            Settle(batch, answer);
+            batch.MayBeStored |= outcome.WasSent && !outcome.HasResponse;
+            var reply = outcome.TryResponse(out var response)
+                ? call.ResponseFor(i, response) ?? NoResponse(ErrorCode.UnknownServerError)
+                : NoResponse(outcome.Error);
+            batch.MayBeStored |= response is not null && ProduceVerdicts.MayBeStored(reply.ErrorCode);
+            LearnLeader(batch.Partition.Id, reply, response);
+            Settle(batch, reply);
             SettleLost(batch.Partition);
         }
     }
@@ -74,22 +74,22 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     /// <summary>
     /// Builds a substitute for a missing partition response. With acks=0, successful requests need one too.
     /// </summary>
-    private static ProduceResponsePartitionProduceResponse NoAnswer(ErrorCode error) =>
+    private static ProduceResponsePartitionProduceResponse NoResponse(ErrorCode error) =>
         new() { ErrorCode = error, BaseOffset = Offset.None.Value };
 
-    private void Settle(ProducerBatch batch, ProduceResponsePartitionProduceResponse answer)
+    private void Settle(ProducerBatch batch, ProduceResponsePartitionProduceResponse reply)
     {
         var partition = batch.Partition;
-        batch.LastError = answer.ErrorCode;
-        switch (VerdictOf(batch, answer.ErrorCode))
+        batch.LastError = reply.ErrorCode;
+        switch (VerdictOf(batch, reply.ErrorCode))
         {
             case ProduceVerdict.Stored:
                 partition.OnStored(batch, _cluster.Shard.Now);
-                _owner.OnSettled(batch, Success(batch, answer));
+                _owner.OnSettled(batch, Success(batch, reply));
                 break;
             case ProduceVerdict.Retry or ProduceVerdict.Split or ProduceVerdict.OutOfSequence when IsClosed:
                 partition.OnRefused(batch, isPermanent: false);
-                _owner.OnSettled(batch, Failure(batch, ProduceStatus.Closed, answer.ErrorCode));
+                _owner.OnSettled(batch, Failure(batch, ProduceStatus.Closed, reply.ErrorCode));
                 break;
             case ProduceVerdict.Retry:
                 partition.OnRetry(batch, _cluster.Shard.Now);
@@ -106,12 +106,12 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
                 break;
             case ProduceVerdict.Fenced:
                 partition.OnFenced(batch);
-                _owner.OnSettled(batch, Refusal(batch, answer));
+                _owner.OnSettled(batch, Refusal(batch, reply));
                 break;
             default:
                 partition.OnRefused(
-                    batch, !batch.MayBeStored || ProduceVerdicts.IsAboutRecords(answer.ErrorCode));
-                _owner.OnSettled(batch, Refusal(batch, answer));
+                    batch, !batch.MayBeStored || ProduceVerdicts.IsAboutRecords(reply.ErrorCode));
+                _owner.OnSettled(batch, Refusal(batch, reply));
                 break;
         }
     }
@@ -139,13 +139,13 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     private void Pause(ProducerPartition partition) => _pauses.Add(partition.RetryAt, partition);
 
     private void LearnLeader(
-        TopicPartition partition, ProduceResponsePartitionProduceResponse answer, ProduceResponse? response)
+        TopicPartition partition, ProduceResponsePartitionProduceResponse reply, ProduceResponse? response)
     {
-        if (!ProduceVerdicts.IsAboutMetadata(answer.ErrorCode))
+        if (!ProduceVerdicts.IsAboutMetadata(reply.ErrorCode))
         {
             return;
         }
-        var leader = answer.CurrentLeader;
+        var leader = reply.CurrentLeader;
         var endpoint = response?.NodeEndpoints.Find(other => other.NodeId == leader.LeaderId);
         NetworkAddress? address = endpoint is null ? null : new NetworkAddress(endpoint.Host, endpoint.Port);
         if (!_cluster.TryLearnLeader(
@@ -156,15 +156,15 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
     }
 
     private static ProduceResult Refusal(
-        ProducerBatch batch, ProduceResponsePartitionProduceResponse answer) =>
-        Failure(batch, ProduceStatus.Refused, answer.ErrorCode) with { Message = answer.ErrorMessage };
+        ProducerBatch batch, ProduceResponsePartitionProduceResponse reply) =>
+        Failure(batch, ProduceStatus.Refused, reply.ErrorCode) with { Message = reply.ErrorMessage };
 
     private static ProduceResult Success(
-        ProducerBatch batch, ProduceResponsePartitionProduceResponse answer) =>
+        ProducerBatch batch, ProduceResponsePartitionProduceResponse reply) =>
         new(ProduceStatus.Stored, batch.Partition.Id)
         {
-            Offset = new Offset(answer.BaseOffset),
-            LogAppendTimeMs = answer.LogAppendTimeMs,
+            Offset = new Offset(reply.BaseOffset),
+            LogAppendTimeMs = reply.LogAppendTimeMs,
             Identity = batch.Identity,
             Sequence = batch.BaseSequence,
         };

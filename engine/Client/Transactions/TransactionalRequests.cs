@@ -193,10 +193,10 @@ internal sealed class TransactionalRequests(ClusterClient cluster, Transactional
         while (true)
         {
             var timeoutMs = long.Min(cluster.LeftMs(deadline), cluster.Options.RequestTimeoutMs);
-            var answer = await link.Send<TResponse>(request, new(timeoutMs, versions.Min, versions.Max));
-            var error = answer.TryResponse(out var response) ? errorOf(response) : answer.Error;
-            link.OnAnswered(error);
-            isInDoubt |= response is null ? answer.WasSent : CoordinatorLink.MayHideSuccess(error);
+            var reply = await link.Send<TResponse>(request, new(timeoutMs, versions.Min, versions.Max));
+            var error = reply.TryResponse(out var response) ? errorOf(response) : reply.Error;
+            link.OnResponse(error);
+            isInDoubt |= response is null ? reply.WasSent : CoordinatorLink.MayHideSuccess(error);
             if (!await cluster.PauseToRetry(error, backoff, deadline) || isObsolete?.Invoke() == true)
             {
                 return new RetriedOutcome<TResponse>(error, response, isInDoubt);

@@ -12,9 +12,9 @@ namespace Testbed.Log;
 /// max timestamp is that of the remaining records, or the log append time.
 /// </summary>
 /// <remarks>
-/// The first compaction that sees a tombstone, or a marker whose transaction has no records left, sets the
-/// batch's delete horizon to now + delete.retention.ms (KIP-534). The batch keeps that horizon even after its
-/// last tombstone is removed. An unchanged batch causes no allocation.
+/// The first compaction that sees a tombstone sets the batch's delete horizon to now + delete.retention.ms
+/// (KIP-534). The same holds for a marker whose transaction has no records left. The batch keeps that horizon
+/// even after its last tombstone is removed. An unchanged batch causes no allocation.
 /// </remarks>
 public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rule, long deleteRetentionMs)
 {

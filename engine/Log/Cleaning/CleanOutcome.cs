@@ -49,7 +49,7 @@ public enum CleanStatus
 
     /// <summary>
     /// The log is readable but cannot be compacted. A batch has an unsupported codec, is too large after
-    /// decompression or has too many keys for the offset map, or the new segment would be too large.
+    /// decompression or has too many keys for the offset map. Or the new segment would be too large.
     /// </summary>
     Uncleanable,
 

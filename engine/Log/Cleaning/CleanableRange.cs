@@ -11,8 +11,9 @@ namespace Testbed.Log;
 /// <param name="FirstDirty">The first offset not compacted yet.</param>
 /// <param name="Bound">
 /// The first uncleanable offset. Unless nothing is dirty, it is the base offset of the first uncleanable
-/// segment. A segment is uncleanable if it is active, extends above the last stable offset or the high
-/// watermark (KAFKA-13194), or has a dirty record younger than min.compaction.lag.ms.
+/// segment. A segment is uncleanable if it is active, or extends above the last stable offset or the high
+/// watermark (KAFKA-13194). It is also uncleanable if it has a dirty record younger than
+/// min.compaction.lag.ms.
 /// </param>
 /// <param name="CleanBytes">Size of the segments below the dirty part.</param>
 /// <param name="DirtyBytes">Size of the segments with a dirty offset, up to the bound.</param>

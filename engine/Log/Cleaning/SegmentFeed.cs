@@ -6,7 +6,7 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Reads segments in chunks and passes each batch to an <see cref="IBatchVisitor"/> after checking its
-/// framing, CRC and offset order. Yields to other work on the shard after each chunk, and also after
+/// framing, CRC and offset order. Yields to other work on the shard after each chunk. Also yields after
 /// <see cref="WorkBytesPerTurn"/> processed bytes, because a chunk may decompress to a much larger size.
 /// </summary>
 /// <remarks>

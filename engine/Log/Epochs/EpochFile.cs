@@ -6,8 +6,8 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Writes a log's leader-epoch-checkpoint file. An epoch need not be saved until the recovery point is about
-/// to pass its first record, because recovery reads the epochs of later batches from the log. An epoch
-/// without records need not be saved either, because the replica adds its epoch whenever it becomes leader.
+/// to pass its first record. Recovery reads the epochs of later batches from the log. An epoch without
+/// records need not be saved either, because the replica adds its epoch whenever it becomes leader.
 /// </summary>
 internal sealed class EpochFile(LogStore store, LeaderEpochs epochs, IReadOnlyList<EpochStart> saved)
 {

@@ -8,7 +8,7 @@ namespace Testbed.Log;
 /// other fetch uses the index and scans a few kilobytes. <see cref="SliceCheck"/> validates the batches that
 /// this process has neither written nor checked before.
 /// </summary>
-internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, SegmentLoader loader)
+internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader loader, LeaderEpochs epochs)
 {
     /// <summary>
     /// If a fetch's byte limit is below this value, the returned range ends at the last batch that fits.
@@ -16,7 +16,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
     /// </summary>
     private const int ExactEndBytes = 16 * 1024;
 
-    private readonly SliceCheck _check = new(shard, log);
+    private readonly SliceCheck _check = new(shard, store, epochs);
 
     /// <summary>
     /// Returns complete batches of one segment, starting with the batch that contains
@@ -30,24 +30,24 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         var segment = from < bound ? store.SegmentOf(from) : null;
         while (segment is not null && segment.BaseOffset < bound)
         {
-            var hold = new SegmentPin(store.Cache, segment);
+            var pin = new SegmentPin(store.Cache, segment);
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
             var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
             if (found.Kind == FindingKind.Bytes)
             {
                 if (await _check.Run(segment, found.Start, found.End, from) is { } damage)
                 {
-                    hold.Release();
+                    pin.Release();
                     return Damaged(segment, damage);
                 }
                 await CacheReadEnd(segment, found.End);
-                return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), hold)
+                return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), pin)
                 {
                     IsLimited = found.IsLimited,
                     IsInOlderSegment = segment.EndOffset < bound,
                 };
             }
-            hold.Release();
+            pin.Release();
             if (found.Kind == FindingKind.Damaged)
             {
                 return Damaged(
@@ -76,7 +76,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         segment.Damage ??= damage;
         if (!segment.IsDamageReported && shard.Trace.IsListening)
         {
-            shard.Trace.Emit(new LogDamageFound(log.Partition, segment.Damage));
+            shard.Trace.Emit(new LogDamageFound(store.Partition, segment.Damage));
         }
         segment.IsDamageReported = true;
         return new LogSlice(IoStatus.Failed, default, default, null) { Damage = damage };
@@ -121,7 +121,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         var end = near.Position;
         var previousEnd = segment.BaseOffset;
         var found = Finding.NoBatch;
-        var isCut = false;
+        var isLimited = false;
         var isAtEntry = false;
         while (walker.Position < written)
         {
@@ -150,7 +150,7 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
                 var fits = size <= request.MaxBytes || (request.AtLeastOne && start == walker.Position);
                 if (batch.BaseOffset >= request.Bound || !fits)
                 {
-                    isCut = batch.BaseOffset < request.Bound;
+                    isLimited = batch.BaseOffset < request.Bound;
                     break;
                 }
                 end = walker.Position + batch.SizeBytes;
@@ -168,11 +168,11 @@ internal sealed class LogReader(IShard shard, PartitionLog log, LogStore store, 
         walker.Release();
         if (found.Status != IoStatus.Ok || start < 0 || end <= start)
         {
-            return found with { IsLimited = isCut };
+            return found with { IsLimited = isLimited };
         }
         return isAtEntry
             ? await EndAtEntry(segment, start, end, written)
-            : Finding.Of(start, end) with { IsLimited = isCut };
+            : Finding.Of(start, end) with { IsLimited = isLimited };
     }
 
     /// <summary>

@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// opened. The CRC does not cover the base offset, size and leader epoch, so clients cannot verify these
 /// fields. They are compared with the adjacent batches instead.
 /// </summary>
-internal sealed class SliceCheck(IShard shard, PartitionLog log)
+internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epochs)
 {
     private const string Wrong = "has an offset or a leader epoch that its neighbours contradict";
 
@@ -23,10 +23,10 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
             return null;
         }
         shard.Trace.Mark("slice-checked");
-        var isActive = segment == log.Store.Active;
+        var isActive = segment == store.Active;
         var written = segment.SizeBytes;
         var walker = new BatchWalker(
-            shard, log.Disk, segment.File!, start, BatchWalker.LongPieceBytes);
+            shard, store.Disk, segment.File!, start, BatchWalker.LongPieceBytes);
         var last = await Walk(walker, segment, end, from);
         var what = last.What;
         if (what is null && end < written && await walker.Peek(written) is { } next)
@@ -34,7 +34,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
             what = next.BaseOffset < last.End ? Wrong : null;
         }
         if (what is null && end == written && !isActive && last.End != segment.EndOffset
-            && !log.MayHaveGap(segment.EndOffset))
+            && !store.MayHaveGap(segment.EndOffset))
         {
             what = $"ends at offset {last.End}, but the next segment begins at {segment.EndOffset}";
         }
@@ -48,7 +48,7 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
     }
 
     public string Describe(Segment segment) =>
-        $"{log.Directory}/{LogFileNames.Segment(segment.BaseOffset)} in {log.Disk.Name}";
+        $"{store.Directory}/{LogFileNames.Segment(segment.BaseOffset)} in {store.Disk.Name}";
 
     private async EngineTask<Finding> Walk(BatchWalker walker, Segment segment, int end, Offset from)
     {
@@ -64,8 +64,8 @@ internal sealed class SliceCheck(IShard shard, PartitionLog log)
             var latest = epoch == LeaderEpoch.None ? from : found.End;
             var isOutOfPlace = !segment.CanHold(batch, found.End)
                 || batch.Epoch < epoch
-                || batch.Epoch > log.Epochs.Latest
-                || (batch.BaseOffset > latest && !log.MayHaveGap(batch.BaseOffset));
+                || batch.Epoch > epochs.Latest
+                || (batch.BaseOffset > latest && !store.MayHaveGap(batch.BaseOffset));
             found = new Finding(walker.Position, batch.EndOffset, isOutOfPlace ? Wrong : null);
             if (!BatchCheck.IsBatch(bytes.Span))
             {

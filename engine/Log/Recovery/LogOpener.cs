@@ -56,12 +56,15 @@ public static class LogOpener
         }
         // The log directory may have failed during the recovery.
         recovery.State.OfflineReason = problem ?? logDir.OfflineReason;
-        var log = new PartitionLog(shard, partition, recovery.Store, settings, recovery.State);
+        var log = new PartitionLog(shard, recovery.Store, recovery.State);
         TraceOpened(shard.Trace, log, recovery.State.DroppedBytes);
         return log;
 
-        LogRecovery New(bool isClean) =>
-            new(shard, new LogStore(shard, logDir, directory), contents, settings, opening, isClean);
+        LogRecovery New(bool isClean)
+        {
+            var store = new LogStore(shard, partition, logDir, directory, settings);
+            return new LogRecovery(shard, store, contents, settings, opening, isClean);
+        }
     }
 
     /// <summary>
@@ -77,8 +80,8 @@ public static class LogOpener
         string reason)
     {
         var state = new LogState(Offset.Zero) { OfflineReason = reason };
-        var store = new LogStore(shard, logDir, directory);
-        var log = new PartitionLog(shard, partition, store, settings, state);
+        var store = new LogStore(shard, partition, logDir, directory, settings);
+        var log = new PartitionLog(shard, store, state);
         TraceOpened(shard.Trace, log, dropped: 0);
         return log;
     }

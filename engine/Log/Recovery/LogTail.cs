@@ -28,8 +28,8 @@ internal sealed class LogTail(IShard shard, IDisk disk, LogSettings settings, Lo
         }
         shard.Trace.Mark("torn-tail-cut");
         state.DroppedBytes = file.Length - segment.SizeBytes;
-        var cut = await disk.Truncate(file, segment.SizeBytes);
-        if (!cut.IsOk)
+        var truncated = await disk.Truncate(file, segment.SizeBytes);
+        if (!truncated.IsOk)
         {
             return "cannot be truncated";
         }

@@ -7,9 +7,14 @@ namespace Testbed.Log;
 /// The segments of one log, oldest first. The last is the active segment, which is pinned so that its file
 /// stays open for writing.
 /// </summary>
-internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string directory)
+internal sealed class LogStore(
+    IShard shard, TopicPartition partition, LogDirectory logDirectory, string directory, LogSettings settings)
 {
     private readonly List<Segment> _segments = [];
+
+    public TopicPartition Partition => partition;
+
+    public LogSettings Settings { get; set; } = settings;
 
     public LogDirectory LogDir { get; } = logDirectory;
 
@@ -43,6 +48,9 @@ internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string d
     }
 
     public string PathOf(string file) => $"{Directory}/{file}";
+
+    /// <summary>Whether compaction may have left a gap just below the offset.</summary>
+    public bool MayHaveGap(Offset offset) => Settings.IsCompacted || offset <= LogDir.GapsEnd(partition);
 
     /// <summary>Makes a segment the active one.</summary>
     public void Add(Segment segment)
@@ -100,13 +108,13 @@ internal sealed class LogStore(IShard shard, LogDirectory logDirectory, string d
         {
             Cache.Retire(_segments[i]);
         }
-        var isActiveGone = index + count == _segments.Count;
-        if (isActiveGone)
+        var isActiveRemoved = index + count == _segments.Count;
+        if (isActiveRemoved)
         {
             Cache.Unpin(Active);
         }
         _segments.RemoveRange(index, count);
-        if (isActiveGone && _segments.Count > 0)
+        if (isActiveRemoved && _segments.Count > 0)
         {
             Cache.Pin(Active);
         }

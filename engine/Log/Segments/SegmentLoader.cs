@@ -7,7 +7,7 @@ namespace Testbed.Log;
 /// Opens segment files and loads their indexes on demand. Rebuilds missing or invalid indexes from the
 /// segment.
 /// </summary>
-internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore store)
+internal sealed class SegmentLoader(IShard shard, LogStore store)
 {
     private readonly SegmentFiles _files = new(store);
 
@@ -81,7 +81,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
     private async EngineTask<IoStatus> Prove(Segment segment)
     {
         var stored = segment.Aborted;
-        var status = await NewRebuild().Prove(segment, isExact: !log.MayHaveGap(segment.EndOffset));
+        var status = await NewRebuild().Prove(segment, isExact: !store.MayHaveGap(segment.EndOffset));
         if (segment.Aborted != stored)
         {
             shard.Trace.Mark("aborted-index-corrected");
@@ -90,7 +90,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
         return status;
     }
 
-    private IndexRebuild NewRebuild() => new(shard, store, log.Settings.IndexIntervalBytes);
+    private IndexRebuild NewRebuild() => new(shard, store, store.Settings.IndexIntervalBytes);
 
     private async EngineTask SaveIfEnded(Segment segment, IoStatus status)
     {
@@ -112,7 +112,7 @@ internal sealed class SegmentLoader(IShard shard, PartitionLog log, LogStore sto
         {
             return opened.Status;
         }
-        var indexes = await _files.Read(segment, log.Settings.IndexIntervalBytes);
+        var indexes = await _files.Read(segment, store.Settings.IndexIntervalBytes);
         var aborted = await _files.ReadAborted(segment);
         if (indexes is not null
             && aborted is not null

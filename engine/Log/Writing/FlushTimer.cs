@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 
 namespace Testbed.Log;
@@ -6,16 +7,16 @@ namespace Testbed.Log;
 /// Syncs a log flush.ms after its oldest unsynced record was written. Logs without that setting have no
 /// timer.
 /// </summary>
-internal sealed class FlushTimer(IShard shard, PartitionLog log) : IWork
+internal sealed class FlushTimer(IShard shard, Action sync) : IWork
 {
     private TimerId? _timer;
 
     /// <summary>Starts the timer unless it is running. Called after a write without a sync.</summary>
-    public void Begin()
+    public void Begin(long flushMs)
     {
-        if (_timer is null && log.Settings.FlushMs < long.MaxValue)
+        if (_timer is null && flushMs < long.MaxValue)
         {
-            _timer = shard.SetTimer(shard.Now.PlusMs(log.Settings.FlushMs), this, 0);
+            _timer = shard.SetTimer(shard.Now.PlusMs(flushMs), this, 0);
         }
     }
 
@@ -32,6 +33,6 @@ internal sealed class FlushTimer(IShard shard, PartitionLog log) : IWork
     public void Run(long token)
     {
         _timer = null;
-        log.SyncWritten();
+        sync();
     }
 }

@@ -11,9 +11,7 @@ namespace Testbed.Log;
 /// producer snapshot, and advances the recovery point. After a failed write or sync the writer writes nothing
 /// more; a failed sync is never retried.
 /// </summary>
-internal sealed class LogWriter(
-    IShard shard, PartitionLog log, LogStore store, EpochFile epochs, LogSettings settings)
-    : IWork
+internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, EpochFile epochs) : IWork
 {
     private const int GroupPiecesMax = 512;
     private const int GroupBytesMax = 8 * 1024 * 1024;
@@ -24,12 +22,9 @@ internal sealed class LogWriter(
     private readonly List<ReadOnlyMemory<byte>> _pieces = [];        // the bytes of _group
     private bool _isRunning;                                         // WriteAll is running or scheduled
     private readonly List<EngineOp<bool>> _whenIdle = [];            // completed when WriteAll ends
-    private LogSettings _settings = settings;
     private bool _isGroupSynced;    // stored because settings may change during a sync
 
     public bool HasFailed { get; private set; }
-
-    public void Apply(LogSettings changed) => _settings = changed;
 
     /// <summary>
     /// Takes ownership of a batch. It is written after the work already queued on the shard.
@@ -152,7 +147,7 @@ internal sealed class LogWriter(
     /// </summary>
     private async EngineTask<IoStatus> SaveCheckpoint(RecoveryCheckpoint checkpoint)
     {
-        var status = await SyncAndRoll(checkpoint, _settings);
+        var status = await SyncAndRoll(checkpoint, store.Settings);
         if (status == IoStatus.Ok)
         {
             log.OnCheckpoint(checkpoint.At);
@@ -251,8 +246,8 @@ internal sealed class LogWriter(
     {
         var file = store.Active.File!;
         var written = await store.Disk.Write(file, store.Active.SizeBytes, _pieces);
-        _isGroupSynced = _settings.SyncBeforeAcknowledge
-            || _group[^1].Span.EndOffset - log.SyncedEnd >= _settings.FlushMessages;
+        _isGroupSynced = store.Settings.SyncBeforeAcknowledge
+            || _group[^1].Span.EndOffset - log.SyncedEnd >= store.Settings.FlushMessages;
         if (!written.IsOk || !_isGroupSynced)
         {
             return written.Status;

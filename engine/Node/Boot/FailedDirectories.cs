@@ -13,10 +13,10 @@ namespace Testbed.Node.Boot;
 /// directory until its volume is remounted or the operator accepts it.
 /// </summary>
 /// <remarks>
-/// A failure is recorded as an empty marker file, named after the directory id and a hash of the machine's
-/// boot id and the volume's mount id. Every log directory gets the marker, because creating it in the failed
-/// directory may fail. A file system that cannot even create or rename a file needs no marker. It rejects all
-/// writes until it is remounted, so the node cannot start on it before then.
+/// A failure is recorded as an empty marker file. The file is named after the directory id and a hash of the
+/// machine's boot id and the volume's mount id. Every log directory gets the marker, because creating it in
+/// the failed directory may fail. A file system that cannot even create or rename a file needs no marker. It
+/// rejects all writes until it is remounted, so the node cannot start on it before then.
 /// </remarks>
 public sealed class FailedDirectories : ILogDirectoryListener, IWork
 {

@@ -47,9 +47,9 @@ public sealed class ControllerCore
     public Decision<T> Decide<T>(Offset logEnd, Func<MetadataDraft, T> rule)
     {
         var draft = new MetadataDraft(Image, _settings, Sessions, logEnd);
-        var answer = rule(draft);
+        var response = rule(draft);
         Image = draft.Image;
-        return new Decision<T>(answer, draft.Records);
+        return new Decision<T>(response, draft.Records);
     }
 
     /// <summary>Runs an operation and discards its records, for ValidateOnly requests.</summary>
@@ -61,4 +61,4 @@ public sealed class ControllerCore
 /// The result of a controller operation: a response, and the records to commit as one batch before sending
 /// it. Without records, the response waits only for earlier decisions to commit.
 /// </summary>
-public sealed record Decision<T>(T Answer, IReadOnlyList<IMetadataRecord> Records);
+public sealed record Decision<T>(T Response, IReadOnlyList<IMetadataRecord> Records);

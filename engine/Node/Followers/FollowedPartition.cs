@@ -98,27 +98,28 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>Applies the leader's response. Returns false when the fetcher should back off.</summary>
-    public async EngineTask<bool> Apply(FetchResponsePartitionData answer)
+    public async EngineTask<bool> Apply(FetchResponsePartitionData response)
     {
-        if (answer.ErrorCode != ErrorCode.None)
+        if (response.ErrorCode != ErrorCode.None)
         {
             return false;
         }
-        if (answer.DivergingEpoch.EndOffset >= 0)
+        if (response.DivergingEpoch.EndOffset >= 0)
         {
             node.Shard.Trace.Mark("replica-log-cut");
             var known = new EpochStart(
-                new LeaderEpoch(answer.DivergingEpoch.Epoch), new Offset(answer.DivergingEpoch.EndOffset));
+                new LeaderEpoch(response.DivergingEpoch.Epoch), new Offset(
+                    response.DivergingEpoch.EndOffset));
             return await Truncate(
                 Log.Epochs.TruncationPoint(known, partition.HighWatermark, Log.EndOffset));
         }
-        var records = MemoryMarshal.AsMemory(answer.Records.Memory);
+        var records = MemoryMarshal.AsMemory(response.Records.Memory);
         if (BeginsEarlier(records.Span) is { } first
             && !await ResetLogTo(first, Log.Producers.Below(first, node.Shard.Now)))
         {
             return false;
         }
-        if (!await ExpectGaps(records, new Offset(answer.HighWatermark)))
+        if (!await ExpectGaps(records, new Offset(response.HighWatermark)))
         {
             return false;
         }
@@ -131,10 +132,10 @@ internal sealed class FollowedPartition(
         {
             return true;
         }
-        var committed = Offset.Min(new Offset(answer.HighWatermark), Log.WrittenEnd);
-        var hasAdvanced = AdvanceLogStart(Offset.Min(new Offset(answer.LogStartOffset), committed));
+        var committed = Offset.Min(new Offset(response.HighWatermark), Log.WrittenEnd);
+        var hasAdvanced = AdvanceLogStart(Offset.Min(new Offset(response.LogStartOffset), committed));
         partition.OnLeaderHighWatermark(committed);
-        partition.OnCompactedByAll(new Offset(answer.CompactedByAll));
+        partition.OnCompactedByAll(new Offset(response.CompactedByAll));
         return (!hasAdvanced || await SaveLogStart()) && isValid;
     }
 

@@ -12,8 +12,8 @@ namespace Testbed.Node.Followers;
 /// <summary>
 /// Sends ISR changes of the partitions that this broker leads to the controller (AlterPartition, KIP-497).
 /// Changes are batched, with one request in flight. A timer checks all partitions, because a follower that
-/// stops fetching causes no event. High watermarks are also recomputed when the active brokers change,
-/// because a leader may be waiting for a replica that is about to join the ISR.
+/// stops fetching causes no event. High watermarks are also recomputed when the active brokers change. A
+/// leader may be waiting for a replica that is about to join the ISR.
 /// </summary>
 public sealed class IsrReports(NodeContext node, ControllerLink controller)
     : IIsrKeeper, IMetadataWatcher, IWork

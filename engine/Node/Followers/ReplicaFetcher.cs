@@ -179,7 +179,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         var outcome = await _connection.Send<FetchResponse>(request, terms);
         var isInterrupted = !_isWaiting;
         _isWaiting = false;
-        _session.OnAnswered(outcome.TryResponse(out var response) ? response : null);
+        _session.OnResponse(outcome.TryResponse(out var response) ? response : null);
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
             _specs = null;
@@ -264,7 +264,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         if (!isAllTaken)
         {
             // Reset the fetch session, because an incremental response would not repeat the skipped data.
-            _session.OnAnswered(null);
+            _session.OnResponse(null);
         }
     }
 }

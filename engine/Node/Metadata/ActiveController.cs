@@ -77,7 +77,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// Handles a request. Returns null if this node is not the active controller, or lost leadership before
     /// the commit. In the second case the request may still take effect.
     /// </summary>
-    public async EngineTask<IResponse?> Answer(IRequest request)
+    public async EngineTask<IResponse?> Respond(IRequest request)
     {
         if (_core is null && _quorum.Leader == _self.Id)
         {
@@ -86,10 +86,10 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         if (_rules.TryGetValue(request.ApiKey, out var rule))
         {
-            var answer = await Decide((core, draft) => rule(core, draft, request));
-            return answer is not null && _rest.TryGetValue(request.ApiKey, out var rest)
-                ? await rest(request, answer)
-                : answer;
+            var response = await Decide((core, draft) => rule(core, draft, request));
+            return response is not null && _rest.TryGetValue(request.ApiKey, out var rest)
+                ? await rest(request, response)
+                : response;
         }
         return _core is null ? null : await _ofQuorum[request.ApiKey](request);
     }
@@ -174,7 +174,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
             return null;
         }
         facts.Tell(_shard.Trace);
-        return decision.Answer;
+        return decision.Response;
     }
 
     /// <summary>

@@ -85,7 +85,7 @@ public sealed class ControllerLink : IMetadataWatcher
         while (_metadata.Problem is null && _shard.Now < deadline)
         {
             var response = _own is not null && _metadata.Controller == _quorum.Self.Node
-                ? await _own.Answer(request)
+                ? await _own.Respond(request)
                 : await AskThere(request, version, deadline);
             if (response is not null)
             {

@@ -9,11 +9,11 @@ namespace Testbed.Node.Metadata;
 
 /// <summary>
 /// A file in each log directory that shows whether a killed broker lost unsynced writes. It records the
-/// broker epoch, the machine's boot id, the volume's mount id, and an id that changes when the directory's
-/// files are replaced by copies. If these ids are known and unchanged after the kill, the page cache has kept
-/// all writes. The next incarnation then registers with the previous epoch, as after a clean shutdown, and
-/// its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored backup changes an
-/// id, so the shutdown counts as unclean.
+/// broker epoch, the machine's boot id and the volume's mount id. It also has an id that changes when the
+/// directory's files are replaced by copies. If these ids are known and unchanged after the kill, the page
+/// cache has kept all writes. The next incarnation then registers with the previous epoch, as after a clean
+/// shutdown, and its replicas stay eligible leaders (KIP-966). A power failure, a remount or a restored
+/// backup changes an id, so the shutdown counts as unclean.
 /// </summary>
 internal static class IncarnationFile
 {

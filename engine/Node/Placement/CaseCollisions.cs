@@ -17,7 +17,7 @@ namespace Testbed.Node.Placement;
 internal sealed class CaseCollisions(NodeContext node)
 {
     // The topic id that first claimed each directory. Its replica may have been removed since.
-    private readonly SortedDictionary<(Uuid Place, string Name), Uuid> _first = [];
+    private readonly SortedDictionary<(Uuid Directory, string Name), Uuid> _first = [];
 
     /// <summary>
     /// Returns null if the partition may use its directory; otherwise a description of the owner for an error
@@ -52,8 +52,8 @@ internal sealed class CaseCollisions(NodeContext node)
         && (partition.Log.IsOffline || partition.Log.LogDir == logDir);
 
     /// <summary>
-    /// Returns the name of the topic with this id, if the name differs only in case and the topic's replica
-    /// may be in this log directory.
+    /// Returns the name of the topic with this id, if that name differs only in case. Ignores a topic whose
+    /// replica cannot be in this log directory.
     /// </summary>
     private string? TwinOf(TopicPartition name, Uuid? topicId, LogDirectory logDir) =>
         topicId is { } id

@@ -7,8 +7,8 @@ using Testbed.Node.Requests;
 namespace Testbed.Node.Placement;
 
 /// <summary>
-/// Cleans up leftovers in the log directories: directories marked for deletion, unfinished future replicas,
-/// and stray partitions that the metadata does not assign to this node.
+/// Cleans up leftovers in the log directories. These are directories marked for deletion, unfinished future
+/// replicas, and stray partitions that the metadata does not assign to this node.
 /// </summary>
 internal sealed class DirectorySweep(
     NodeContext node, IReadOnlyList<LogDirectory> directories, ReplicaMoves moves)

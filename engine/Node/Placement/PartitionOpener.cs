@@ -20,7 +20,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
     private const int OpenedAtOnce = 16;
     private const int ProgressMs = 1_000;
 
-    private readonly ReplicaLocator _places = new(node, directories);
+    private readonly ReplicaLocator _locator = new(node, directories);
     private readonly CaseCollisions _twins = new(node);
     private readonly Queue<(TopicImage Topic, PartitionImage Partition)> _waiting = new();
     private int _added;      // partitions queued since startup
@@ -47,12 +47,12 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
                 continue;
             }
             var log = node.Partitions.Find(topic.Id, partition.Index)?.Log;
-            if (log is null || (log.IsOffline && _places.MayBeRecreated(topic.Id, partition, log)))
+            if (log is null || (log.IsOffline && _locator.MayBeRecreated(topic.Id, partition, log)))
             {
                 _waiting.Enqueue((topic, partition));
                 _added++;
             }
-            else if (log.IsOffline && _places.IsNewlyLost(topic.Id, partition, log))
+            else if (log.IsOffline && _locator.IsNewlyLost(topic.Id, partition, log))
             {
                 TellOfLost(log);
             }
@@ -117,7 +117,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
             node.Shard.Trace.Mark("node.lost-replica-anew");
             lost.BecomeRemoved(ErrorCode.NotLeaderOrFollower);
             await lost.Log.Close();
-            await _places.Clear(name, topic.Id);
+            await _locator.Clear(name, topic.Id);
         }
         var settings = node.SettingsOf(topic.Name);
         var log = await OpenLog(name, topic.Id, image, settings.Log);
@@ -134,7 +134,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         TopicPartition name, Uuid topicId, PartitionImage image, LogSettings settings)
     {
         var directory = name.ToString();
-        if (await _places.Find(name, topicId, image) is not { } logDir)
+        if (await _locator.Find(name, topicId, image) is not { } logDir)
         {
             var any = directories.First(static logDir => !logDir.IsOffline);
             return Offline(any, "it is in no online log directory; restore it, or "

@@ -19,7 +19,7 @@ internal sealed class EffectRunner(
     CommittedLog committed,
     Action<Action<RaftCore>> input)
 {
-    private const int AnswerBytes = 1024 * 1024;
+    private const int ResponseBytes = 1024 * 1024;
     private const int VotesWithheldBeforeTold = 5;
 
     private readonly Queue<RaftEffect> _effects = new();
@@ -103,14 +103,14 @@ internal sealed class EffectRunner(
             case WithholdVote vote:
                 OnVoteWithheld(vote.Candidate);
                 break;
-            case Answer answer:
-                Answer(answer.Token, answer.Reply);
+            case SendResponse response:
+                Respond(response.Token, response.Reply);
                 break;
-            case AnswerWithBatches answer:
-                _ = Answer(answer);
+            case RespondWithBatches response:
+                _ = Respond(response);
                 break;
-            case AnswerWithSnapshot answer:
-                _ = Answer(answer);
+            case RespondWithSnapshot response:
+                _ = Respond(response);
                 break;
             case ChangeRole change:
                 shard.Trace.EmitIfListening(new QuorumRoleChanged(change.Role, change.Epoch, change.Leader));
@@ -163,34 +163,34 @@ internal sealed class EffectRunner(
         }
     }
 
-    private void Answer(long token, QuorumAnswer reply)
+    private void Respond(long token, QuorumResponse reply)
     {
         var isOwed = _callers.Remove(token, out var caller);
         Invariant.Assert(isOwed);
         var leader = core.Voters.Find(reply.Leader);
-        caller!.Answer(leader is { Endpoints: [var endpoint, ..] }
+        caller!.Respond(leader is { Endpoints: [var endpoint, ..] }
             ? reply with { LeaderAddress = endpoint.Address }
             : reply);
     }
 
-    private async EngineTask Answer(AnswerWithBatches answer)
+    private async EngineTask Respond(RespondWithBatches response)
     {
-        var batches = answer.Start >= log.Start
-            ? await log.Read(answer.Start, log.WrittenEnd, AnswerBytes)
+        var batches = response.Start >= log.Start
+            ? await log.Read(response.Start, log.WrittenEnd, ResponseBytes)
             : null;
         // The log may have been truncated during the read, unless this replica still leads the same epoch.
-        var isLeading = core.Role == RaftRole.Leader && core.State.Epoch == answer.Reply.Epoch;
+        var isLeading = core.Role == RaftRole.Leader && core.State.Epoch == response.Reply.Epoch;
         var reply = (isLeading, batches) switch
         {
             (false, _) => Plain(ErrorCode.NotLeaderOrFollower),
             (_, null) => Plain(ErrorCode.KafkaStorageError),
-            _ => answer.Reply with { Batches = batches },
+            _ => response.Reply with { Batches = batches },
         };
-        Answer(answer.Token, reply);
+        Respond(response.Token, reply);
     }
 
-    private async EngineTask Answer(AnswerWithSnapshot answer) =>
-        Answer(answer.Token, await snapshots.Read(answer.Call, Plain(ErrorCode.None)));
+    private async EngineTask Respond(RespondWithSnapshot response) =>
+        Respond(response.Token, await snapshots.Read(response.Call, Plain(ErrorCode.None)));
 
     private async EngineTask Install(SnapshotId id)
     {
@@ -206,5 +206,5 @@ internal sealed class EffectRunner(
         }
     }
 
-    private QuorumAnswer Plain(ErrorCode error) => new(error, core.State.Epoch, core.Leader);
+    private QuorumResponse Plain(ErrorCode error) => new(error, core.State.Epoch, core.Leader);
 }

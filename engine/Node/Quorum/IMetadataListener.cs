@@ -6,7 +6,8 @@ namespace Testbed.Node.Quorum;
 
 /// <summary>
 /// Receives committed metadata and leader changes from <see cref="MetadataQuorum"/>. Calls run on the node's
-/// event loop, but never in the middle of a Raft state change, so the listener may append from inside a call.
+/// event loop, but never in the middle of a Raft state change. The listener may therefore append from inside
+/// a call.
 /// </summary>
 public interface IMetadataListener
 {

@@ -229,7 +229,7 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         if (_isStopped || _log.Problem is not null)
         {
             // Send no epoch, because the latest epoch may not be durable and must then not be revealed.
-            caller.Answer(new QuorumAnswer(ErrorCode.KafkaStorageError, LeaderEpoch.None, NodeId.None));
+            caller.Respond(new QuorumResponse(ErrorCode.KafkaStorageError, LeaderEpoch.None, NodeId.None));
             return;
         }
         var token = _effects.Keep(caller);
@@ -245,8 +245,8 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         Do(core => core.OnTime(_shard.Now));
     }
 
-    void IPeerResponseSink.OnAnswer(QuorumCall call, QuorumAnswer? answer) =>
-        Do(core => core.OnAnswer(_shard.Now, call, answer));
+    void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response) =>
+        Do(core => core.OnResponse(_shard.Now, call, response));
 
     void ILogListener.OnWritten(PartitionLog log, long addedBytes) =>
         Do(core => core.OnFlushed(_shard.Now, log.WrittenEnd));
@@ -307,5 +307,5 @@ public enum AppendOutcome
 /// <summary>The sender of a Raft request. The quorum gives it exactly one response.</summary>
 public interface IQuorumCaller
 {
-    void Answer(QuorumAnswer answer);
+    void Respond(QuorumResponse response);
 }

@@ -44,7 +44,7 @@ public sealed class Exchange
     /// <summary>The client's address.</summary>
     public NetworkAddress Remote => _connection.Remote;
 
-    internal RequestServer Server => _connection.Server;
+    internal RequestScheduler Scheduler => _connection.Scheduler;
 
     internal WireWriter Writer => _writer;
 
@@ -65,7 +65,7 @@ public sealed class Exchange
     internal void LetLaterStart()
     {
         _connection.IsHeld = false;
-        Server.StartLater(_connection);
+        _connection.ResumeLater();
     }
 
     /// <summary>Releases the request's buffer without waiting for the response.</summary>

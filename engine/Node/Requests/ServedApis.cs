@@ -114,15 +114,15 @@ public abstract class RequestHandler<TRequest> : IRequestHandler
 /// A handler that responds immediately with the result of a function of the request and, optionally, its
 /// version. It suits APIs that need only local state and nothing from the connection.
 /// </summary>
-public sealed class ImmediateHandler<TRequest>(Func<TRequest, short, IResponse> answer)
+public sealed class ImmediateHandler<TRequest>(Func<TRequest, short, IResponse> response)
     : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>
 {
-    public ImmediateHandler(Func<TRequest, IResponse> answer)
-        : this((request, _) => answer(request))
+    public ImmediateHandler(Func<TRequest, IResponse> response)
+        : this((request, _) => response(request))
     {
     }
 
     protected override void Handle(Exchange exchange, TRequest request) =>
-        exchange.Respond(answer(request, exchange.Version));
+        exchange.Respond(response(request, exchange.Version));
 }

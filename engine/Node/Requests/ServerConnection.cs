@@ -15,9 +15,11 @@ namespace Testbed.Node.Requests;
 /// sees its own changes in order. The exception is a Produce that follows only pending Produce requests. It
 /// starts immediately, so that pipelined appends wait concurrently.
 /// </remarks>
-public sealed class ServerConnection : IConnectionSink
+internal sealed class ServerConnection : IConnectionSink, IWork
 {
-    private readonly RequestServer _server;
+    private readonly IShard _shard;
+    private readonly ServedApis _served;
+    private readonly RequestScheduler.Ticket _ticket;
     private readonly IConnection _connection;
     private readonly FrameAssembler _frames;
     private readonly Queue<Frame> _waiting = new();         // requests received but not started
@@ -28,53 +30,44 @@ public sealed class ServerConnection : IConnectionSink
     private bool _isClosed;
     private bool _isStarting;
 
-    internal ServerConnection(RequestServer server, IConnection connection, int listenerIndex)
+    public ServerConnection(
+        IShard shard, ServedApis served, RequestScheduler scheduler, IConnection connection, int maxBytes)
     {
-        _server = server;
+        _shard = shard;
+        _served = served;
+        _ticket = new RequestScheduler.Ticket(this);
         _connection = connection;
-        _frames = new FrameAssembler(server.Shard.Buffers, server.RequestMaxBytes);
-        ListenerIndex = listenerIndex;
-        LastActive = server.Shard.Now;
+        _frames = new FrameAssembler(shard.Buffers, maxBytes);
+        Scheduler = scheduler;
+        LastActive = shard.Now;
     }
 
-    internal int ListenerIndex { get; }
+    public required int ListenerIndex { get; init; }
 
-    internal NetworkAddress Remote => _connection.Remote;
+    /// <summary>Called once, when the connection has closed for any reason.</summary>
+    public required Action Closed { get; init; }
+
+    public NetworkAddress Remote => _connection.Remote;
 
     /// <summary>The time when bytes last arrived, used to close idle connections.</summary>
-    internal Instant LastActive { get; private set; }
-
-    internal HeapHandle IdleDeadline { get; set; }
-
-    /// <summary>The connection's sequence number, in the order in which the server accepted them.</summary>
-    internal long Number { get; init; }
+    public Instant LastActive { get; private set; }
 
     /// <summary>True while the server waits for the client to send a request or to read responses.</summary>
-    internal bool IsIdle => _started.Count == 0 && (_waiting.Count == 0 || _waitsForDrain);
+    public bool IsIdle => _started.Count == 0 && (_waiting.Count == 0 || _waitsForDrain);
 
     /// <summary>True when no request is pending and all responses have been sent.</summary>
-    internal bool HasNothingToSend => IsIdle && _waiting.Count == 0 && _connection.UnsentBytes == 0;
-
-    /// <summary>True while the server has scheduled a call of <see cref="StartWaiting"/>.</summary>
-    internal bool IsStartScheduled { get; set; }
-
-    /// <summary>
-    /// The connection's position in the queue of those that wait because the server has too many unwritten
-    /// Produce bytes; 0 if it does not wait. The connection keeps its position until one of its Produce
-    /// requests starts.
-    /// </summary>
-    internal long ProduceTurn { get; set; }
+    public bool HasNothingToSend => IsIdle && _waiting.Count == 0 && _connection.UnsentBytes == 0;
 
     /// <summary>True while a Produce request has not appended yet, so that no later one may start.</summary>
-    internal bool IsHeld { get; set; }
+    public bool IsHeld { get; set; }
 
-    internal RequestServer Server => _server;
+    public RequestScheduler Scheduler { get; }
 
     public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
 
     public void OnReceived(int count)
     {
-        LastActive = _server.Shard.Now;
+        LastActive = _shard.Now;
         _frames.OnReceived(count);
         try
         {
@@ -98,18 +91,34 @@ public sealed class ServerConnection : IConnectionSink
         if (_waitsForDrain)
         {
             _waitsForDrain = false;
-            _server.StartLater(this);
+            ResumeLater();
         }
         Throttle();
     }
 
     public void OnClosed(CloseReason reason) => Drop();
 
+    /// <summary>Starts queued requests and resumes reading in a later turn of the event loop.</summary>
+    public void ResumeLater() => Scheduler.ResumeLater(_ticket);
+
+    void IWork.Run(long token)
+    {
+        try
+        {
+            StartWaiting();
+        }
+        catch (MalformedMessageException malformed)
+        {
+            CloseMalformed(malformed);
+        }
+        Throttle();
+    }
+
     /// <summary>
     /// Starts the queued requests that may run now, up to a limit per event loop turn. Called when bytes
     /// arrive, the server becomes ready, a request completes or backpressure ends.
     /// </summary>
-    internal void StartWaiting()
+    private void StartWaiting()
     {
         if (_isStarting)
         {
@@ -119,14 +128,14 @@ public sealed class ServerConnection : IConnectionSink
         var left = Limits.RequestsPerTurn;
         try
         {
-            while (!_isClosed && _server.IsReady && _waiting.TryPeek(out var frame))
+            while (!_isClosed && Scheduler.IsReady && _waiting.TryPeek(out var frame))
             {
                 if (left-- == 0)
                 {
-                    _server.StartLater(this);
+                    ResumeLater();
                     break;
                 }
-                var head = _server.Served.ReadHead(frame.Memory);
+                var head = _served.ReadHead(frame.Memory);
                 if (!TryAdmit(head.Api.Key))
                 {
                     break;
@@ -145,7 +154,7 @@ public sealed class ServerConnection : IConnectionSink
     /// <summary>
     /// Called when a request completes. Sends the responses up to the first incomplete request.
     /// </summary>
-    internal void OnCompleted()
+    public void OnCompleted()
     {
         while (_started.TryPeek(out var exchange) && exchange.IsCompleted)
         {
@@ -154,15 +163,15 @@ public sealed class ServerConnection : IConnectionSink
             {
                 exchange.Writer.SendTo(_connection);
             }
-            _server.Return(exchange.Writer);
+            Scheduler.Return(exchange.Writer);
         }
         if (!_isStarting && (_waiting.Count > 0 || _isReadingPaused))
         {
-            _server.StartLater(this);
+            ResumeLater();
         }
     }
 
-    internal void Close(CloseReason reason)
+    public void Close(CloseReason reason)
     {
         if (!_isClosed)
         {
@@ -171,14 +180,14 @@ public sealed class ServerConnection : IConnectionSink
         }
     }
 
-    internal void CloseMalformed(MalformedMessageException malformed)
+    private void CloseMalformed(MalformedMessageException malformed)
     {
-        _server.OnMalformed(this, malformed);
+        _shard.Trace.EmitIfListening(new MalformedRequestReceived(Remote, malformed.Reason));
         Close(CloseReason.Malformed);
     }
 
     /// <summary>Pauses reading while the connection exceeds a limit, and resumes it afterwards.</summary>
-    internal void Throttle()
+    private void Throttle()
     {
         if (_isClosed)
         {
@@ -190,7 +199,7 @@ public sealed class ServerConnection : IConnectionSink
         if (isTooMuch && !_isReadingPaused)
         {
             _isReadingPaused = true;
-            _server.Shard.Trace.Mark("server-connection-held-back");
+            _shard.Trace.Mark("server-connection-held-back");
             _connection.PauseReading();
         }
         else if (!isTooMuch && _isReadingPaused)
@@ -214,16 +223,16 @@ public sealed class ServerConnection : IConnectionSink
         {
             return false;
         }
-        return next != ApiKey.Produce || _server.TryAdmitProduce(this);
+        return next != ApiKey.Produce || Scheduler.TryAdmitProduce(_ticket);
     }
 
     private void Start(in Frame frame, in RequestHead head)
     {
-        var exchange = new Exchange(this, _server.RentWriter(), frame, head);
+        var exchange = new Exchange(this, Scheduler.RentWriter(), frame, head);
         _started.Enqueue(exchange);
         try
         {
-            _server.Served.HandlerOf(head.Api.Key).Handle(exchange);
+            _served.HandlerOf(head.Api.Key).Handle(exchange);
         }
         catch (MalformedMessageException)
         {
@@ -240,7 +249,8 @@ public sealed class ServerConnection : IConnectionSink
             return;
         }
         _isClosed = true;
-        _server.Forget(this);
+        Closed();
+        Scheduler.Cancel(_ticket);
         _frames.Release();
         while (_waiting.TryDequeue(out var frame))
         {

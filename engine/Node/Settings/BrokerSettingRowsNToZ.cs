@@ -2,8 +2,8 @@ namespace Testbed.Node.Settings;
 
 /// <summary>
 /// The broker configs of Apache Kafka 4.3, N to Z, in the format described at
-/// <see cref="BrokerSettingRowsAToM"/>: name, type, static or dynamic, default (~ is none), and allowed
-/// values.
+/// <see cref="BrokerSettingRowsAToM"/>. A row has the name, type, static or dynamic, default (~ is none), and
+/// allowed values.
 /// </summary>
 internal static class BrokerSettingRowsNToZ
 {

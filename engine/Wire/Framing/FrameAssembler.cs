@@ -13,7 +13,7 @@ namespace Testbed.Wire;
 ///         0                 _start          _filled      capacity
 /// </code>
 /// Returned frames share the buffer with later data. A partial frame that does not fit moves to a new buffer.
-/// That buffer grows with the bytes received, not with the declared length, so a client can force an
+/// That buffer grows with the bytes received, not with the declared length. A client can therefore force an
 /// allocation of only a few times what it sends. A buffer larger than <see cref="FreshMaxBytes"/> holds a
 /// single frame, so that a small frame never retains a large buffer.
 /// </summary>

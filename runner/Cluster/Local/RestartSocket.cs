@@ -80,10 +80,10 @@ internal sealed class RestartSocket : IDisposable
         using var reader = new StreamReader(stream);
         using var writer = new StreamWriter(stream) { AutoFlush = true };
         await writer.WriteLineAsync(node.ToString(CultureInfo.InvariantCulture).AsMemory(), stop);
-        var answer = await reader.ReadLineAsync(stop) ?? "the cluster has been stopped meanwhile.";
-        return answer.StartsWith(Done, StringComparison.Ordinal)
-            ? answer[Done.Length..]
-            : throw new CommandException(answer);
+        var response = await reader.ReadLineAsync(stop) ?? "the cluster has been stopped meanwhile.";
+        return response.StartsWith(Done, StringComparison.Ordinal)
+            ? response[Done.Length..]
+            : throw new CommandException(response);
     }
 
     public void Dispose()
@@ -101,7 +101,7 @@ internal sealed class RestartSocket : IDisposable
             using var writer = new StreamWriter(stream) { AutoFlush = true };
             if (int.TryParse(await reader.ReadLineAsync(stop), CultureInfo.InvariantCulture, out var node))
             {
-                await writer.WriteLineAsync(await Answer(restart, node));
+                await writer.WriteLineAsync(await Respond(restart, node));
             }
         }
         catch (Exception error) when (error is IOException or OperationCanceledException)
@@ -110,7 +110,7 @@ internal sealed class RestartSocket : IDisposable
         }
     }
 
-    private static async Task<string> Answer(Func<int, Task<string>> restart, int node)
+    private static async Task<string> Respond(Func<int, Task<string>> restart, int node)
     {
         try
         {

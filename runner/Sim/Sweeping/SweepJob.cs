@@ -39,12 +39,12 @@ internal sealed class SweepJob(SweepSettings settings, SeedQueue seeds, ChannelW
     private async Task<SeedResult> Run(ulong seed, List<WorkerSupervisor> workers, CancellationToken stop)
     {
         var plan = settings.Draw(seed);
-        var answers = new List<WorkerResponse>();
+        var responses = new List<WorkerResponse>();
         foreach (var worker in workers)
         {
-            answers.Add(await worker.Run(plan, stop));
+            responses.Add(await worker.Run(plan, stop));
         }
-        return SeedResult.Of(plan, answers);
+        return SeedResult.Of(plan, responses);
     }
 }
 
@@ -72,12 +72,12 @@ internal sealed class SeedQueue(SeedRange range)
 /// </param>
 internal sealed record SeedResult(Plan Plan, WorkerResponse Response, EventRange? Difference)
 {
-    public static SeedResult Of(Plan plan, IReadOnlyList<WorkerResponse> answers)
+    public static SeedResult Of(Plan plan, IReadOnlyList<WorkerResponse> responses)
     {
-        var failed = answers[^1].Outcome.Hash.Length == 0 ? answers[^1] : answers[0];
-        var difference = answers.Count == 1 || failed.Outcome.Hash.Length == 0
+        var failed = responses[^1].Outcome.Hash.Length == 0 ? responses[^1] : responses[0];
+        var difference = responses.Count == 1 || failed.Outcome.Hash.Length == 0
             ? null
-            : EventRange.OfDifference(answers[0].Outcome, answers[1].Outcome);
+            : EventRange.OfDifference(responses[0].Outcome, responses[1].Outcome);
         return new SeedResult(plan, failed, difference);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class SweepTally(SweepSettings settings)
 
     public bool HasFailures => _failures.Count > 0;
 
-    public void Add(ulong seed, WorkerResponse answer)
+    public void Add(ulong seed, WorkerResponse response)
     {
         _seedCount++;
         _ahead.Add(seed);
@@ -29,9 +29,9 @@ internal sealed class SweepTally(SweepSettings settings)
         {
             _next++;
         }
-        _eventCount += answer.Outcome.Events;
-        _simulatedMs += answer.Outcome.TimeMs;
-        foreach (var (name, count) in answer.Marks)
+        _eventCount += response.Outcome.Events;
+        _simulatedMs += response.Outcome.TimeMs;
+        foreach (var (name, count) in response.Marks)
         {
             var before = _marks.GetValueOrDefault(name, new MarkCount(name, 0, 0, seed));
             _marks[name] = new MarkCount(

@@ -29,7 +29,7 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
         for (var attempt = 1; attempt <= AttemptsMax; attempt++)
         {
             var runs = RunAll(plan, range);
-            if (EventRange.OfDifference(runs[0].Answer.Outcome, runs[1].Answer.Outcome) is not { } found)
+            if (EventRange.OfDifference(runs[0].Response.Outcome, runs[1].Response.Outcome) is not { } found)
             {
                 return null;
             }
@@ -61,7 +61,7 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
     /// <summary>
     /// Sends the plan to both processes before reading any output, so that they run in parallel.
     /// </summary>
-    private List<(List<string> Lines, WorkerResponse Answer)> RunAll(Plan plan, EventRange shown)
+    private List<(List<string> Lines, WorkerResponse Response)> RunAll(Plan plan, EventRange shown)
     {
         var processes = programs.Select(program => program.Start("--events", shown.ToString())).ToList();
         try
@@ -83,7 +83,7 @@ public sealed class ProcessComparison(IReadOnlyList<WorkerProgram> programs)
         }
     }
 
-    private static (List<string> Lines, WorkerResponse Answer) Read(Process process)
+    private static (List<string> Lines, WorkerResponse Response) Read(Process process)
     {
         var lines = new List<string>();
         while (process.StandardOutput.ReadLine() is { } line)

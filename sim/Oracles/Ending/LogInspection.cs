@@ -33,10 +33,10 @@ public sealed class LogInspection : IOracle, IDiskWatcher
             Of(node, batch.Partition).Add(batch);
         }
         if (happened is LogOpened { Partition: var opened }
-            && StoredLogLocation.Find(world.Node(node), opened) is { } place
+            && StoredLogLocation.Find(world.Node(node), opened) is { } location
             && !world.Damage.HasAnyOf(world.Node(node)))
         {
-            Inspect(world, node, opened, place.Directory);
+            Inspect(world, node, opened, location.Directory);
         }
     }
 

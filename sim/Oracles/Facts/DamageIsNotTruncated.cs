@@ -13,7 +13,8 @@ namespace Testbed.Sim.Oracles;
 /// there looks like a torn write. Logs that do not sync every write are exempt, because they cannot tell
 /// which batches were synced.
 /// </summary>
-internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool> isSyncedTopic) : IOracle
+internal sealed class DamageIsNotTruncated(
+    LogIdentities identities, Func<string, bool> isSyncedTopic) : IOracle
 {
     public const string PromiseId = "S2";
 
@@ -48,10 +49,10 @@ internal sealed class DamageIsNotCut(LogIdentities identities, Func<string, bool
         }
         var lost = groups.Ends.RemoveAll(one => one > end);
         // Each flipped bit excuses the loss of one sync's batches. If any disk of the node may lose synced
-        // data, every loss is excused, because this log may have been recreated after that disk lost it.
-        var isExcused = StoredLogLocation.Find(node, opened.Partition) is not { } place
+        // data, every loss is excused. This log may have been recreated after that disk lost it.
+        var isExcused = StoredLogLocation.Find(node, opened.Partition) is not { } location
             || node.Disks.Any(world.Damage.Forgets)
-            || lost <= world.Damage.BitsRotten(place.Disk);
+            || lost <= world.Damage.BitsRotten(location.Disk);
         if (!isExcused)
         {
             var words = $"{opened.Partition}: recovery truncated synced batches: the log ends at "

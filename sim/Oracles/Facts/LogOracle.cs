@@ -17,8 +17,8 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
     private readonly IReadOnlyList<ILogPromise> _promises =
     [
         new OffsetsHaveNoGap(), new EpochsNeverGoBack(), new EpochNamesOneBatch(), new SyncedIsKept(),
-        new CutStaysCut(), new WrittenNeverGoesBack(), new DeletedStaysDeleted(), new DeletionStaysInLog(),
-        new CleaningStaysInLog(),
+        new TruncatedStaysTruncated(), new WrittenNeverGoesBack(), new DeletedStaysDeleted(),
+        new DeletionStaysInLog(), new CleaningStaysInLog(),
     ];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)

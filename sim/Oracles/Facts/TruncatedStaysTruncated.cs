@@ -7,7 +7,7 @@ namespace Testbed.Sim.Oracles;
 /// Checks that a reopened log has no records that were truncated or never appended. An empty log may start at
 /// a higher offset, because the node may have crashed just after replacing the log with a snapshot.
 /// </summary>
-internal sealed class CutStaysCut : ILogPromise
+internal sealed class TruncatedStaysTruncated : ILogPromise
 {
     public const string PromiseId = "S8";
 

@@ -7,8 +7,8 @@ using Testbed.Wire;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that all nodes have the same metadata image at the same offset, whether they built it from log
-/// records, from a snapshot, or from both.
+/// Checks that all nodes have the same metadata image at the same offset. A node may have built its image
+/// from log records, from a snapshot, or from both.
 /// </summary>
 public sealed class MetadataImages
 {

@@ -10,7 +10,7 @@ using Testbed.Node.Replication;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Passes each partition's metadata changes and broker events to a <see cref="ReplicationTrace"/>, which
+/// Passes each partition's metadata changes and broker events to a <see cref="ReplicationTrace"/>. That trace
 /// checks the rules of replication (promises I1 to I6, I8, I9 and I12 to I14).
 /// </summary>
 internal sealed class PartitionSteps(LogIdentities identities) : IOracle

@@ -12,8 +12,8 @@ public sealed class CleaningLeavesActive : IOracle
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is LogCleaned cleaned
-            && StoredLogLocation.Find(world.Node(node), cleaned.Partition) is { } place
-            && SegmentNames.Last(place.Directory.Live) is { } newest
+            && StoredLogLocation.Find(world.Node(node), cleaned.Partition) is { } location
+            && SegmentNames.Last(location.Directory.Live) is { } newest
             && cleaned.CleanedEnd > newest)
         {
             var words = $"{cleaned.Partition}: compaction entered the active segment: it reached "

@@ -17,13 +17,13 @@ internal sealed class DeletedIsKept
     /// </summary>
     public void Check(World world, NodeId broker, TopicPartition partition, Offset begin)
     {
-        if (StoredLogLocation.Find(world.Node(broker), partition) is not { } place
-            || world.Damage.Has(place.Disk))
+        if (StoredLogLocation.Find(world.Node(broker), partition) is not { } location
+            || world.Damage.Has(location.Disk))
         {
             return;
         }
-        var written = CheckpointLines.Durable(place.Disk, FileName, partition);
-        var start = Offset.Max(written, OldestSegment(place));
+        var written = CheckpointLines.Durable(location.Disk, FileName, partition);
+        var start = Offset.Max(written, OldestSegment(location));
         if (start < begin)
         {
             var words = $"{partition}: a deletion is not durable: a client was told that the log begins "
@@ -32,7 +32,7 @@ internal sealed class DeletedIsKept
         }
     }
 
-    private static Offset OldestSegment(StoredLogLocation place) => place.Directory.Durable.Keys
+    private static Offset OldestSegment(StoredLogLocation location) => location.Directory.Durable.Keys
         .Select(static name => SegmentNames.Read(name, SegmentNames.Suffix))
         .FirstOrDefault(static first => first is not null) ?? Offset.Zero;
 }

@@ -43,8 +43,8 @@ public sealed class FailedDirectory : IOracle, IDiskWatcher
             ForgetFailures(world.Node(node));
         }
         if (happened is LogWritten written
-            && StoredLogLocation.Find(world.Node(node), written.Partition) is { } place
-            && IsKnownToFail(place.Disk, time))
+            && StoredLogLocation.Find(world.Node(node), written.Partition) is { } location
+            && IsKnownToFail(location.Disk, time))
         {
             Fail(world, node, $"{written.Partition} counts as written up to {written.EndOffset}");
         }

@@ -26,20 +26,20 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
     /// <summary>Continues the scan. Returns false if the log's directory no longer exists.</summary>
     private bool GoOn()
     {
-        if (StoredLogLocation.Find(node, name) is not { } place)
+        if (StoredLogLocation.Find(node, name) is not { } location)
         {
             return false;
         }
-        var durable = place.Disk.Tree.Root.Durable.GetValueOrDefault(name);
-        if (isDurable && !ReferenceEquals(durable, place.Directory))
+        var durable = location.Disk.Tree.Root.Durable.GetValueOrDefault(name);
+        if (isDurable && !ReferenceEquals(durable, location.Directory))
         {
             return true;    // a power cut would lose the whole directory
         }
-        if (!ReferenceEquals(_directory, place.Directory))
+        if (!ReferenceEquals(_directory, location.Directory))
         {
-            (_directory, _segment, End) = (place.Directory, null, default);
+            (_directory, _segment, End) = (location.Directory, null, default);
         }
-        var names = isDurable ? place.Directory.Durable : place.Directory.Live;
+        var names = isDurable ? location.Directory.Durable : location.Directory.Live;
         if (_segment is null || !ReferenceEquals(names.GetValueOrDefault(_segmentName), _segment))
         {
             Enter(names, SegmentNames.Find(names, End));

@@ -43,10 +43,10 @@ internal static class SegmentNames
     }
 
     /// <summary>Returns the total bytes of all segments, synced or not, or 0 if there is no log.</summary>
-    public static long SizeOf(StoredLogLocation? place)
+    public static long SizeOf(StoredLogLocation? location)
     {
         var sizeBytes = 0L;
-        foreach (var (name, file) in place?.Directory.Live ?? [])
+        foreach (var (name, file) in location?.Directory.Live ?? [])
         {
             sizeBytes += Read(name, Suffix) is null ? 0 : ((FileNode)file).Length;
         }

@@ -11,8 +11,9 @@ namespace Testbed.Sim.Oracles;
 /// Each new snapshot is compared with the segment that ends at its offset.
 /// </summary>
 /// <remarks>
-/// The entry count is at byte 6. Entries start at byte 10 and have 46 bytes each: producer id (8), epoch (2),
-/// last sequence (4), last offset (8), unchecked fields (16), and the start of the open transaction (8).
+/// The entry count is at byte 6. Entries start at byte 10 and have 46 bytes each. Their fields are: producer
+/// id (8), epoch (2), last sequence (4), last offset (8), unchecked fields (16), and the start of the open
+/// transaction (8).
 /// </remarks>
 internal sealed class SnapshotIsOfLog : IDiskWatcher
 {

@@ -8,7 +8,7 @@ namespace Testbed.Sim.Oracles;
 internal sealed class StoredLog(SimNode node, string name, bool isSynced)
 {
     /// <summary>The longest time that a response may be in flight, in simulated milliseconds.</summary>
-    private const long AnswerMsMax = 30_000;
+    private const long ResponseMsMax = 30_000;
 
     private LogWalk _walk = new(node, name, isSynced);
     private long _directoryId;
@@ -57,6 +57,6 @@ internal sealed class StoredLog(SimNode node, string name, bool isSynced)
     private void Lose(Instant now)
     {
         _lostEnd = now < _lostUntil ? Offset.Max(_lostEnd, _writtenEnd) : _writtenEnd;
-        _lostUntil = now.PlusMs(AnswerMsMax);
+        _lostUntil = now.PlusMs(ResponseMsMax);
     }
 }

@@ -33,16 +33,16 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     /// </summary>
     public static StoredLogLocation? Find(SimNode node, string name)
     {
-        StoredLogLocation? place = null;
+        StoredLogLocation? location = null;
         foreach (var disk in node.Disks)
         {
             if (disk.Tree.Root.Live.TryGetValue(name, out var found) && found is DirectoryNode directory)
             {
                 var other = new StoredLogLocation(disk, directory);
-                place = place is null || other.Replaces(place, name) ? other : place;
+                location = location is null || other.Replaces(location, name) ? other : location;
             }
         }
-        return place;
+        return location;
     }
 
     /// <summary>

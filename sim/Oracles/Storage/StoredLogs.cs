@@ -30,8 +30,8 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
         var node = world.Node(broker);
         var log = Of(node, partition);
         if (log.Reaches(offset, world.Now)
-            || StoredLogLocation.Find(node, partition) is not { } place
-            || world.Damage.Has(place.Disk))
+            || StoredLogLocation.Find(node, partition) is not { } location
+            || world.Damage.Has(location.Disk))
         {
             return null;
         }

@@ -38,11 +38,11 @@ internal sealed class CompactedTransactions(TransactionSteps steps) : IOracle
 
     private void Check(World world, NodeId node, TopicPartition partition, Offset end, Offset cleanedEnd)
     {
-        if (world.Damage.IsAny || StoredLogLocation.Find(world.Node(node), partition) is not { } place)
+        if (world.Damage.IsAny || StoredLogLocation.Find(world.Node(node), partition) is not { } location)
         {
             return;
         }
-        var batches = BatchesOf(place.Directory).Where(static batch => batch.RecordsCount > 0).ToList();
+        var batches = BatchesOf(location.Directory).Where(static batch => batch.RecordsCount > 0).ToList();
         var stored = batches.Select(static batch => batch.Base).ToHashSet();
         foreach (var batch in batches)
         {

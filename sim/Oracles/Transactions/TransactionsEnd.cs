@@ -6,8 +6,8 @@ using Testbed.Node.Controller;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that no transaction hangs after all faults have ended (T7), and that no coordinator keeps a change
-/// in memory that it has failed to append (T10).
+/// Checks that no transaction hangs after all faults have ended (T7). Also checks that no coordinator keeps a
+/// change in memory that it has failed to append (T10).
 /// </summary>
 internal sealed class TransactionsEnd(TransactionSteps steps, Func<MetadataImage> newest)
 {

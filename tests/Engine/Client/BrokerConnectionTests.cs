@@ -96,7 +96,7 @@ public sealed class BrokerConnectionTests
         var connection = Connect();
         _world.Do(() => Send(connection, 1));
         _world.Pass(1_000);
-        Assert.True(Outcome(0).IsAnswered);
+        Assert.True(Outcome(0).HasResponse);
         Assert.Equal(1, Cluster.ConnectionCount);
         Assert.Equal(1, Cluster.AskedCount(ApiKey.ApiVersions));    // those refused do not count
         Assert.True(questionsMax >= 2);
@@ -156,10 +156,10 @@ public sealed class BrokerConnectionTests
         _world.Do(() => Send(connection, 1, timeoutMs: 500));
         _world.Do(() => Send(connection, 1, timeoutMs: 5_000));
         _world.Pass(3_000);
-        Assert.True(Outcome(0).IsAnswered);
+        Assert.True(Outcome(0).HasResponse);
         Assert.Equal(RequestStatus.TimedOut, Outcome(1).Status);
         Assert.False(Outcome(1).WasSent);
-        Assert.True(Outcome(2).IsAnswered);
+        Assert.True(Outcome(2).HasResponse);
         End(connection);
     }
 
@@ -201,7 +201,7 @@ public sealed class BrokerConnectionTests
         Assert.Equal(CloseReason.Reset, connection.LastFailure);
         _world.Do(() => Send(connection, 1));
         _world.Pass(1_000);
-        Assert.True(Outcome(1).IsAnswered);
+        Assert.True(Outcome(1).HasResponse);
         Assert.Equal(2, Cluster.ConnectionCount);
         Assert.Null(connection.LastFailure);
         End(connection);
@@ -227,11 +227,11 @@ public sealed class BrokerConnectionTests
         var connection = Connect();
         var sent = _world.Await(() => connection.Send<ProduceResponse>(
             new ProduceRequest(), new RequestOptions(1_000, HasNoResponse: true)));
-        Assert.True(sent.IsAnswered);
+        Assert.True(sent.HasResponse);
         Assert.Null(sent.Response);
         _world.Do(() => Send(connection, 1));
         _world.Pass(1_000);
-        Assert.True(Outcome(0).IsAnswered);
+        Assert.True(Outcome(0).HasResponse);
         Assert.Equal(1, Cluster.AskedCount(ApiKey.Produce));
         End(connection);
     }
@@ -250,7 +250,7 @@ public sealed class BrokerConnectionTests
         _world.Do(() => Send(connection, 1));
         _world.Pass(40);    // without the pause that follows a failure
         Assert.Equal(2, Cluster.ConnectionCount);
-        Assert.True(Outcome(2).IsAnswered);
+        Assert.True(Outcome(2).HasResponse);
         End(connection);
     }
 

@@ -143,7 +143,7 @@ public sealed class ClusterClientTests
         var client = _world.NewClient();
         var outcome = _world.Run(() => client.SendToAny<InitProducerIdResponse>(
             new InitProducerIdRequest(), new RequestOptions(30_000), isRepeatable: true));
-        Assert.True(outcome.IsAnswered);
+        Assert.True(outcome.HasResponse);
         Assert.Equal(3, new HashSet<NodeId>(Cluster.Asked.FindAll(ask => ask.Request is InitProducerIdRequest)
             .ConvertAll(ask => ask.Broker)).Count);
         End(client);

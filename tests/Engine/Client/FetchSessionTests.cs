@@ -106,7 +106,7 @@ public sealed class FetchSessionTests
         _client.Fill(_request, wishes);
         CutTo(version);
         var context = (broker ?? _broker).Begin(_request, version, default);
-        _client.OnAnswered(isLost
+        _client.OnResponse(isLost
             ? null
             : new FetchResponse { ErrorCode = context.Error, SessionId = context.SessionId });
         return context.Error == ErrorCode.None

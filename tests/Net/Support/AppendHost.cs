@@ -7,7 +7,7 @@ namespace Testbed.Tests.Net;
 /// </summary>
 internal sealed class AppendHost(IShard shard, IFile file, int frameBytes) : IConnectionHost
 {
-    public const int AnswerBytes = 50;
+    public const int ResponseBytes = 50;
 
     public IShard Shard => shard;
 

@@ -38,7 +38,7 @@ internal sealed class AppendSink : IConnectionSink, IWork
     {
         _filled = 0;
         _connection.ResumeReading();
-        _connection.Send(_host.Shard.Buffers.Rent(AppendHost.AnswerBytes), 0, AppendHost.AnswerBytes);
+        _connection.Send(_host.Shard.Buffers.Rent(AppendHost.ResponseBytes), 0, AppendHost.ResponseBytes);
     }
 
     public void OnDrained()

@@ -13,14 +13,14 @@ internal sealed record ClassicMistake(ClassicRules Rules, int Steps, string Harm
 
     public static SortedDictionary<string, ClassicMistake> All { get; } = new()
     {
-        [nameof(ClassicRules.AnswersUncommitted)] = new(
-            Right with { AnswersUncommitted = true }, 10,
+        [nameof(ClassicRules.RespondsUncommitted)] = new(
+            Right with { RespondsUncommitted = true }, 10,
             "partition 0 has lost the acknowledged commit 1"),
-        [nameof(ClassicRules.AnswersLoaded)] = new(
-            Right with { AnswersLoaded = true }, 13,
+        [nameof(ClassicRules.RespondsLoaded)] = new(
+            Right with { RespondsLoaded = true }, 13,
             "members 0 and 1 both have partition 0 in generation 1"),
-        [nameof(ClassicRules.AnswersWhileLoading)] = new(
-            Right with { AnswersWhileLoading = true }, 10,
+        [nameof(ClassicRules.RespondsWhileLoading)] = new(
+            Right with { RespondsWhileLoading = true }, 10,
             "partition 0 has lost the acknowledged commit 1"),
         [nameof(ClassicRules.AcceptsOldGenerations)] = new(
             Right with { AcceptsOldGenerations = true }, 12,

@@ -22,8 +22,8 @@ internal sealed record ConsumerMistake(ConsumerRules Rules, int Steps, string Ha
         [nameof(ConsumerRules.StaysInEpoch)] = new(
             Right with { StaysInEpoch = true }, 13,
             "member 0 commits [0], which it does not have any more"),
-        [nameof(ConsumerRules.AnswersUncommitted)] = new(
-            Right with { AnswersUncommitted = true }, 11,
+        [nameof(ConsumerRules.RespondsUncommitted)] = new(
+            Right with { RespondsUncommitted = true }, 11,
             "member 0 goes back from epoch 3"),
         [nameof(ConsumerRules.AcceptsOldEpochs)] = new(
             Right with { AcceptsOldEpochs = true }, 10,

@@ -34,14 +34,14 @@ internal static class QuorumClient
             };
             shard.Network.Connect(to, peer, 0, shard.Now.PlusMs(TimeoutMs));
         });
-        var isAnswered = world.RunWhile(() => !IsAnswered(peer), world.Now.PlusMs(TimeoutMs));
+        var isAnswered = world.RunWhile(() => !HasResponse(peer), world.Now.PlusMs(TimeoutMs));
         Assert.True(isAnswered, $"{world.Violation}");
         var reader = new WireReader(peer!.Received.ToArray().AsMemory(sizeof(int)));
         ResponseFrame.ReadHeader(ref reader, request.ApiKey, version);
         return (TResponse)ApiCatalogue.ReadResponse(request.ApiKey, ref reader, version);
     }
 
-    private static bool IsAnswered(Peer? peer) =>
+    private static bool HasResponse(Peer? peer) =>
         peer is { Received: { Count: > sizeof(int) } bytes }
         && bytes.Count == sizeof(int) + BinaryPrimitives.ReadInt32BigEndian(bytes.ToArray());
 }

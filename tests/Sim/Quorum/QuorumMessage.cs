@@ -6,7 +6,7 @@ namespace Testbed.Tests.Sim.Quorum;
 internal enum QuorumMessageKind
 {
     VoteRequest,
-    VoteAnswer,
+    QuorumVoteResponse,
     Fetch,
     Entries,
     Diverging,

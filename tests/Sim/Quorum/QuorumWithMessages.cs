@@ -95,7 +95,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
             case QuorumMessageKind.VoteRequest when message.Epoch >= node.Epoch:
                 Vote(state, message, node.InEpoch(message.Epoch), steps);
                 break;
-            case QuorumMessageKind.VoteAnswer when IsIn(node, QuorumRole.Candidate, message):
+            case QuorumMessageKind.QuorumVoteResponse when IsIn(node, QuorumRole.Candidate, message):
                 var votes = node.Votes.With(message.From);
                 Add(steps, QuorumStepKind.Report, message, state, node with { Votes = votes });
                 break;
@@ -131,7 +131,7 @@ internal sealed class QuorumWithMessages(QuorumBounds bounds, QuorumRules rules,
         if ((node.Vote == NodeId.None || node.Vote == candidate) && message.Log.IsAsNewAs(node.Log))
         {
             node = node with { Vote = candidate, VoteGiven = candidate };
-            var answered = Reply(state, message, QuorumMessageKind.VoteAnswer, node, node.Log);
+            var answered = Reply(state, message, QuorumMessageKind.QuorumVoteResponse, node, node.Log);
             Add(steps, QuorumStepKind.Vote, message, answered, node);
         }
         else

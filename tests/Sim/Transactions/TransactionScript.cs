@@ -50,7 +50,7 @@ internal sealed class TransactionScript
             case ["expire"]:
                 return Trace.OnState(id, null);
             case ["gone", var name]:
-                Trace.OnPartitionGone(Partition(name[0]));
+                Trace.OnPartitionDeleted(Partition(name[0]));
                 return null;
             case ["data", var epoch, var name]:
                 return Trace.OnData(Partition(name[0]), producer, short.Parse(epoch), offset);

@@ -35,9 +35,9 @@ public sealed class TxnMistakeTests(ITestOutputHelper output)
         { nameof(TxnRules.KeepsEpoch), 18, "T6: EndTxn of transaction 0 decides transaction 1" },
         { nameof(TxnRules.KeepsEpoch), 16, "T6: a marker of transaction 0 decides transaction 1" },
         { nameof(TxnRules.SendsMarkersEarly), 14, "T5: transaction 0 is committed, but also aborted" },
-        { nameof(TxnRules.AnswersUncommitted), 3, "T8: epoch 0 is issued twice" },
+        { nameof(TxnRules.RespondsUncommitted), 3, "T8: epoch 0 is issued twice" },
         {
-            nameof(TxnRules.AnswersUncommitted), 14,
+            nameof(TxnRules.RespondsUncommitted), 14,
             "T5: transaction 0 is reported as Committed, but is Aborted"
         },
         {

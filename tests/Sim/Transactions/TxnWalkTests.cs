@@ -35,7 +35,7 @@ public sealed class TxnWalkTests
     [InlineData(nameof(TxnRules.AcceptsMarkersOfOpenEpoch), "T6")]
     [InlineData(nameof(TxnRules.KeepsEpoch), "T4 T5")]   // a zombie confirms a batch after its marker
     [InlineData(nameof(TxnRules.SendsMarkersEarly), "T5")]
-    [InlineData(nameof(TxnRules.AnswersUncommitted), "")]
+    [InlineData(nameof(TxnRules.RespondsUncommitted), "")]
     [InlineData(nameof(TxnRules.SkipsMarkersAfterFailover), "")]
     public void The_walks_with_a_mistake_break_these_promises(string name, string promises)
     {

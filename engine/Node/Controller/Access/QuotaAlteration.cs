@@ -16,7 +16,7 @@ public static class QuotaAlteration
     private const double FractionMax = 1e-6;    // as in Kafka, smaller fractions count as whole numbers
 
     /// <summary>For ValidateOnly, run this through <see cref="ControllerCore.Preview{T}"/>.</summary>
-    public static AlterClientQuotasResponse Answer(MetadataDraft draft, AlterClientQuotasRequest request)
+    public static AlterClientQuotasResponse Respond(MetadataDraft draft, AlterClientQuotasRequest request)
     {
         var response = new AlterClientQuotasResponse();
         var seen = new SortedSet<QuotaEntity>();

@@ -15,7 +15,7 @@ public static class QuotaDescription
     private const sbyte Exactly = 0;
     private const sbyte Any = 2;
 
-    public static DescribeClientQuotasResponse Answer(
+    public static DescribeClientQuotasResponse Respond(
         MetadataImage image, DescribeClientQuotasRequest request)
     {
         if (Problem(request.Components) is { } problem)

@@ -13,7 +13,7 @@ public static class ScramAlteration
     private const int IterationsMin = 4096;
     private const int IterationsMax = 16384;
 
-    public static AlterUserScramCredentialsResponse Answer(
+    public static AlterUserScramCredentialsResponse Respond(
         MetadataDraft draft, AlterUserScramCredentialsRequest request)
     {
         var response = new AlterUserScramCredentialsResponse();

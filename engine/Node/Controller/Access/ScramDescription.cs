@@ -13,7 +13,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ScramDescription
 {
-    public static DescribeUserScramCredentialsResponse Answer(
+    public static DescribeUserScramCredentialsResponse Respond(
         MetadataImage image, DescribeUserScramCredentialsRequest request)
     {
         var known = image.Security.ScramCredentials.GroupBy(static row => row.Key.Name)

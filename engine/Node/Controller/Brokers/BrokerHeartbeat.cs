@@ -21,7 +21,7 @@ namespace Testbed.Node.Controller;
 /// </remarks>
 public static class BrokerHeartbeat
 {
-    public static BrokerHeartbeatResponse Answer(
+    public static BrokerHeartbeatResponse Respond(
         MetadataDraft draft, BrokerSessions sessions, BrokerHeartbeatRequest request, Instant now)
     {
         if (!BrokerEpochs.IsCurrent(draft.Image, request.BrokerId, request.BrokerEpoch))

@@ -12,7 +12,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class BrokerRegistration
 {
-    public static BrokerRegistrationResponse Answer(
+    public static BrokerRegistrationResponse Respond(
         MetadataDraft draft, BrokerSessions sessions, BrokerRegistrationRequest request, Instant now)
     {
         var id = new NodeId(request.BrokerId);

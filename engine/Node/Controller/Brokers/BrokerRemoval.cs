@@ -10,7 +10,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class BrokerRemoval
 {
-    public static UnregisterBrokerResponse Answer(
+    public static UnregisterBrokerResponse Respond(
         MetadataDraft draft, BrokerSessions sessions, UnregisterBrokerRequest request)
     {
         if (draft.Image.Broker(new NodeId(request.BrokerId)) is not { } broker)

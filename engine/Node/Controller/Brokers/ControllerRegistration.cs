@@ -9,7 +9,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ControllerRegistration
 {
-    public static ControllerRegistrationResponse Answer(
+    public static ControllerRegistrationResponse Respond(
         MetadataDraft draft, ControllerRegistrationRequest request)
     {
         draft.Add(new RegisterControllerRecord

@@ -11,7 +11,7 @@ public static class ProducerIdBlocks
 {
     private const int Size = 1000;
 
-    public static AllocateProducerIdsResponse Answer(MetadataDraft draft, AllocateProducerIdsRequest request)
+    public static AllocateProducerIdsResponse Respond(MetadataDraft draft, AllocateProducerIdsRequest request)
     {
         if (!BrokerEpochs.IsCurrent(draft.Image, request.BrokerId, request.BrokerEpoch))
         {

@@ -12,7 +12,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ConfigAlteration
 {
-    public static IncrementalAlterConfigsResponse Answer(
+    public static IncrementalAlterConfigsResponse Respond(
         MetadataDraft draft, IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse();
@@ -37,7 +37,7 @@ public static class ConfigAlteration
     /// <summary>
     /// Handles the legacy AlterConfigs, which deletes every config that the request does not list.
     /// </summary>
-    public static AlterConfigsResponse Answer(MetadataDraft draft, AlterConfigsRequest request)
+    public static AlterConfigsResponse Respond(MetadataDraft draft, AlterConfigsRequest request)
     {
         var response = new AlterConfigsResponse();
         foreach (var entry in request.Resources)

@@ -24,7 +24,7 @@ public static class ConfigResourceListing
 
     /// <param name="image">The current metadata.</param>
     /// <param name="types">Kafka's resource type ids; empty means all types.</param>
-    public static ListConfigResourcesResponse Answer(MetadataImage image, IReadOnlyList<sbyte> types)
+    public static ListConfigResourcesResponse Respond(MetadataImage image, IReadOnlyList<sbyte> types)
     {
         var wanted = types.Count == 0
             ? Types

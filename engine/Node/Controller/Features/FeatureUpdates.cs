@@ -15,7 +15,7 @@ public static class FeatureUpdates
     private const sbyte UnsafeDowngrade = 3;
 
     /// <summary>For ValidateOnly, run this through <see cref="ControllerCore.Preview{T}"/>.</summary>
-    public static UpdateFeaturesResponse Answer(
+    public static UpdateFeaturesResponse Respond(
         MetadataDraft draft, UpdateFeaturesRequest request, QuorumLevel quorum)
     {
         var problem = request.FeatureUpdates.Select(entry => Problem(draft.Image, entry, quorum))

@@ -11,7 +11,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class DirectoryAssignment
 {
-    public static AssignReplicasToDirsResponse Answer(
+    public static AssignReplicasToDirsResponse Respond(
         MetadataDraft draft, AssignReplicasToDirsRequest request)
     {
         if (!BrokerEpochs.IsCurrent(draft.Image, request.BrokerId, request.BrokerEpoch))
@@ -26,7 +26,8 @@ public static class DirectoryAssignment
                 Id = directory.Id,
                 Topics =
                 [
-                    .. directory.Topics.Select(topic => Answer(draft, request.BrokerId, directory.Id, topic)),
+                    .. directory.Topics.Select(
+                        topic => Respond(draft, request.BrokerId, directory.Id, topic)),
                 ],
             });
         }
@@ -34,7 +35,7 @@ public static class DirectoryAssignment
         return response;
     }
 
-    private static AssignReplicasToDirsResponseTopicData Answer(
+    private static AssignReplicasToDirsResponseTopicData Respond(
         MetadataDraft draft, int broker, Uuid directory, AssignReplicasToDirsRequestTopicData entry) => new()
     {
         TopicId = entry.TopicId,

@@ -15,7 +15,7 @@ public static class ElectionRequest
     private const sbyte Preferred = 0;
     private const sbyte Unclean = 1;
 
-    public static ElectLeadersResponse Answer(MetadataDraft draft, ElectLeadersRequest request)
+    public static ElectLeadersResponse Respond(MetadataDraft draft, ElectLeadersRequest request)
     {
         if (request.ElectionType is not (Preferred or Unclean))
         {

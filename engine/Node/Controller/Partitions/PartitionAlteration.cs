@@ -15,7 +15,7 @@ public static class PartitionAlteration
 {
     private const long AnyEpoch = -1;
 
-    public static AlterPartitionResponse Answer(MetadataDraft draft, AlterPartitionRequest request)
+    public static AlterPartitionResponse Respond(MetadataDraft draft, AlterPartitionRequest request)
     {
         if (!BrokerEpochs.IsCurrent(draft.Image, request.BrokerId, request.BrokerEpoch))
         {
@@ -30,7 +30,7 @@ public static class PartitionAlteration
                 Partitions =
                 [
                     .. topic.Partitions.Select(
-                        proposal => Answer(draft, request.BrokerId, topic.TopicId, proposal)),
+                        proposal => Respond(draft, request.BrokerId, topic.TopicId, proposal)),
                 ],
             });
         }
@@ -69,7 +69,7 @@ public static class PartitionAlteration
         };
     }
 
-    private static AlterPartitionResponsePartitionData Answer(
+    private static AlterPartitionResponsePartitionData Respond(
         MetadataDraft draft, int sender, Uuid topicId, AlterPartitionRequestPartitionData proposal)
     {
         if (draft.Image.Topic(topicId) is not { } topic)

@@ -6,7 +6,7 @@ namespace Testbed.Node.Controller;
 /// <summary>Handles ListPartitionReassignments (KIP-455) for the named topics or for all topics.</summary>
 public static class ReassignmentListing
 {
-    public static ListPartitionReassignmentsResponse Answer(
+    public static ListPartitionReassignmentsResponse Respond(
         MetadataImage image, ListPartitionReassignmentsRequest request)
     {
         var response = new ListPartitionReassignmentsResponse { ErrorMessage = null };

@@ -12,7 +12,7 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ReassignmentRequests
 {
-    public static AlterPartitionReassignmentsResponse Answer(
+    public static AlterPartitionReassignmentsResponse Respond(
         MetadataDraft draft, AlterPartitionReassignmentsRequest request)
     {
         var response = new AlterPartitionReassignmentsResponse

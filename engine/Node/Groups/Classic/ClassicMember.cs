@@ -63,19 +63,19 @@ public sealed class ClassicMember
             && own.Order(StringComparer.Ordinal).SequenceEqual(other.Order(StringComparer.Ordinal)));
 
     /// <summary>Completes the member's pending request of this kind, if there is one.</summary>
-    public void Respond(GroupJoinResult answer)
+    public void Respond(GroupJoinResult response)
     {
         var joining = Joining;
         Joining = null;
-        joining?.Invoke(answer);
+        joining?.Invoke(response);
     }
 
     /// <inheritdoc cref="Respond(GroupJoinResult)"/>
-    public void Respond(GroupSyncResult answer)
+    public void Respond(GroupSyncResult response)
     {
         var syncing = Syncing;
         Syncing = null;
-        syncing?.Invoke(answer);
+        syncing?.Invoke(response);
     }
 }
 

@@ -116,7 +116,7 @@ public sealed class ClassicMembers : IGroupMembers
         if (Group.State == ClassicState.Stable)
         {
             member.Renew(_host.Now);
-            reply(AnswerTo(member));
+            reply(ResponseTo(member));
             return;
         }
 
@@ -245,12 +245,12 @@ public sealed class ClassicMembers : IGroupMembers
             foreach (var member in Group.Members.Where(static member => member.Syncing is not null).ToList())
             {
                 member.Renew(_host.Now);
-                member.Respond(error == ErrorCode.None ? AnswerTo(member) : new GroupSyncResult(error));
+                member.Respond(error == ErrorCode.None ? ResponseTo(member) : new GroupSyncResult(error));
             }
         });
     }
 
-    private GroupSyncResult AnswerTo(ClassicMember member) => new(ErrorCode.None)
+    private GroupSyncResult ResponseTo(ClassicMember member) => new(ErrorCode.None)
     {
         ProtocolType = Group.ProtocolType,
         Protocol = Group.Protocol,

@@ -182,8 +182,8 @@ internal sealed class ClassicClients(
         assignment.Epoch < group.AssignmentEpoch && assignment.State != MemberState.UnrevokedPartitions;
 
     /// <summary>
-    /// Returns true if the target assignment is newer than the member's epoch, the member must revoke
-    /// partitions, or a partition that it waits for has been released.
+    /// Returns true if the target assignment is newer than the member's epoch, or if the member must revoke
+    /// partitions. Also returns true if a partition that the member waits for has been released.
     /// </summary>
     private bool HasToJoin(string memberId)
     {

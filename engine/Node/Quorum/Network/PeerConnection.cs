@@ -13,7 +13,7 @@ namespace Testbed.Node.Quorum;
 /// </summary>
 internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerRequest>
 {
-    private const int AnswerMaxBytes = 64 * 1024 * 1024;
+    private const int ResponseMaxBytes = 64 * 1024 * 1024;
 
     private readonly IPeerResponseSink _taker;
     private readonly long _timeoutMs;
@@ -30,7 +30,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         _shard = shard;
         _taker = taker;
         _timeoutMs = timeoutMs;
-        _frames = new FrameAssembler(shard.Buffers, AnswerMaxBytes);
+        _frames = new FrameAssembler(shard.Buffers, ResponseMaxBytes);
         _writer = new WireWriter(shard.Buffers);
         _deadlines = new DeadlineQueue<PeerRequest>(shard, this);
         shard.Network.Connect(address, this, 0, shard.Now.PlusMs(timeoutMs));
@@ -66,7 +66,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     }
 
     void IConnectionHost.OnConnectFailed(long token, CloseReason reason) =>
-        End(reason == CloseReason.Refused ? QuorumAnswer.ConnectionRefused : null);
+        End(reason == CloseReason.Refused ? QuorumResponse.ConnectionRefused : null);
 
     Memory<byte> IConnectionSink.ReceiveBuffer() => _frames.FreeSpace();
 
@@ -79,7 +79,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
             {
                 var bytes = frame.Memory.ToArray();
                 frame.Buffer.Release();
-                TakeAnswer(bytes);
+                TakeResponse(bytes);
             }
             _frames.ReleaseIfIdle();
         }
@@ -114,7 +114,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         _writer.Release();
     }
 
-    private void TakeAnswer(byte[] bytes)
+    private void TakeResponse(byte[] bytes)
     {
         var reader = new WireReader(bytes);
         if (!_open.TryPeek(out var pending))
@@ -127,10 +127,10 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         {
             throw reader.Malformed(MalformedReason.UnknownFrame);
         }
-        var answer = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, pending.Version));
+        var response = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, pending.Version));
         _open.Dequeue();
         _deadlines.Remove(pending.Deadline);
-        _taker.OnAnswer(pending.Call, answer);
+        _taker.OnResponse(pending.Call, response);
     }
 
     private void Close(CloseReason reason)
@@ -139,13 +139,13 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         End();
     }
 
-    private void End(QuorumAnswer? answer = null)
+    private void End(QuorumResponse? response = null)
     {
         HasEnded = true;
         while (_open.TryDequeue(out var pending))
         {
             _deadlines.Remove(pending.Deadline);
-            _taker.OnAnswer(pending.Call, answer);
+            _taker.OnResponse(pending.Call, response);
         }
     }
 }
@@ -175,8 +175,8 @@ internal sealed class PeerRequest(QuorumCall call, IRequest request)
 internal interface IPeerResponseSink
 {
     /// <summary>
-    /// Called by the connection when a request completes. <paramref name="answer"/> is null if the request or
-    /// its response was lost.
+    /// Called by the connection when a request completes. <paramref name="response"/> is null if the request
+    /// or its response was lost.
     /// </summary>
-    void OnAnswer(QuorumCall call, QuorumAnswer? answer);
+    void OnResponse(QuorumCall call, QuorumResponse? response);
 }

@@ -50,18 +50,18 @@ internal sealed class QuorumPeers(
     public void OnLeader(NodeId leader, NetworkAddress address, VoterSet voters) =>
         _moved[leader.Value] = (address, AddressIn(voters, leader));
 
-    void IPeerResponseSink.OnAnswer(QuorumCall call, QuorumAnswer? answer)
+    void IPeerResponseSink.OnResponse(QuorumCall call, QuorumResponse? response)
     {
-        if (answer?.LeaderAddress is { } address)
+        if (response?.LeaderAddress is { } address)
         {
-            _addresses[answer.Leader.Value] = address;
+            _addresses[response.Leader.Value] = address;
         }
-        if (answer?.Error == ErrorCode.InconsistentClusterId && !_hasReportedMismatch)
+        if (response?.Error == ErrorCode.InconsistentClusterId && !_hasReportedMismatch)
         {
             _hasReportedMismatch = true;
             shard.Trace.Emit(new QuorumOfAnotherCluster(call.To.Node, settings.ClusterId));
         }
-        taker.OnAnswer(call, answer);
+        taker.OnResponse(call, response);
     }
 
     private NetworkAddress? AddressOf(ReplicaKey replica, VoterSet voters)

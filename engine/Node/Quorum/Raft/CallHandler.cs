@@ -6,16 +6,16 @@ namespace Testbed.Node.Quorum;
 /// <summary>Handles the Raft requests of other replicas.</summary>
 internal sealed class CallHandler(Replica replica, Roles roles)
 {
-    public void Answer(QuorumCall call, long token)
+    public void Respond(QuorumCall call, long token)
     {
         var refusal = CallRules.Refusal(call, replica.ClusterId, replica.Key, replica.State.Epoch);
         switch (call)
         {
             case var _ when refusal != ErrorCode.None:
-                replica.Do(new Answer(token, roles.Plain(refusal)));
+                replica.Do(new SendResponse(token, roles.Plain(refusal)));
                 break;
             case BeginQuorumEpochCall or EndQuorumEpochCall when IsLedByAnother(call):
-                replica.Do(new Answer(token, roles.Plain(ErrorCode.InvalidRequest)));
+                replica.Do(new SendResponse(token, roles.Plain(ErrorCode.InvalidRequest)));
                 break;
             case VoteCall vote:
                 OnVote(vote, token);
@@ -59,9 +59,9 @@ internal sealed class CallHandler(Replica replica, Roles roles)
                 roles.Vote(call.From);
             }
         }
-        replica.Do(new Answer(token, isGranted && !mayVote
+        replica.Do(new SendResponse(token, isGranted && !mayVote
             ? roles.Plain(VoteRules.Agrees)
-            : new VoteAnswer(replica.State.Epoch, roles.Leader, isGranted)));
+            : new QuorumVoteResponse(replica.State.Epoch, roles.Leader, isGranted)));
         if (!mayVote)
         {
             Withhold(call);
@@ -92,13 +92,13 @@ internal sealed class CallHandler(Replica replica, Roles roles)
             replica.Do(new RememberLeader(call.From.Node, endpoint));
         }
         roles.OnLeaderHeard(call.Epoch, call.From.Node);
-        replica.Do(new Answer(token, roles.Plain(ErrorCode.None)));
+        replica.Do(new SendResponse(token, roles.Plain(ErrorCode.None)));
     }
 
     private void OnEndQuorumEpoch(EndQuorumEpochCall call, long token)
     {
         roles.OnLeaderResigned(call.Epoch, call.From.Node, call.Successors);
-        replica.Do(new Answer(token, roles.Plain(ErrorCode.None)));
+        replica.Do(new SendResponse(token, roles.Plain(ErrorCode.None)));
     }
 
     private void OnFetch(QuorumCall call, long token)
@@ -115,7 +115,7 @@ internal sealed class CallHandler(Replica replica, Roles roles)
                 leader.OnFetchSnapshot(fetch, token);
                 break;
             default:
-                replica.Do(new Answer(token, roles.Plain(error)));
+                replica.Do(new SendResponse(token, roles.Plain(error)));
                 break;
         }
     }

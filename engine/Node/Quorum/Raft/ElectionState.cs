@@ -4,7 +4,7 @@ namespace Testbed.Node.Quorum;
 
 /// <summary>
 /// A replica's persistent election state. It must be durable before any message that depends on it is sent.
-/// Change it only through the methods below, which assert that epochs increase and that the vote and the
+/// Change it only through the methods below. They assert that epochs increase and that the vote and the
 /// leader are set once per epoch (Raft 5.2).
 /// </summary>
 /// <param name="Epoch">The highest known epoch; 0 before the first election.</param>

@@ -10,10 +10,10 @@ namespace Testbed.Node.Quorum;
 /// A Raft response. It always carries the responder's epoch and leader (None if unknown). The base type
 /// itself is used for BeginQuorumEpoch, EndQuorumEpoch and all errors.
 /// </summary>
-public record QuorumAnswer(ErrorCode Error, LeaderEpoch Epoch, NodeId Leader)
+public record QuorumResponse(ErrorCode Error, LeaderEpoch Epoch, NodeId Leader)
 {
     /// <summary>A locally created response which means that the connection was refused.</summary>
-    public static QuorumAnswer ConnectionRefused { get; } =
+    public static QuorumResponse ConnectionRefused { get; } =
         new(ErrorCode.NetworkException, LeaderEpoch.None, NodeId.None);
 
     /// <summary>
@@ -23,15 +23,15 @@ public record QuorumAnswer(ErrorCode Error, LeaderEpoch Epoch, NodeId Leader)
 }
 
 /// <summary>The response to a vote or pre-vote request.</summary>
-public sealed record VoteAnswer(LeaderEpoch Epoch, NodeId Leader, bool IsGranted)
-    : QuorumAnswer(ErrorCode.None, Epoch, Leader);
+public sealed record QuorumVoteResponse(LeaderEpoch Epoch, NodeId Leader, bool IsGranted)
+    : QuorumResponse(ErrorCode.None, Epoch, Leader);
 
 /// <summary>
 /// The leader's response to a fetch. It has at most one of three things: new batches, the diverging epoch, or
 /// a snapshot id if the requested records were deleted.
 /// </summary>
-public sealed record QuorumFetchAnswer(LeaderEpoch Epoch, NodeId Leader, Offset HighWatermark)
-    : QuorumAnswer(ErrorCode.None, Epoch, Leader)
+public sealed record QuorumFetchResponse(LeaderEpoch Epoch, NodeId Leader, Offset HighWatermark)
+    : QuorumResponse(ErrorCode.None, Epoch, Leader)
 {
     /// <summary>Whole batches from the fetch offset; empty if there is nothing new.</summary>
     public IReadOnlyList<LogBatch> Batches { get; init; } = [];
@@ -49,11 +49,11 @@ public sealed record QuorumFetchAnswer(LeaderEpoch Epoch, NodeId Leader, Offset 
 /// A non-empty chunk of a snapshot, starting at <paramref name="Position"/>. <paramref name="SizeBytes"/> is
 /// the size of the whole snapshot.
 /// </summary>
-public sealed record FetchSnapshotAnswer(
+public sealed record QuorumSnapshotResponse(
     LeaderEpoch Epoch,
     NodeId Leader,
     SnapshotId Snapshot,
     long SizeBytes,
     long Position,
     ReadOnlyMemory<byte> Bytes)
-    : QuorumAnswer(ErrorCode.None, Epoch, Leader);
+    : QuorumResponse(ErrorCode.None, Epoch, Leader);

@@ -103,7 +103,7 @@ public sealed class RaftCore
     public void OnCall(Instant now, QuorumCall call, long token)
     {
         _replica.Now = now;
-        _calls.Answer(call, token);
+        _calls.Respond(call, token);
         Settle();
     }
 
@@ -111,25 +111,25 @@ public sealed class RaftCore
     /// Handles a response, which is null if the request or response was lost. Responses may arrive late,
     /// repeatedly or never. <paramref name="call"/> must be the same object that the core sent.
     /// </summary>
-    public void OnAnswer(Instant now, QuorumCall call, QuorumAnswer? answer)
+    public void OnResponse(Instant now, QuorumCall call, QuorumResponse? response)
     {
         _replica.Now = now;
-        answer = answer?.Epoch > CallRules.LatestEpoch ? null : answer;
-        if (answer is QuorumFetchAnswer)
+        response = response?.Epoch > CallRules.LatestEpoch ? null : response;
+        if (response is QuorumFetchResponse)
         {
-            _roles.OnLeaderHeard(answer.Epoch, answer.Leader);
+            _roles.OnLeaderHeard(response.Epoch, response.Leader);
         }
-        else if (answer is not null)
+        else if (response is not null)
         {
-            _roles.Learn(answer.Epoch, answer.Leader);
+            _roles.Learn(response.Epoch, response.Leader);
         }
         switch (_roles.Current)
         {
-            case Campaign campaign when call is VoteCall vote && answer is not null:
-                campaign.OnAnswer(vote, answer);
+            case Campaign campaign when call is VoteCall vote && response is not null:
+                campaign.OnResponse(vote, response);
                 break;
             case Follower follower:
-                follower.OnAnswer(call, answer);
+                follower.OnResponse(call, response);
                 break;
         }
         Settle();

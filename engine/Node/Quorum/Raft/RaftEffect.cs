@@ -21,17 +21,17 @@ public sealed record SaveState(ElectionState State) : RaftEffect;
 public sealed record Ask(QuorumCall Call) : RaftEffect;
 
 /// <summary>Send the response to the request identified by <paramref name="Token"/>.</summary>
-public sealed record Answer(long Token, QuorumAnswer Reply) : RaftEffect;
+public sealed record SendResponse(long Token, QuorumResponse Reply) : RaftEffect;
 
 /// <summary>
 /// Respond with the flushed batches from <paramref name="Start"/>, as many as fit and at least one. If this
 /// replica loses leadership during the read, the log may have been truncated, so the batches must not be
 /// sent.
 /// </summary>
-public sealed record AnswerWithBatches(long Token, QuorumFetchAnswer Reply, Offset Start) : RaftEffect;
+public sealed record RespondWithBatches(long Token, QuorumFetchResponse Reply, Offset Start) : RaftEffect;
 
 /// <summary>Respond with a chunk of the requested snapshot, or with an error.</summary>
-public sealed record AnswerWithSnapshot(long Token, FetchSnapshotCall Call) : RaftEffect;
+public sealed record RespondWithSnapshot(long Token, FetchSnapshotCall Call) : RaftEffect;
 
 /// <summary>Append batches whose offsets continue from the log end.</summary>
 public sealed record AppendBatches(IReadOnlyList<LogBatch> Batches) : RaftEffect;

@@ -56,7 +56,7 @@ internal sealed class SnapshotKeeper(
     }
 
     /// <summary>Builds a FetchSnapshot response with the next chunk or an error.</summary>
-    public async EngineTask<QuorumAnswer> Read(FetchSnapshotCall call, QuorumAnswer plain)
+    public async EngineTask<QuorumResponse> Read(FetchSnapshotCall call, QuorumResponse plain)
     {
         const int PartBytes = 1024 * 1024;
         if (call.Position < 0)
@@ -69,7 +69,7 @@ internal sealed class SnapshotKeeper(
         }
         return part.Bytes.Length == 0
             ? plain with { Error = ErrorCode.PositionOutOfRange }
-            : new FetchSnapshotAnswer(
+            : new QuorumSnapshotResponse(
                 plain.Epoch, plain.Leader, call.Snapshot, part.SizeBytes, call.Position, part.Bytes);
     }
 }

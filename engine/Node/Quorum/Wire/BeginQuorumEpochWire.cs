@@ -55,9 +55,9 @@ internal static class BeginQuorumEpochWire
         };
     }
 
-    public static BeginQuorumEpochResponse Write(QuorumAnswer answer)
+    public static BeginQuorumEpochResponse Write(QuorumResponse reply)
     {
-        var response = new BeginQuorumEpochResponse { ErrorCode = TopLevelError.Of(answer.Error) };
+        var response = new BeginQuorumEpochResponse { ErrorCode = TopLevelError.Of(reply.Error) };
         response.Topics.Add(new BeginQuorumEpochResponseTopicData
         {
             TopicName = QuorumLog.Topic,
@@ -65,17 +65,17 @@ internal static class BeginQuorumEpochWire
             [
                 new BeginQuorumEpochResponsePartitionData
                 {
-                    ErrorCode = answer.Error,
-                    LeaderId = answer.Leader.Value,
-                    LeaderEpoch = answer.Epoch.Value,
+                    ErrorCode = reply.Error,
+                    LeaderId = reply.Leader.Value,
+                    LeaderEpoch = reply.Epoch.Value,
                 },
             ],
         });
         return response;
     }
 
-    public static QuorumAnswer? Read(BeginQuorumEpochResponse response) =>
+    public static QuorumResponse? Read(BeginQuorumEpochResponse response) =>
         response.Topics is [{ Partitions: [var told] }]
-            ? new QuorumAnswer(told.ErrorCode, new LeaderEpoch(told.LeaderEpoch), new NodeId(told.LeaderId))
+            ? new QuorumResponse(told.ErrorCode, new LeaderEpoch(told.LeaderEpoch), new NodeId(told.LeaderId))
             : null;
 }

@@ -45,9 +45,9 @@ internal static class EndQuorumEpochWire
             ]);
     }
 
-    public static EndQuorumEpochResponse Write(QuorumAnswer answer)
+    public static EndQuorumEpochResponse Write(QuorumResponse reply)
     {
-        var response = new EndQuorumEpochResponse { ErrorCode = TopLevelError.Of(answer.Error) };
+        var response = new EndQuorumEpochResponse { ErrorCode = TopLevelError.Of(reply.Error) };
         response.Topics.Add(new EndQuorumEpochResponseTopicData
         {
             TopicName = QuorumLog.Topic,
@@ -55,17 +55,17 @@ internal static class EndQuorumEpochWire
             [
                 new EndQuorumEpochResponsePartitionData
                 {
-                    ErrorCode = answer.Error,
-                    LeaderId = answer.Leader.Value,
-                    LeaderEpoch = answer.Epoch.Value,
+                    ErrorCode = reply.Error,
+                    LeaderId = reply.Leader.Value,
+                    LeaderEpoch = reply.Epoch.Value,
                 },
             ],
         });
         return response;
     }
 
-    public static QuorumAnswer? Read(EndQuorumEpochResponse response) =>
+    public static QuorumResponse? Read(EndQuorumEpochResponse response) =>
         response.Topics is [{ Partitions: [var told] }]
-            ? new QuorumAnswer(told.ErrorCode, new LeaderEpoch(told.LeaderEpoch), new NodeId(told.LeaderId))
+            ? new QuorumResponse(told.ErrorCode, new LeaderEpoch(told.LeaderEpoch), new NodeId(told.LeaderId))
             : null;
 }

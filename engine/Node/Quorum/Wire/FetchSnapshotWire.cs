@@ -53,19 +53,19 @@ internal static class FetchSnapshotWire
             asked.Position);
     }
 
-    public static FetchSnapshotResponse Write(QuorumAnswer answer)
+    public static FetchSnapshotResponse Write(QuorumResponse reply)
     {
         var told = new FetchSnapshotResponsePartitionSnapshot
         {
-            ErrorCode = answer.Error,
+            ErrorCode = reply.Error,
             CurrentLeader = new FetchSnapshotResponseLeaderIdAndEpoch
             {
-                LeaderId = answer.Leader.Value,
-                LeaderEpoch = answer.Epoch.Value,
+                LeaderId = reply.Leader.Value,
+                LeaderEpoch = reply.Epoch.Value,
             },
             UnalignedRecords = RecordData.Empty,
         };
-        if (answer is FetchSnapshotAnswer part)
+        if (reply is QuorumSnapshotResponse part)
         {
             told.SnapshotId.EndOffset = part.Snapshot.End.Value;
             told.SnapshotId.Epoch = part.Snapshot.Epoch.Value;
@@ -73,13 +73,13 @@ internal static class FetchSnapshotWire
             told.Position = part.Position;
             told.UnalignedRecords = RecordData.Copied(part.Bytes);
         }
-        var response = new FetchSnapshotResponse { ErrorCode = TopLevelError.Of(answer.Error) };
+        var response = new FetchSnapshotResponse { ErrorCode = TopLevelError.Of(reply.Error) };
         response.Topics.Add(
             new FetchSnapshotResponseTopicSnapshot { Name = QuorumLog.Topic, Partitions = [told] });
         return response;
     }
 
-    public static QuorumAnswer? Read(FetchSnapshotResponse response)
+    public static QuorumResponse? Read(FetchSnapshotResponse response)
     {
         if (response.Topics is not [{ Partitions: [var told] }])
         {
@@ -88,8 +88,8 @@ internal static class FetchSnapshotWire
         var epoch = new LeaderEpoch(told.CurrentLeader.LeaderEpoch);
         var leader = new NodeId(told.CurrentLeader.LeaderId);
         return told.ErrorCode != ErrorCode.None
-            ? new QuorumAnswer(told.ErrorCode, epoch, leader)
-            : new FetchSnapshotAnswer(
+            ? new QuorumResponse(told.ErrorCode, epoch, leader)
+            : new QuorumSnapshotResponse(
                 epoch,
                 leader,
                 new SnapshotId(new Offset(told.SnapshotId.EndOffset), new LeaderEpoch(told.SnapshotId.Epoch)),

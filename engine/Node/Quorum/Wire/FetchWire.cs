@@ -57,31 +57,31 @@ internal static class FetchWire
             request.MaxWaitMs);
     }
 
-    public static FetchResponse Write(QuorumAnswer answer)
+    public static FetchResponse Write(QuorumResponse reply)
     {
         var told = new FetchResponsePartitionData
         {
-            ErrorCode = answer.Error,
+            ErrorCode = reply.Error,
             HighWatermark = Offset.None.Value,
             CurrentLeader = new FetchResponseLeaderIdAndEpoch
             {
-                LeaderId = answer.Leader.Value,
-                LeaderEpoch = answer.Epoch.Value,
+                LeaderId = reply.Leader.Value,
+                LeaderEpoch = reply.Epoch.Value,
             },
             Records = RecordData.Empty,
         };
-        if (answer is QuorumFetchAnswer fetched)
+        if (reply is QuorumFetchResponse fetched)
         {
             Write(fetched, told);
         }
-        var response = new FetchResponse { ErrorCode = TopLevelError.Of(answer.Error) };
+        var response = new FetchResponse { ErrorCode = TopLevelError.Of(reply.Error) };
         response.Responses.Add(
             new FetchResponseFetchableTopicResponse { TopicId = TopicId, Partitions = [told] });
-        if (answer.LeaderAddress is { } address)
+        if (reply.LeaderAddress is { } address)
         {
             response.NodeEndpoints.Add(new FetchResponseNodeEndpoint
             {
-                NodeId = answer.Leader.Value,
+                NodeId = reply.Leader.Value,
                 Host = address.Host,
                 Port = address.Port,
             });
@@ -92,29 +92,29 @@ internal static class FetchWire
     /// <summary>
     /// Returns null unless the response has exactly one partition and its batches are valid.
     /// </summary>
-    public static QuorumAnswer? Read(FetchResponse response)
+    public static QuorumResponse? Read(FetchResponse response)
     {
         if (response.Responses is not [{ Partitions: [var told] }])
         {
             return null;
         }
-        var answer = Read(told);
-        return answer is not null && response.NodeEndpoints is [var at]
-            ? answer with { LeaderAddress = new NetworkAddress(at.Host, at.Port) }
-            : answer;
+        var reply = Read(told);
+        return reply is not null && response.NodeEndpoints is [var at]
+            ? reply with { LeaderAddress = new NetworkAddress(at.Host, at.Port) }
+            : reply;
     }
 
-    private static QuorumAnswer? Read(FetchResponsePartitionData told)
+    private static QuorumResponse? Read(FetchResponsePartitionData told)
     {
         var epoch = new LeaderEpoch(told.CurrentLeader.LeaderEpoch);
         var leader = new NodeId(told.CurrentLeader.LeaderId);
         if (told.ErrorCode != ErrorCode.None)
         {
-            return new QuorumAnswer(told.ErrorCode, epoch, leader);
+            return new QuorumResponse(told.ErrorCode, epoch, leader);
         }
         var (diverging, snapshot) = (told.DivergingEpoch, told.SnapshotId);
         var batches = BatchBytes.TryRead(told.Records.Memory.ToArray());
-        return batches is null ? null : new QuorumFetchAnswer(epoch, leader, new Offset(told.HighWatermark))
+        return batches is null ? null : new QuorumFetchResponse(epoch, leader, new Offset(told.HighWatermark))
         {
             Batches = batches,
             Diverging = diverging.EndOffset < 0
@@ -126,11 +126,11 @@ internal static class FetchWire
         };
     }
 
-    private static void Write(QuorumFetchAnswer answer, FetchResponsePartitionData told)
+    private static void Write(QuorumFetchResponse reply, FetchResponsePartitionData told)
     {
-        told.HighWatermark = answer.HighWatermark.Value;
-        told.Records = RecordData.Copied(BatchBytes.Join(answer.Batches));
-        if (answer.Diverging is { } end)
+        told.HighWatermark = reply.HighWatermark.Value;
+        told.Records = RecordData.Copied(BatchBytes.Join(reply.Batches));
+        if (reply.Diverging is { } end)
         {
             told.DivergingEpoch = new FetchResponseEpochEndOffset
             {
@@ -138,7 +138,7 @@ internal static class FetchWire
                 EndOffset = end.Start.Value,
             };
         }
-        if (answer.Snapshot is { } snapshot)
+        if (reply.Snapshot is { } snapshot)
         {
             told.SnapshotId = new FetchResponseSnapshotId
             {

@@ -37,26 +37,26 @@ public static class QuorumWire
     };
 
     /// <summary>Builds the protocol response for the given API.</summary>
-    public static IResponse Write(ApiKey api, QuorumAnswer answer)
+    public static IResponse Write(ApiKey api, QuorumResponse reply)
     {
         switch (api)
         {
             case ApiKey.Vote:
-                return VoteWire.Write(answer);
+                return VoteWire.Write(reply);
             case ApiKey.BeginQuorumEpoch:
-                return BeginQuorumEpochWire.Write(answer);
+                return BeginQuorumEpochWire.Write(reply);
             case ApiKey.EndQuorumEpoch:
-                return EndQuorumEpochWire.Write(answer);
+                return EndQuorumEpochWire.Write(reply);
             case ApiKey.Fetch:
-                return FetchWire.Write(answer);
+                return FetchWire.Write(reply);
             default:
                 Invariant.Assert(api == ApiKey.FetchSnapshot);
-                return FetchSnapshotWire.Write(answer);
+                return FetchSnapshotWire.Write(reply);
         }
     }
 
     /// <summary>Returns null unless this is a valid Raft response for exactly one partition.</summary>
-    public static QuorumAnswer? Read(IResponse response) => response switch
+    public static QuorumResponse? Read(IResponse response) => response switch
     {
         VoteResponse vote => VoteWire.Read(vote),
         BeginQuorumEpochResponse begin => BeginQuorumEpochWire.Read(begin),

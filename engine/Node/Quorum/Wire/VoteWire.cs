@@ -50,9 +50,9 @@ internal static class VoteWire
             asked.PreVote);
     }
 
-    public static VoteResponse Write(QuorumAnswer answer)
+    public static VoteResponse Write(QuorumResponse reply)
     {
-        var response = new VoteResponse { ErrorCode = TopLevelError.Of(answer.Error) };
+        var response = new VoteResponse { ErrorCode = TopLevelError.Of(reply.Error) };
         response.Topics.Add(new VoteResponseTopicData
         {
             TopicName = QuorumLog.Topic,
@@ -60,10 +60,10 @@ internal static class VoteWire
             [
                 new VoteResponsePartitionData
                 {
-                    ErrorCode = answer.Error,
-                    LeaderId = answer.Leader.Value,
-                    LeaderEpoch = answer.Epoch.Value,
-                    VoteGranted = answer is VoteAnswer { IsGranted: true },
+                    ErrorCode = reply.Error,
+                    LeaderId = reply.Leader.Value,
+                    LeaderEpoch = reply.Epoch.Value,
+                    VoteGranted = reply is QuorumVoteResponse { IsGranted: true },
                 },
             ],
         });
@@ -71,7 +71,7 @@ internal static class VoteWire
     }
 
     /// <summary>Returns null unless the response has exactly one partition.</summary>
-    public static QuorumAnswer? Read(VoteResponse response)
+    public static QuorumResponse? Read(VoteResponse response)
     {
         if (response.Topics is not [{ Partitions: [var told] }])
         {
@@ -80,7 +80,7 @@ internal static class VoteWire
         var epoch = new LeaderEpoch(told.LeaderEpoch);
         var leader = new NodeId(told.LeaderId);
         return told.ErrorCode == ErrorCode.None
-            ? new VoteAnswer(epoch, leader, told.VoteGranted)
-            : new QuorumAnswer(told.ErrorCode, epoch, leader);
+            ? new QuorumVoteResponse(epoch, leader, told.VoteGranted)
+            : new QuorumResponse(told.ErrorCode, epoch, leader);
     }
 }

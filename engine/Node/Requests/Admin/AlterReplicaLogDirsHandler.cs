@@ -13,9 +13,9 @@ internal sealed class AlterReplicaLogDirsHandler(AdminContext admin)
     : RequestHandler<AlterReplicaLogDirsRequest>
 {
     protected override void Handle(Exchange exchange, AlterReplicaLogDirsRequest request) =>
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, AlterReplicaLogDirsRequest request)
+    private async EngineTask Respond(Exchange exchange, AlterReplicaLogDirsRequest request)
     {
         var response = new AlterReplicaLogDirsResponse();
         foreach (var directory in request.Dirs)

@@ -25,18 +25,18 @@ public sealed class ControllerRequestHandler<TRequest>(
     {
         if (needsTime && timeoutMs(request) <= 0)
         {
-            exchange.Respond(TimeoutResponses.NotAttempted.Answer(request, exchange.Version));
+            exchange.Respond(TimeoutResponses.NotAttempted.Respond(request, exchange.Version));
             return;
         }
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
     }
 
-    private async EngineTask Answer(Exchange exchange, TRequest request)
+    private async EngineTask Respond(Exchange exchange, TRequest request)
     {
         var limitMs = Math.Max(timeoutMs(request), TimeoutMinMs);
         var deadline = admin.Node.Shard.Now.PlusMs(limitMs);
         var response = await admin.Controller.Ask<IResponse>(request, limitMs, exchange.Version);
         await admin.Partitions.Settle(deadline);
-        exchange.Respond(response ?? TimeoutResponses.Expired.Answer(request, exchange.Version));
+        exchange.Respond(response ?? TimeoutResponses.Expired.Respond(request, exchange.Version));
     }
 }

@@ -18,29 +18,29 @@ internal sealed class ControllerRules(
         AddQuorum();
         AddBrokers();
         AddTopics();
-        Add<AlterPartitionRequest>(static (draft, request) => PartitionAlteration.Answer(draft, request));
-        Add<ElectLeadersRequest>(static (draft, request) => ElectionRequest.Answer(draft, request));
+        Add<AlterPartitionRequest>(static (draft, request) => PartitionAlteration.Respond(draft, request));
+        Add<ElectLeadersRequest>(static (draft, request) => ElectionRequest.Respond(draft, request));
         Add<AlterPartitionReassignmentsRequest>(
-            static (draft, request) => ReassignmentRequests.Answer(draft, request));
+            static (draft, request) => ReassignmentRequests.Respond(draft, request));
         Add<ListPartitionReassignmentsRequest>(
-            static (draft, request) => ReassignmentListing.Answer(draft.Image, request));
+            static (draft, request) => ReassignmentListing.Respond(draft.Image, request));
         Add<AssignReplicasToDirsRequest>(
-            static (draft, request) => DirectoryAssignment.Answer(draft, request));
+            static (draft, request) => DirectoryAssignment.Respond(draft, request));
         AddTrial<IncrementalAlterConfigsRequest>(
-            static (draft, request) => ConfigAlteration.Answer(draft, request),
+            static (draft, request) => ConfigAlteration.Respond(draft, request),
             static request => request.ValidateOnly);
         AddTrial<AlterConfigsRequest>(
-            static (draft, request) => ConfigAlteration.Answer(draft, request),
+            static (draft, request) => ConfigAlteration.Respond(draft, request),
             static request => request.ValidateOnly);
         AddTrial<UpdateFeaturesRequest>(
-            (draft, request) => FeatureUpdates.Answer(draft, request, quorum.Version.Level),
+            (draft, request) => FeatureUpdates.Respond(draft, request, quorum.Version.Level),
             static request => request.ValidateOnly);
         controller.AddRest(ApiKey.UpdateFeatures, quorum.Version.Complete);
         AddTrial<AlterClientQuotasRequest>(
-            static (draft, request) => QuotaAlteration.Answer(draft, request),
+            static (draft, request) => QuotaAlteration.Respond(draft, request),
             static request => request.ValidateOnly);
         Add<AlterUserScramCredentialsRequest>(
-            static (draft, request) => ScramAlteration.Answer(draft, request));
+            static (draft, request) => ScramAlteration.Respond(draft, request));
     }
 
     private void AddQuorum()
@@ -53,29 +53,29 @@ internal sealed class ControllerRules(
 
     private void AddBrokers()
     {
-        controller.Add(ApiKey.BrokerRegistration, (core, draft, request) => BrokerRegistration.Answer(
+        controller.Add(ApiKey.BrokerRegistration, (core, draft, request) => BrokerRegistration.Respond(
             draft, core.Sessions, (BrokerRegistrationRequest)request, shard.Now));
-        controller.Add(ApiKey.BrokerHeartbeat, (core, draft, request) => BrokerHeartbeat.Answer(
+        controller.Add(ApiKey.BrokerHeartbeat, (core, draft, request) => BrokerHeartbeat.Respond(
             draft, core.Sessions, (BrokerHeartbeatRequest)request, shard.Now));
-        controller.Add(ApiKey.UnregisterBroker, static (core, draft, request) => BrokerRemoval.Answer(
+        controller.Add(ApiKey.UnregisterBroker, static (core, draft, request) => BrokerRemoval.Respond(
             draft, core.Sessions, (UnregisterBrokerRequest)request));
         Add<ControllerRegistrationRequest>(
-            static (draft, request) => ControllerRegistration.Answer(draft, request));
-        Add<AllocateProducerIdsRequest>(static (draft, request) => ProducerIdBlocks.Answer(draft, request));
+            static (draft, request) => ControllerRegistration.Respond(draft, request));
+        Add<AllocateProducerIdsRequest>(static (draft, request) => ProducerIdBlocks.Respond(draft, request));
     }
 
     private void AddTopics()
     {
         var created = new TopicsCreated(shard.Random("topic-ids"), settings);
         var deleted = new TopicsDeleted(settings.IsDeleteEnabled);
-        AddTrial<CreateTopicsRequest>(created.Answer, static request => request.ValidateOnly);
-        AddTrial<CreatePartitionsRequest>(PartitionsCreated.Answer, static request => request.ValidateOnly);
-        Add<DeleteTopicsRequest>(deleted.Answer);
+        AddTrial<CreateTopicsRequest>(created.Respond, static request => request.ValidateOnly);
+        AddTrial<CreatePartitionsRequest>(PartitionsCreated.Respond, static request => request.ValidateOnly);
+        Add<DeleteTopicsRequest>(deleted.Respond);
     }
 
-    private void AddOfQuorum<TRequest>(Func<TRequest, EngineTask<IResponse>> answer)
+    private void AddOfQuorum<TRequest>(Func<TRequest, EngineTask<IResponse>> response)
         where TRequest : class, IRequest<TRequest> =>
-        controller.Add(TRequest.Api, request => answer((TRequest)request));
+        controller.Add(TRequest.Api, request => response((TRequest)request));
 
     private void Add<TRequest>(Func<MetadataDraft, TRequest, IResponse> rule)
         where TRequest : class, IRequest<TRequest> =>

@@ -15,12 +15,12 @@ public sealed class DecisionHandler(ApiKey api, ActiveController controller) : I
     public void Handle(Exchange exchange)
     {
         var reader = new WireReader(exchange.Body);
-        _ = Answer(exchange, ApiCatalogue.ReadRequest(api, ref reader, exchange.Version));
+        _ = Respond(exchange, ApiCatalogue.ReadRequest(api, ref reader, exchange.Version));
     }
 
-    private async EngineTask Answer(Exchange exchange, IRequest request)
+    private async EngineTask Respond(Exchange exchange, IRequest request)
     {
-        if (await controller.Answer(request) is { } response)
+        if (await controller.Respond(request) is { } response)
         {
             exchange.Respond(response);
         }

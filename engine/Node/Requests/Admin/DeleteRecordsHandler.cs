@@ -19,9 +19,9 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
     private const long ToHighWatermark = -1;
 
     protected override void Handle(Exchange exchange, DeleteRecordsRequest request) =>
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, DeleteRecordsRequest request)
+    private async EngineTask Respond(Exchange exchange, DeleteRecordsRequest request)
     {
         var deadline = node.Shard.Now.PlusMs(request.TimeoutMs);
         var deletions = request.Topics.ConvertAll(topic =>

@@ -15,9 +15,9 @@ namespace Testbed.Node.Requests.Admin;
 public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<DescribeLogDirsRequest>
 {
     protected override void Handle(Exchange exchange, DescribeLogDirsRequest request) =>
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, DescribeLogDirsRequest request)
+    private async EngineTask Respond(Exchange exchange, DescribeLogDirsRequest request)
     {
         var response = new DescribeLogDirsResponse();
         foreach (var directory in admin.Directories)

@@ -18,7 +18,7 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
     {
         if (Envelopes.Unwrap(request, out var version) is { } inner && controller.Takes(inner.ApiKey))
         {
-            _ = Answer(exchange, inner, version);
+            _ = Respond(exchange, inner, version);
         }
         else
         {
@@ -26,9 +26,9 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
         }
     }
 
-    private async EngineTask Answer(Exchange exchange, IRequest request, short version)
+    private async EngineTask Respond(Exchange exchange, IRequest request, short version)
     {
-        var response = await controller.Answer(request);
+        var response = await controller.Respond(request);
         if (response is DescribeQuorumResponse quorum)
         {
             DescribeQuorumHandler.Fit(quorum, version);

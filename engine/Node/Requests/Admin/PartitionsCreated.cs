@@ -8,7 +8,7 @@ namespace Testbed.Node.Requests.Admin;
 /// <summary>Handles CreatePartitions on the controller. Each topic succeeds or fails independently.</summary>
 internal static class PartitionsCreated
 {
-    public static CreatePartitionsResponse Answer(MetadataDraft draft, CreatePartitionsRequest request)
+    public static CreatePartitionsResponse Respond(MetadataDraft draft, CreatePartitionsRequest request)
     {
         var response = new CreatePartitionsResponse();
         var allowance = new PartitionAllowance();

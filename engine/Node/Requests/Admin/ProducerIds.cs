@@ -21,19 +21,19 @@ public sealed class ProducerIds(AdminContext admin)
     /// <summary>Returns a new id, or None if no block could be obtained from the controller.</summary>
     public EngineOp<ProducerId> Next()
     {
-        var answer = new EngineOp<ProducerId>(admin.Node.Shard);
+        var response = new EngineOp<ProducerId>(admin.Node.Shard);
         if (_next < _end)
         {
-            answer.Complete(new ProducerId(_next++));
-            return answer;
+            response.Complete(new ProducerId(_next++));
+            return response;
         }
-        _waiting.Enqueue(answer);
+        _waiting.Enqueue(response);
         if (!_isAsked)
         {
             _isAsked = true;
             _ = Refill();
         }
-        return answer;
+        return response;
     }
 
     private async EngineTask Refill()

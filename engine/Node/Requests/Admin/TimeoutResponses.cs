@@ -26,17 +26,17 @@ internal sealed class TimeoutResponses
 
     private string Message { get; }
 
-    public IResponse Answer(IRequest request, short version) => request switch
+    public IResponse Respond(IRequest request, short version) => request switch
     {
-        CreateTopicsRequest topics => Answer(topics),
-        DeleteTopicsRequest topics => Answer(topics),
-        CreatePartitionsRequest topics => Answer(topics),
-        IncrementalAlterConfigsRequest configs => Answer(configs),
-        AlterConfigsRequest configs => Answer(configs),
-        AlterClientQuotasRequest quotas => Answer(quotas),
-        AlterUserScramCredentialsRequest credentials => Answer(credentials),
-        ElectLeadersRequest elections => Answer(elections, version),
-        AlterPartitionReassignmentsRequest reassignments => Answer(reassignments),
+        CreateTopicsRequest topics => Respond(topics),
+        DeleteTopicsRequest topics => Respond(topics),
+        CreatePartitionsRequest topics => Respond(topics),
+        IncrementalAlterConfigsRequest configs => Respond(configs),
+        AlterConfigsRequest configs => Respond(configs),
+        AlterClientQuotasRequest quotas => Respond(quotas),
+        AlterUserScramCredentialsRequest credentials => Respond(credentials),
+        ElectLeadersRequest elections => Respond(elections, version),
+        AlterPartitionReassignmentsRequest reassignments => Respond(reassignments),
         ListPartitionReassignmentsRequest => new ListPartitionReassignmentsResponse
         {
             ErrorCode = Error,
@@ -49,10 +49,10 @@ internal sealed class TimeoutResponses
         _ => throw new ArgumentException($"{request.ApiKey} is not for the controller", nameof(request)),
     };
 
-    public DescribeQuorumResponse Answer(DescribeQuorumRequest _) =>
+    public DescribeQuorumResponse Respond(DescribeQuorumRequest _) =>
         new() { ErrorCode = Error, ErrorMessage = Message };
 
-    private CreateTopicsResponse Answer(CreateTopicsRequest request) => new()
+    private CreateTopicsResponse Respond(CreateTopicsRequest request) => new()
     {
         Topics = request.Topics.ConvertAll(topic => new CreateTopicsResponseCreatableTopicResult
         {
@@ -63,7 +63,7 @@ internal sealed class TimeoutResponses
         }),
     };
 
-    private DeleteTopicsResponse Answer(DeleteTopicsRequest request) => new()
+    private DeleteTopicsResponse Respond(DeleteTopicsRequest request) => new()
     {
         Responses =
         [
@@ -80,7 +80,7 @@ internal sealed class TimeoutResponses
         ErrorMessage = Message,
     };
 
-    private CreatePartitionsResponse Answer(CreatePartitionsRequest request) => new()
+    private CreatePartitionsResponse Respond(CreatePartitionsRequest request) => new()
     {
         Results = request.Topics.ConvertAll(topic => new CreatePartitionsResponseTopicResult
         {
@@ -90,7 +90,7 @@ internal sealed class TimeoutResponses
         }),
     };
 
-    private IncrementalAlterConfigsResponse Answer(IncrementalAlterConfigsRequest request) => new()
+    private IncrementalAlterConfigsResponse Respond(IncrementalAlterConfigsRequest request) => new()
     {
         Responses = request.Resources.ConvertAll(resource =>
             new IncrementalAlterConfigsResponseAlterConfigsResourceResponse
@@ -102,7 +102,7 @@ internal sealed class TimeoutResponses
             }),
     };
 
-    private AlterConfigsResponse Answer(AlterConfigsRequest request) => new()
+    private AlterConfigsResponse Respond(AlterConfigsRequest request) => new()
     {
         Responses = request.Resources.ConvertAll(resource => new AlterConfigsResponseResourceResponse
         {
@@ -113,7 +113,7 @@ internal sealed class TimeoutResponses
         }),
     };
 
-    private AlterClientQuotasResponse Answer(AlterClientQuotasRequest request) => new()
+    private AlterClientQuotasResponse Respond(AlterClientQuotasRequest request) => new()
     {
         Entries = request.Entries.ConvertAll(entry => new AlterClientQuotasResponseEntryData
         {
@@ -127,7 +127,7 @@ internal sealed class TimeoutResponses
         }),
     };
 
-    private AlterUserScramCredentialsResponse Answer(AlterUserScramCredentialsRequest request) => new()
+    private AlterUserScramCredentialsResponse Respond(AlterUserScramCredentialsRequest request) => new()
     {
         Results =
         [
@@ -143,7 +143,7 @@ internal sealed class TimeoutResponses
         ],
     };
 
-    private AlterPartitionReassignmentsResponse Answer(AlterPartitionReassignmentsRequest request) => new()
+    private AlterPartitionReassignmentsResponse Respond(AlterPartitionReassignmentsRequest request) => new()
     {
         ErrorCode = Error,
         ErrorMessage = Message,
@@ -162,7 +162,7 @@ internal sealed class TimeoutResponses
     };
 
     /// <summary>Builds the ElectLeaders response, which has no top-level error in version 0.</summary>
-    private ElectLeadersResponse Answer(ElectLeadersRequest request, short version) => new()
+    private ElectLeadersResponse Respond(ElectLeadersRequest request, short version) => new()
     {
         ErrorCode = version > 0 ? Error : ErrorCode.None,
         ReplicaElectionResults = request.TopicPartitions?.ConvertAll(topic =>

@@ -15,7 +15,7 @@ namespace Testbed.Node.Requests.Admin;
 /// </summary>
 internal sealed class TopicsCreated(Prng ids, NodeSettings node)
 {
-    public CreateTopicsResponse Answer(MetadataDraft draft, CreateTopicsRequest request)
+    public CreateTopicsResponse Respond(MetadataDraft draft, CreateTopicsRequest request)
     {
         var response = new CreateTopicsResponse();
         var allowance = new PartitionAllowance();

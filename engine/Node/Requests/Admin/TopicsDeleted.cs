@@ -12,7 +12,7 @@ namespace Testbed.Node.Requests.Admin;
 /// </summary>
 internal sealed class TopicsDeleted(bool isAllowed)
 {
-    public DeleteTopicsResponse Answer(MetadataDraft draft, DeleteTopicsRequest request)
+    public DeleteTopicsResponse Respond(MetadataDraft draft, DeleteTopicsRequest request)
     {
         var response = new DeleteTopicsResponse();
         var entries = request.TopicNames.Select(static name => (Name: (string?)name, Id: Uuid.Zero))

@@ -67,20 +67,20 @@ public sealed class FetchContext
         {
             return Parts;
         }
-        var answered = new List<FetchPart>();
+        var responded = new List<FetchPart>();
         foreach (var part in Parts)
         {
             if (part.SessionEntry is { IsForgotten: false } remembered
                 && remembered.UpdateSent(part, _isFull))
             {
-                answered.Add(part);
+                responded.Add(part);
                 if (!_isFull && part.Records.SizeBytes > 0)
                 {
                     _session.MoveToEnd(remembered);
                 }
             }
         }
-        return answered;
+        return responded;
     }
 
     /// <summary>Builds the response after all partitions have been read.</summary>
@@ -103,10 +103,10 @@ public sealed class FetchContext
                 });
             }
             last = part.Key;
-            var answer = RowOf(part, request.IsolationLevel, hints);
-            answer.ErrorCode = StorageErrors.FitVersion(
-                answer.ErrorCode, version, FirstVersionWithStorageError);
-            response.Responses[^1].Partitions.Add(answer);
+            var reply = RowOf(part, request.IsolationLevel, hints);
+            reply.ErrorCode = StorageErrors.FitVersion(
+                reply.ErrorCode, version, FirstVersionWithStorageError);
+            response.Responses[^1].Partitions.Add(reply);
         }
         if (hints is not null)
         {
@@ -130,10 +130,10 @@ public sealed class FetchContext
     /// </summary>
     private static FetchResponsePartitionData RowOf(FetchPart part, sbyte isolation, LeaderHints? hints)
     {
-        var answer = part.ToResponse();
+        var reply = part.ToResponse();
         var isCommitted = isolation == IsolationLevels.ReadCommitted;
         var hasList = !part.WasKnown || (isCommitted && part.Error == ErrorCode.None);
-        answer.AbortedTransactions = hasList
+        reply.AbortedTransactions = hasList
             ? part.Aborted.Select(static aborted => new FetchResponseAbortedTransaction
             {
                 ProducerId = aborted.ProducerId.Value,
@@ -143,9 +143,9 @@ public sealed class FetchContext
         if (hints is not null && LeaderHints.AreWanted(part.Error))
         {
             var (leader, epoch) = hints.Of(part.Key.TopicId, part.Key.Topic, part.Key.Partition);
-            answer.CurrentLeader =
+            reply.CurrentLeader =
                 new FetchResponseLeaderIdAndEpoch { LeaderId = leader, LeaderEpoch = epoch };
         }
-        return answer;
+        return reply;
     }
 }

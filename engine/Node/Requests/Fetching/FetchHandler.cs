@@ -133,7 +133,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
             _isWoken = true;
             StopWaiting();
-            _ = ReadThenAnswer();
+            _ = ReadThenRespond();
         }
 
         private async EngineTask ReadThenWait()
@@ -143,9 +143,9 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 _bytes = await _reading.Run();
             }
             while (!IsEnough() && _reading.HasMoved());
-            if (IsEnough() || _exchange.IsAbandoned || HasGone())
+            if (IsEnough() || _exchange.IsAbandoned || HasRemovedPartition())
             {
-                Answer();
+                Respond();
             }
             else
             {
@@ -153,10 +153,10 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
         }
 
-        private async EngineTask ReadThenAnswer()
+        private async EngineTask ReadThenRespond()
         {
             _bytes = await _reading.Run();
-            Answer();
+            Respond();
         }
 
         private bool IsEnough()
@@ -183,7 +183,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         /// <summary>
         /// Whether a partition was removed during the read. It would never wake a waiting fetch.
         /// </summary>
-        private bool HasGone() =>
+        private bool HasRemovedPartition() =>
             _context.Parts.Exists(static part => part.Partition is { IsRemoved: true });
 
         private void Wait()
@@ -207,7 +207,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
         }
 
-        private void Answer()
+        private void Respond()
         {
             _context.Parts.ForEach(static part => part.DropIfTruncated());
             _exchange.Respond(_context.ToResponse(_node, _exchange, _request));

@@ -36,13 +36,13 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
                     {
                         response.Groups[index] = Failed(id, outcome, null);
                     }
-                    AnswerIfDone();
+                    RespondIfDone();
                 });
             }
         }
-        AnswerIfDone();
+        RespondIfDone();
 
-        void AnswerIfDone()
+        void RespondIfDone()
         {
             missing--;
             if (missing == 0)

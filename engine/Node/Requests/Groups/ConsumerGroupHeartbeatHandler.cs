@@ -26,20 +26,20 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         }
         if (ConsumerSettings.Obstacle(node) is { } obstacle)
         {
-            Answer(later, new HeartbeatResult(ErrorCode.UnsupportedVersion, obstacle));
+            Respond(later, new HeartbeatResult(ErrorCode.UnsupportedVersion, obstacle));
         }
         else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config) is { } refusal)
         {
-            Answer(later, refusal);
+            Respond(later, refusal);
         }
         else if (coordinator.FindToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new HeartbeatResult(error));
+            Respond(later, new HeartbeatResult(error));
         }
         else
         {
             found.Groups.ConsumerHeartbeat(
-                request.GroupId, Read(exchange, request), answer => Answer(later, answer));
+                request.GroupId, Read(exchange, request), response => Respond(later, response));
         }
     }
 
@@ -60,15 +60,15 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
                 partition => new TopicIdPartition(topic.TopicId, partition)))),
     };
 
-    private static void Answer(DeferredResponse later, HeartbeatResult answer) =>
+    private static void Respond(DeferredResponse later, HeartbeatResult response) =>
         later.Respond(new ConsumerGroupHeartbeatResponse
         {
-            ErrorCode = answer.Error,
-            ErrorMessage = answer.Message,
-            MemberId = answer.MemberId,
-            MemberEpoch = answer.MemberEpoch,
-            HeartbeatIntervalMs = answer.HeartbeatIntervalMs,
-            Assignment = answer.Assignment is not { } partitions ? null : new()
+            ErrorCode = response.Error,
+            ErrorMessage = response.Message,
+            MemberId = response.MemberId,
+            MemberEpoch = response.MemberEpoch,
+            HeartbeatIntervalMs = response.HeartbeatIntervalMs,
+            Assignment = response.Assignment is not { } partitions ? null : new()
             {
                 TopicPartitions =
                 [

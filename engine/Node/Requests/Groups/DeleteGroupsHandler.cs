@@ -35,13 +35,13 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
                 found.Groups.Delete(group, outcome =>
                 {
                     result.ErrorCode = outcome;
-                    AnswerIfDone();
+                    RespondIfDone();
                 });
             }
         }
-        AnswerIfDone();
+        RespondIfDone();
 
-        void AnswerIfDone()
+        void RespondIfDone()
         {
             missing--;
             if (missing == 0)

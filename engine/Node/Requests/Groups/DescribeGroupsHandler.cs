@@ -23,13 +23,13 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator)
         foreach (var id in request.Groups)
         {
             var found = coordinator.Find(id, out var error);
-            var answer = found?.Groups.Find(id)?.Members is ClassicMembers classic
+            var reply = found?.Groups.Find(id)?.Members is ClassicMembers classic
                 ? Describe(classic.Group)
                 : Missing(id, found is null ? error : ErrorCode.None, exchange.Version);
-            var isTold = request.IncludeAuthorizedOperations && answer.ErrorCode != ErrorCode.GroupIdNotFound;
-            answer.AuthorizedOperations =
+            var isTold = request.IncludeAuthorizedOperations && reply.ErrorCode != ErrorCode.GroupIdNotFound;
+            reply.AuthorizedOperations =
                 isTold ? AuthorizedOperations.Group : AuthorizedOperations.NotAsked;
-            response.Groups.Add(answer);
+            response.Groups.Add(reply);
         }
         exchange.Respond(response);
     }

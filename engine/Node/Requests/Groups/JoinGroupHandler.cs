@@ -19,10 +19,11 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
         var later = new DeferredResponse(exchange);
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new GroupJoinResult(error, request.MemberId));
+            Respond(later, new GroupJoinResult(error, request.MemberId));
             return;
         }
-        found.Groups.Classic.Join(request.GroupId, Read(exchange, request), answer => Answer(later, answer));
+        found.Groups.Classic.Join(
+            request.GroupId, Read(exchange, request), response => Respond(later, response));
     }
 
     /// <summary>
@@ -49,19 +50,19 @@ internal sealed class JoinGroupHandler(GroupCoordinator coordinator) : RequestHa
         CanSkipAssignment = exchange.Version >= FirstVersionThatSkips,
     };
 
-    private static void Answer(DeferredResponse later, GroupJoinResult answer) =>
+    private static void Respond(DeferredResponse later, GroupJoinResult response) =>
         later.Respond(new JoinGroupResponse
     {
-        ErrorCode = answer.Error,
-        GenerationId = answer.Generation,
-        ProtocolType = answer.ProtocolType,
-        ProtocolName = answer.Protocol ?? (later.Version < FirstVersionWithoutProtocol ? "" : null),
-        Leader = answer.Leader,
-        SkipAssignment = answer.SkipsAssignment,
-        MemberId = answer.MemberId,
+        ErrorCode = response.Error,
+        GenerationId = response.Generation,
+        ProtocolType = response.ProtocolType,
+        ProtocolName = response.Protocol ?? (later.Version < FirstVersionWithoutProtocol ? "" : null),
+        Leader = response.Leader,
+        SkipAssignment = response.SkipsAssignment,
+        MemberId = response.MemberId,
         Members =
         [
-            .. answer.Members.Select(static member => new JoinGroupResponseMember
+            .. response.Members.Select(static member => new JoinGroupResponseMember
             {
                 MemberId = member.Id,
                 GroupInstanceId = member.InstanceId,

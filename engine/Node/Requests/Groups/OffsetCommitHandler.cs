@@ -40,20 +40,20 @@ internal sealed class OffsetCommitHandler
         {
             var isById = exchange.Version >= FirstVersionWithTopicIds;
             var known = isById ? _node.VisibleTopic(topic.TopicId) : _node.VisibleTopic(topic.Name);
-            var answers = new OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
-            response.Topics.Add(answers);
+            var replies = new OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
+            response.Topics.Add(replies);
             foreach (var part in topic.Partitions)
             {
-                var answer = new OffsetCommitResponsePartition
+                var reply = new OffsetCommitResponsePartition
                 {
                     PartitionIndex = part.PartitionIndex,
                     ErrorCode =
                         _coordinator.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById),
                 };
-                answers.Partitions.Add(answer);
-                if (answer.ErrorCode == ErrorCode.None)
+                replies.Partitions.Add(reply);
+                if (reply.ErrorCode == ErrorCode.None)
                 {
-                    good.Add(answer);
+                    good.Add(reply);
                     var partition = new TopicPartition(known!.Name, part.PartitionIndex);
                     offsets.Add((partition, Read(request, part, known.Id)));
                 }
@@ -75,29 +75,29 @@ internal sealed class OffsetCommitHandler
         }
         if (error != ErrorCode.None || good.Count == 0)
         {
-            Answer(error);
+            Respond(error);
         }
         else
         {
             _node.Shard.Trace.Emit(new OffsetCommitAccepted(
                 request.GroupId, commit.MemberId, commit.Generation, commit.Partitions));
-            var wait = _uncommitted.Add(_node.Shard.Now.PlusMs(_coordinator.CommitTimeoutMs), Answer);
+            var wait = _uncommitted.Add(_node.Shard.Now.PlusMs(_coordinator.CommitTimeoutMs), Respond);
             found!.Groups.Offsets.Commit(
-                request.GroupId, offsets, outcome => OnCommitted(wait, outcome, Answer));
+                request.GroupId, offsets, outcome => OnCommitted(wait, outcome, Respond));
         }
 
-        void Answer(ErrorCode outcome)
+        void Respond(ErrorCode outcome)
         {
-            good.ForEach(answer => answer.ErrorCode = outcome);
+            good.ForEach(reply => reply.ErrorCode = outcome);
             later.Respond(response);
         }
     }
 
-    private void OnCommitted(HeapHandle wait, ErrorCode outcome, Action<ErrorCode> answer)
+    private void OnCommitted(HeapHandle wait, ErrorCode outcome, Action<ErrorCode> reply)
     {
         if (_uncommitted.Remove(wait))
         {
-            answer(outcome);
+            reply(outcome);
         }
     }
 

@@ -35,13 +35,13 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
         var deleted = new List<TopicPartition>();
         foreach (var topic in request.Topics)
         {
-            var answers = new OffsetDeleteResponseTopic { Name = topic.Name };
-            response.Topics.Add(answers);
+            var replies = new OffsetDeleteResponseTopic { Name = topic.Name };
+            response.Topics.Add(replies);
             foreach (var part in topic.Partitions)
             {
                 var partition = new TopicPartition(topic.Name, part.PartitionIndex);
                 var refusal = Refusal(partition, subscribed);
-                answers.Partitions.Add(new OffsetDeleteResponsePartition
+                replies.Partitions.Add(new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = part.PartitionIndex,
                     ErrorCode = refusal,

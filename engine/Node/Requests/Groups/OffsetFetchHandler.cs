@@ -25,18 +25,18 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     {
         var later = new DeferredResponse(exchange);
         var queries = exchange.Version < FirstVersionWithGroups ? [AsGroup(request)] : request.Groups;
-        var answers = new OffsetFetchResponseGroup[queries.Count];
+        var responses = new OffsetFetchResponseGroup[queries.Count];
         var missing = queries.Count;
         for (var i = 0; i < queries.Count; i++)
         {
             var index = i;
-            Fetch(exchange.Version, queries[i], request.RequireStable, answer =>
+            Fetch(exchange.Version, queries[i], request.RequireStable, response =>
             {
-                answers[index] = answer;
+                responses[index] = response;
                 missing--;
                 if (missing == 0)
                 {
-                    later.Respond(Response(exchange.Version, answers));
+                    later.Respond(Response(exchange.Version, responses));
                 }
             });
         }
@@ -76,13 +76,13 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         }
         var offsets = group?.Offsets ?? new GroupOffsets();
         var unstable = needsStable ? found.Groups.Pending.Of(query.GroupId) : [];
-        var answer = new OffsetFetchResponseGroup
+        var response = new OffsetFetchResponseGroup
         {
             GroupId = query.GroupId,
             Topics = Topics(version, offsets, unstable, query.Topics),
         };
         found.WhenVisible(outcome => reply(
-            outcome == ErrorCode.None ? answer : Failed(version, query, AsRetriable(outcome))));
+            outcome == ErrorCode.None ? response : Failed(version, query, AsRetriable(outcome))));
     }
 
     /// <summary>
@@ -105,7 +105,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
             : query.Topics.ConvertAll(topic => new OffsetFetchResponseTopics
             {
                 Name = topic.Name,
-                Partitions = topic.PartitionIndexes.ConvertAll(index => Answer(index, null, error)),
+                Partitions = topic.PartitionIndexes.ConvertAll(index => Respond(index, null, error)),
             }),
     };
 
@@ -137,8 +137,8 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
                 TopicId = topic.TopicId,
                 Partitions = topic.PartitionIndexes.ConvertAll(index =>
                     unstable.Contains(new TopicPartition(name ?? "", index))
-                        ? Answer(index, null, ErrorCode.UnstableOffsetCommit)
-                        : Answer(index, Find(offsets, name ?? "", index), error)),
+                        ? Respond(index, null, ErrorCode.UnstableOffsetCommit)
+                        : Respond(index, Find(offsets, name ?? "", index), error)),
             };
         });
     }
@@ -152,7 +152,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
             ? found
             : null;
 
-    private static OffsetFetchResponsePartitions Answer(
+    private static OffsetFetchResponsePartitions Respond(
         int index, CommittedOffset? known, ErrorCode error) => new()
     {
         PartitionIndex = index,
@@ -162,16 +162,16 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         ErrorCode = error,
     };
 
-    private static OffsetFetchResponse Response(short version, OffsetFetchResponseGroup[] answers)
+    private static OffsetFetchResponse Response(short version, OffsetFetchResponseGroup[] responses)
     {
         if (version >= FirstVersionWithGroups)
         {
-            return new OffsetFetchResponse { Groups = [.. answers] };
+            return new OffsetFetchResponse { Groups = [.. responses] };
         }
         return new OffsetFetchResponse
         {
-            ErrorCode = version >= FirstVersionWithGroupError ? answers[0].ErrorCode : ErrorCode.None,
-            Topics = answers[0].Topics.ConvertAll(static topic => new OffsetFetchResponseTopic
+            ErrorCode = version >= FirstVersionWithGroupError ? responses[0].ErrorCode : ErrorCode.None,
+            Topics = responses[0].Topics.ConvertAll(static topic => new OffsetFetchResponseTopic
             {
                 Name = topic.Name,
                 Partitions = topic.Partitions.ConvertAll(static one => new OffsetFetchResponsePartition

@@ -20,32 +20,32 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
         if (exchange.Version >= FirstVersionWithProtocol
             && (request.ProtocolType is null || request.ProtocolName is null))
         {
-            Answer(later, new GroupSyncResult(ErrorCode.InconsistentGroupProtocol));
+            Respond(later, new GroupSyncResult(ErrorCode.InconsistentGroupProtocol));
             return;
         }
         if (coordinator.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
-            Answer(later, new GroupSyncResult(error));
+            Respond(later, new GroupSyncResult(error));
             return;
         }
         found.Groups.Classic.Sync(
-            request.GroupId, Read(request), answer => AnswerWhenVisible(found, later, answer));
+            request.GroupId, Read(request), response => RespondWhenVisible(found, later, response));
     }
 
     /// <summary>
     /// Delays a successful response until the group's state is committed. An assignment that the coordinator
     /// loaded from its log may be uncommitted, and could still be lost.
     /// </summary>
-    private static void AnswerWhenVisible(
-        GroupPartition groups, DeferredResponse later, GroupSyncResult answer)
+    private static void RespondWhenVisible(
+        GroupPartition groups, DeferredResponse later, GroupSyncResult response)
     {
-        if (answer.Error != ErrorCode.None)
+        if (response.Error != ErrorCode.None)
         {
-            Answer(later, answer);
+            Respond(later, response);
             return;
         }
         groups.WhenVisible(error =>
-            Answer(later, error == ErrorCode.None ? answer : new GroupSyncResult(error)));
+            Respond(later, error == ErrorCode.None ? response : new GroupSyncResult(error)));
     }
 
     private static SyncCommand Read(SyncGroupRequest request)
@@ -66,12 +66,12 @@ internal sealed class SyncGroupHandler(GroupCoordinator coordinator) : RequestHa
         };
     }
 
-    private static void Answer(DeferredResponse later, GroupSyncResult answer) =>
+    private static void Respond(DeferredResponse later, GroupSyncResult response) =>
         later.Respond(new SyncGroupResponse
     {
-        ErrorCode = answer.Error,
-        ProtocolType = answer.ProtocolType,
-        ProtocolName = answer.Protocol,
-        Assignment = answer.Assignment,
+        ErrorCode = response.Error,
+        ProtocolType = response.ProtocolType,
+        ProtocolName = response.Protocol,
+        Assignment = response.Assignment,
     });
 }

@@ -29,12 +29,12 @@ internal sealed class PendingProduce(
     private readonly ProduceResponse _response = new();
 
     // The response entry of each accepted batch. OnWritten and OnCommitted get the index as their tag.
-    private readonly List<ProduceResponsePartitionProduceResponse> _answers = [];
+    private readonly List<ProduceResponsePartitionProduceResponse> _replies = [];
     private readonly List<bool> _isWaiting = [];    // by tag: the append has no result yet
     private int _missing;                 // the number of appends without a result
     private int _unwritten;
     private bool _isComplete;             // all partitions of the request have been added
-    private bool _isAnswered;
+    private bool _hasResponse;
     private bool _hasError;
     private HeapHandle _deadline;
 
@@ -47,25 +47,25 @@ internal sealed class PendingProduce(
     /// </summary>
     public void AddPartition(int index, Partition? partition, in ProduceOutcome outcome)
     {
-        var answer = new ProduceResponsePartitionProduceResponse
+        var reply = new ProduceResponsePartitionProduceResponse
         {
             Index = index,
             BaseOffset = outcome.BaseOffset.Value,
             LogAppendTimeMs = outcome.LogAppendTimeMs,
             LogStartOffset = outcome.LogStartOffset.Value,
         };
-        _response.Responses[^1].PartitionResponses.Add(answer);
+        _response.Responses[^1].PartitionResponses.Add(reply);
         if (outcome.Error == ErrorCode.None)
         {
-            _answers.Add(answer);
+            _replies.Add(reply);
             _isWaiting.Add(true);
-            WaitFor(partition!, outcome.EndOffset, _answers.Count - 1);
+            WaitFor(partition!, outcome.EndOffset, _replies.Count - 1);
             return;
         }
-        Fail(answer, outcome.Error, outcome.Message);
+        Fail(reply, outcome.Error, outcome.Message);
         foreach (var flaw in outcome.RecordErrors)
         {
-            answer.RecordErrors.Add(new ProduceResponseBatchIndexAndErrorMessage
+            reply.RecordErrors.Add(new ProduceResponseBatchIndexAndErrorMessage
             {
                 BatchIndex = flaw.BatchIndex,
                 BatchIndexErrorMessage = flaw.Message,
@@ -78,8 +78,8 @@ internal sealed class PendingProduce(
     {
         _isComplete = true;
         exchange.ReleaseRequest();
-        AnswerIfDone();
-        if (!_isAnswered)
+        RespondIfDone();
+        if (!_hasResponse)
         {
             exchange.SetWaiter(this);
             var due = node.Shard.Now.PlusMs(Math.Max(WriteMs, timeoutMs));
@@ -97,7 +97,7 @@ internal sealed class PendingProduce(
         _unwritten--;
         if (_unwritten == 0)
         {
-            exchange.Server.RemoveFromBacklog(exchange.RequestBytes);
+            exchange.Scheduler.RemoveFromBacklog(exchange.RequestBytes);
         }
         if (acks != -1)
         {
@@ -112,23 +112,23 @@ internal sealed class PendingProduce(
     /// </summary>
     public void OnDeadline()
     {
-        for (var tag = 0; tag < _answers.Count; tag++)
+        for (var tag = 0; tag < _replies.Count; tag++)
         {
             if (_isWaiting[tag])
             {
-                var offset = _answers[tag].BaseOffset;
-                Fail(_answers[tag], ErrorCode.RequestTimedOut, null);
-                _answers[tag].BaseOffset = offset;
+                var offset = _replies[tag].BaseOffset;
+                Fail(_replies[tag], ErrorCode.RequestTimedOut, null);
+                _replies[tag].BaseOffset = offset;
             }
         }
-        Answer();
+        Respond();
     }
 
     public void OnAbandoned()
     {
-        if (!_isAnswered)
+        if (!_hasResponse)
         {
-            _isAnswered = true;
+            _hasResponse = true;
             deadlines.Remove(_deadline);
             exchange.RespondNothing();
         }
@@ -142,7 +142,7 @@ internal sealed class PendingProduce(
     {
         if (_unwritten == 0)
         {
-            exchange.Server.AddToBacklog(exchange.RequestBytes);
+            exchange.Scheduler.AddToBacklog(exchange.RequestBytes);
         }
         _unwritten++;
         _missing++;
@@ -156,43 +156,43 @@ internal sealed class PendingProduce(
     private void Finish(int tag, ErrorCode error)
     {
         _missing--;
-        if (_isAnswered)
+        if (_hasResponse)
         {
             return;
         }
         _isWaiting[tag] = false;
         if (error != ErrorCode.None)
         {
-            Fail(_answers[tag], error, null);
-            _answers[tag].LogStartOffset = -1;
+            Fail(_replies[tag], error, null);
+            _replies[tag].LogStartOffset = -1;
         }
-        AnswerIfDone();
+        RespondIfDone();
     }
 
-    private void Fail(ProduceResponsePartitionProduceResponse answer, ErrorCode error, string? message)
+    private void Fail(ProduceResponsePartitionProduceResponse reply, ErrorCode error, string? message)
     {
         _hasError = true;
-        answer.ErrorCode = StorageErrors.FitVersion(error, exchange.Version, FirstVersionWithStorageError);
-        answer.ErrorMessage = message;
-        answer.BaseOffset = -1;
-        answer.LogAppendTimeMs = -1;
+        reply.ErrorCode = StorageErrors.FitVersion(error, exchange.Version, FirstVersionWithStorageError);
+        reply.ErrorMessage = message;
+        reply.BaseOffset = -1;
+        reply.LogAppendTimeMs = -1;
     }
 
-    private void AnswerIfDone()
+    private void RespondIfDone()
     {
-        if (_isComplete && _missing == 0 && !_isAnswered)
+        if (_isComplete && _missing == 0 && !_hasResponse)
         {
             deadlines.Remove(_deadline);
-            Answer();
+            Respond();
         }
     }
 
     /// <summary>
     /// Sends the response. With acks=0 there is none, so an error is reported by closing the connection.
     /// </summary>
-    private void Answer()
+    private void Respond()
     {
-        _isAnswered = true;
+        _hasResponse = true;
         if (acks != 0)
         {
             if (_hasError && exchange.Version >= FirstVersionWithLeaders)
@@ -215,12 +215,12 @@ internal sealed class PendingProduce(
     {
         foreach (var topic in response.Responses)
         {
-            foreach (var answer in topic.PartitionResponses)
+            foreach (var reply in topic.PartitionResponses)
             {
-                if (LeaderHints.AreWanted(answer.ErrorCode))
+                if (LeaderHints.AreWanted(reply.ErrorCode))
                 {
-                    var (leader, epoch) = hints.Of(topic.TopicId, topic.Name, answer.Index);
-                    answer.CurrentLeader = new ProduceResponseLeaderIdAndEpoch
+                    var (leader, epoch) = hints.Of(topic.TopicId, topic.Name, reply.Index);
+                    reply.CurrentLeader = new ProduceResponseLeaderIdAndEpoch
                     {
                         LeaderId = leader,
                         LeaderEpoch = epoch,

@@ -83,7 +83,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         exchange.HoldLaterBack();
         await _verifier.Run(first);
         exchange.LetLaterStart();
-        if (exchange.IsAbandoned || !exchange.Server.IsReady)
+        if (exchange.IsAbandoned || !exchange.Scheduler.IsReady)
         {
             exchange.Disconnect();
         }

@@ -9,7 +9,7 @@ namespace Testbed.Node.Requests.Quorum;
 /// </summary>
 public static class ControllersDescription
 {
-    public static DescribeClusterResponse Answer(MetadataQuorum quorum, DescribeClusterRequest request)
+    public static DescribeClusterResponse Respond(MetadataQuorum quorum, DescribeClusterRequest request)
     {
         if (EndpointTypes.Refusal(request.EndpointType, EndpointTypes.Controllers) is { } refusal)
         {

@@ -9,17 +9,17 @@ namespace Testbed.Node.Requests.Quorum;
 /// controllers' endpoints.
 /// </summary>
 public sealed class DescribeQuorumHandler(
-    Func<DescribeQuorumRequest, EngineTask<DescribeQuorumResponse>> answer)
+    Func<DescribeQuorumRequest, EngineTask<DescribeQuorumResponse>> reply)
     : RequestHandler<DescribeQuorumRequest>
 {
     private const short WithDirectories = 2;
 
     protected override void Handle(Exchange exchange, DescribeQuorumRequest request) =>
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, DescribeQuorumRequest request)
+    private async EngineTask Respond(Exchange exchange, DescribeQuorumRequest request)
     {
-        var response = await answer(request);
+        var response = await reply(request);
         Fit(response, exchange.Version);
         exchange.Respond(response);
     }

@@ -30,15 +30,15 @@ internal sealed class KRaftVersionUpdate(MetadataQuorum quorum)
     /// </summary>
     public async EngineTask<IResponse?> Complete(IRequest request, IResponse response)
     {
-        var (update, answer) = ((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response);
+        var (update, reply) = ((UpdateFeaturesRequest)request, (UpdateFeaturesResponse)response);
         var isWanted = update.FeatureUpdates.Any(static one => one.Feature == Features.KraftVersion);
-        if (!isWanted || update.ValidateOnly || answer.ErrorCode != ErrorCode.None)
+        if (!isWanted || update.ValidateOnly || reply.ErrorCode != ErrorCode.None)
         {
-            return answer;
+            return reply;
         }
         return await quorum.UpgradeToDynamic() switch
         {
-            ErrorCode.None => answer,
+            ErrorCode.None => reply,
             ErrorCode.RequestTimedOut => new UpdateFeaturesResponse
             {
                 ErrorCode = ErrorCode.RequestTimedOut,

@@ -25,9 +25,9 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
         Add<RemoveRaftVoterRequest>(async request => await Voters.Remove(request));
         Add<UpdateRaftVoterRequest>(async request => await Voters.Update(request));
 
-        void Add<TRequest>(Func<TRequest, EngineTask<IResponse>> answer)
+        void Add<TRequest>(Func<TRequest, EngineTask<IResponse>> reply)
             where TRequest : class, IRequest<TRequest> =>
-            served.Add(new QuorumAdminHandler<TRequest>(answer));
+            served.Add(new QuorumAdminHandler<TRequest>(reply));
     }
 
     public DescribeQuorumResponse Describe(DescribeQuorumRequest request)
@@ -117,12 +117,12 @@ public sealed class QuorumAdmin(IShard shard, MetadataQuorum quorum)
 }
 
 /// <summary>Runs a voter change request, and responds once the change is committed or has failed.</summary>
-public sealed class QuorumAdminHandler<TRequest>(Func<TRequest, EngineTask<IResponse>> answer)
+public sealed class QuorumAdminHandler<TRequest>(Func<TRequest, EngineTask<IResponse>> reply)
     : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>
 {
-    protected override void Handle(Exchange exchange, TRequest request) => _ = Answer(exchange, request);
+    protected override void Handle(Exchange exchange, TRequest request) => _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, TRequest request) =>
-        exchange.Respond(await answer(request));
+    private async EngineTask Respond(Exchange exchange, TRequest request) =>
+        exchange.Respond(await reply(request));
 }

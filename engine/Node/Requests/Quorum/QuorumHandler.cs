@@ -20,12 +20,13 @@ public sealed class QuorumHandler<TRequest>(MetadataQuorum quorum) : RequestHand
         }
         else
         {
-            caller.Answer(new QuorumAnswer(ErrorCode.InvalidRequest, LeaderEpoch.None, NodeId.None));
+            caller.Respond(new QuorumResponse(ErrorCode.InvalidRequest, LeaderEpoch.None, NodeId.None));
         }
     }
 
     private sealed class Caller(Exchange exchange) : IQuorumCaller
     {
-        public void Answer(QuorumAnswer answer) => exchange.Respond(QuorumWire.Write(TRequest.Api, answer));
+        public void Respond(QuorumResponse response) =>
+            exchange.Respond(QuorumWire.Write(TRequest.Api, response));
     }
 }

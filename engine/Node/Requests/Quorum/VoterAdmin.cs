@@ -110,7 +110,7 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         var terms = new RequestOptions(Math.Clamp(timeoutMs, 1, ProbeMaxMs));
         var outcome = await connection.Send<ApiVersionsResponse>(probe, terms);
         connection.Close();
-        return outcome.TryResponse(out var answer) && answer.ErrorCode == ErrorCode.None
+        return outcome.TryResponse(out var response) && response.ErrorCode == ErrorCode.None
             ? null
             : endpoint.Address;
     }

@@ -6,7 +6,7 @@ namespace Testbed.Node.Requests.Reading;
 
 /// <summary>
 /// Handles ApiVersions, versions 0 to 5. Any other version gets a version 0 response with UNSUPPORTED_VERSION
-/// (35) and the supported range of ApiVersions, so that the client can retry with a common version (KIP-511).
+/// (35) and the supported range of ApiVersions. The client can then retry with a common version (KIP-511).
 /// </summary>
 public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IRequestHandler
 {
@@ -28,10 +28,10 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
         }
         var reader = new WireReader(exchange.Body);
         var request = ApiVersionsRequest.Read(ref reader, exchange.Version);
-        exchange.Respond(Answer(exchange.Version, request));
+        exchange.Respond(Respond(exchange.Version, request));
     }
 
-    private ApiVersionsResponse Answer(short version, ApiVersionsRequest request)
+    private ApiVersionsResponse Respond(short version, ApiVersionsRequest request)
     {
         if (version >= FirstVersionWithSoftwareName
             && !(IsSoftwareName(request.ClientSoftwareName) && IsSoftwareName(request.ClientSoftwareVersion)))

@@ -18,7 +18,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
     protected override void Handle(Exchange exchange, DescribeConfigsRequest request)
     {
         var response = new DescribeConfigsResponse();
-        var allowance = new ConfigAllowance(Limits.ConfigEntriesPerAnswer);
+        var allowance = new ConfigAllowance(Limits.ConfigEntriesPerResponse);
         foreach (var resource in request.Resources)
         {
             var named = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
@@ -36,8 +36,8 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         ResourceType = resource.ResourceType,
         ResourceName = resource.ResourceName,
         ErrorCode = ErrorCode.PolicyViolation,
-        ErrorMessage = $"one response has at most {Limits.ConfigEntriesPerAnswer} settings of groups and of "
-            + "resources that are named repeatedly; name each once, and fewer groups at a time",
+        ErrorMessage = $"one response has at most {Limits.ConfigEntriesPerResponse} settings of groups "
+            + "and of resources that are named repeatedly; name each once, and fewer groups at a time",
     };
 
     private DescribeConfigsResponseResult Describe(
@@ -61,7 +61,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             // A null or empty key list requests all configs.
             if (resource.ConfigurationKeys is not { Count: > 0 } keys || keys.Contains(entry.Name))
             {
-                result.Configs.Add(ToAnswer(entry, version, request));
+                result.Configs.Add(ToResponse(entry, version, request));
             }
         }
         return result;
@@ -122,10 +122,10 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
                 $"this is broker {own}; ask broker {name} directly for its settings");
     }
 
-    private static DescribeConfigsResponseResourceResult ToAnswer(
+    private static DescribeConfigsResponseResourceResult ToResponse(
         ConfigEntry entry, short version, DescribeConfigsRequest request)
     {
-        var answer = new DescribeConfigsResponseResourceResult
+        var reply = new DescribeConfigsResponseResourceResult
         {
             Name = entry.Name,
             Value = entry.IsSensitive ? null : entry.Value,
@@ -138,14 +138,14 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         };
         foreach (var synonym in request.IncludeSynonyms ? entry.Synonyms : [])
         {
-            answer.Synonyms.Add(new DescribeConfigsResponseSynonym
+            reply.Synonyms.Add(new DescribeConfigsResponseSynonym
             {
                 Name = synonym.Name,
                 Value = synonym.Value,
                 Source = (sbyte)synonym.Source,
             });
         }
-        return answer;
+        return reply;
     }
 }
 

@@ -29,47 +29,47 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     private const short FirstVersionWithEarliestPendingUpload = 11;
 
     protected override void Handle(Exchange exchange, ListOffsetsRequest request) =>
-        _ = Answer(exchange, request);
+        _ = Respond(exchange, request);
 
-    private async EngineTask Answer(Exchange exchange, ListOffsetsRequest request)
+    private async EngineTask Respond(Exchange exchange, ListOffsetsRequest request)
     {
         var response = new ListOffsetsResponse();
         foreach (var topic in request.Topics)
         {
-            var answers = new ListOffsetsResponseTopicResponse { Name = topic.Name };
+            var replies = new ListOffsetsResponseTopicResponse { Name = topic.Name };
             foreach (var group in topic.Partitions.GroupBy(static part => part.PartitionIndex))
             {
-                var answer = new ListOffsetsResponsePartitionResponse { PartitionIndex = group.Key };
+                var reply = new ListOffsetsResponsePartitionResponse { PartitionIndex = group.Key };
                 if (group.Count() > 1 || !IsolationLevels.Has(request.IsolationLevel))
                 {
-                    answer.ErrorCode = ErrorCode.InvalidRequest;
+                    reply.ErrorCode = ErrorCode.InvalidRequest;
                 }
                 else if (exchange.Version < FirstVersionOf(group.First().Timestamp))
                 {
-                    answer.ErrorCode = ErrorCode.UnsupportedVersion;
+                    reply.ErrorCode = ErrorCode.UnsupportedVersion;
                 }
                 else
                 {
-                    await Find(answer, topic.Name, group.First(), request);
+                    await Find(reply, topic.Name, group.First(), request);
                 }
-                FitVersion(answer, exchange.Version);
-                answers.Partitions.Add(answer);
+                FitVersion(reply, exchange.Version);
+                replies.Partitions.Add(reply);
             }
-            response.Topics.Add(answers);
+            response.Topics.Add(replies);
         }
         exchange.Respond(response);
     }
 
     private async EngineTask Find(
-        ListOffsetsResponsePartitionResponse answer,
+        ListOffsetsResponsePartitionResponse reply,
         string topic,
         ListOffsetsRequestPartition part,
         ListOffsetsRequest request)
     {
         var partition = node.Find(topic, part.PartitionIndex);
-        answer.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
+        reply.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
             ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), part.PartitionIndex);
-        if (answer.ErrorCode != ErrorCode.None)
+        if (reply.ErrorCode != ErrorCode.None)
         {
             return;
         }
@@ -82,28 +82,28 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         switch (part.Timestamp)
         {
             case Latest or MaxTimestamp when isBehind:
-                answer.ErrorCode = ErrorCode.OffsetNotAvailable;
+                reply.ErrorCode = ErrorCode.OffsetNotAvailable;
                 break;
             case Latest:
-                SetResult(answer, bound, partition.Epoch);
+                SetResult(reply, bound, partition.Epoch);
                 break;
             case Earliest or EarliestLocal:
-                SetResult(answer, partition.Log.StartOffset, EpochAt(partition, partition.Log.StartOffset));
+                SetResult(reply, partition.Log.StartOffset, EpochAt(partition, partition.Log.StartOffset));
                 if (request.ReplicaId >= 0)
                 {
-                    answer.ProducerSnapshot = ProducersAtStart(partition.Log);
+                    reply.ProducerSnapshot = ProducersAtStart(partition.Log);
                 }
                 break;
             case LatestTiered or EarliestPendingUpload:
                 break;    // there is no tiered storage, so return no offset and no error
             case MaxTimestamp:
-                SetResult(answer, await partition.Log.FindMaxTimestamp(bound));
+                SetResult(reply, await partition.Log.FindMaxTimestamp(bound));
                 break;
             default:
-                SetResult(answer, await partition.Log.FindByTimestamp(part.Timestamp, bound));
-                if (isBehind && answer is { Offset: < 0, ErrorCode: ErrorCode.None })
+                SetResult(reply, await partition.Log.FindByTimestamp(part.Timestamp, bound));
+                if (isBehind && reply is { Offset: < 0, ErrorCode: ErrorCode.None })
                 {
-                    answer.ErrorCode = ErrorCode.OffsetNotAvailable;
+                    reply.ErrorCode = ErrorCode.OffsetNotAvailable;
                 }
                 break;
         }
@@ -144,43 +144,43 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     }
 
     private static void SetResult(
-        ListOffsetsResponsePartitionResponse answer, Offset offset, LeaderEpoch epoch)
+        ListOffsetsResponsePartitionResponse reply, Offset offset, LeaderEpoch epoch)
     {
-        answer.Offset = offset.Value;
-        answer.LeaderEpoch = epoch.Value;
+        reply.Offset = offset.Value;
+        reply.LeaderEpoch = epoch.Value;
     }
 
     /// <summary>
     /// Adapts the result to old versions, which lack some fields and errors. Version 0 uses an offset list.
     /// </summary>
-    private static void FitVersion(ListOffsetsResponsePartitionResponse answer, short version)
+    private static void FitVersion(ListOffsetsResponsePartitionResponse reply, short version)
     {
-        if (version < FirstVersionWithNotAvailable && answer.ErrorCode == ErrorCode.OffsetNotAvailable)
+        if (version < FirstVersionWithNotAvailable && reply.ErrorCode == ErrorCode.OffsetNotAvailable)
         {
-            answer.ErrorCode = ErrorCode.LeaderNotAvailable;
+            reply.ErrorCode = ErrorCode.LeaderNotAvailable;
         }
         if (version < FirstVersionWithEpoch)
         {
-            answer.LeaderEpoch = -1;
+            reply.LeaderEpoch = -1;
         }
         if (version == 0)
         {
-            answer.OldStyleOffsets = answer.Offset >= 0 ? [answer.Offset] : [];
-            answer.Offset = -1;
-            answer.Timestamp = -1;
+            reply.OldStyleOffsets = reply.Offset >= 0 ? [reply.Offset] : [];
+            reply.Offset = -1;
+            reply.Timestamp = -1;
         }
     }
 
-    private static void SetResult(ListOffsetsResponsePartitionResponse answer, TimeSearchResult found)
+    private static void SetResult(ListOffsetsResponsePartitionResponse reply, TimeSearchResult found)
     {
         if (found.Status != IoStatus.Ok)
         {
-            answer.ErrorCode = ErrorCode.KafkaStorageError;
+            reply.ErrorCode = ErrorCode.KafkaStorageError;
         }
         else if (found.Record is { } record)
         {
-            SetResult(answer, record.Offset, record.Epoch);
-            answer.Timestamp = record.TimestampMs;
+            SetResult(reply, record.Offset, record.Epoch);
+            reply.Timestamp = record.TimestampMs;
         }
     }
 }

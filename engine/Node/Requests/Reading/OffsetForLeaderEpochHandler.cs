@@ -17,30 +17,30 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
         var response = new OffsetForLeaderEpochResponse();
         foreach (var topic in request.Topics)
         {
-            var answers = new OffsetForLeaderEpochResponseOffsetForLeaderTopicResult { Topic = topic.Topic };
+            var replies = new OffsetForLeaderEpochResponseOffsetForLeaderTopicResult { Topic = topic.Topic };
             foreach (var part in topic.Partitions)
             {
-                answers.Partitions.Add(Answer(topic.Topic, part));
+                replies.Partitions.Add(Respond(topic.Topic, part));
             }
-            response.Topics.Add(answers);
+            response.Topics.Add(replies);
         }
         exchange.Respond(response);
     }
 
-    private OffsetForLeaderEpochResponseEpochEndOffset Answer(
+    private OffsetForLeaderEpochResponseEpochEndOffset Respond(
         string topic, OffsetForLeaderEpochRequestOffsetForLeaderPartition part)
     {
-        var answer = new OffsetForLeaderEpochResponseEpochEndOffset { Partition = part.Partition };
+        var reply = new OffsetForLeaderEpochResponseEpochEndOffset { Partition = part.Partition };
         var partition = node.Find(topic, part.Partition);
-        answer.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
+        reply.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
             ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), part.Partition);
-        if (answer.ErrorCode == ErrorCode.None)
+        if (reply.ErrorCode == ErrorCode.None)
         {
             var end = partition!.Log.Epochs.EndOffsetForEpoch(
                 new LeaderEpoch(part.LeaderEpoch), partition.Log.EndOffset);
-            answer.LeaderEpoch = end.Epoch.Value;
-            answer.EndOffset = end.Start.Value;
+            reply.LeaderEpoch = end.Epoch.Value;
+            reply.EndOffset = end.Start.Value;
         }
-        return answer;
+        return reply;
     }
 }

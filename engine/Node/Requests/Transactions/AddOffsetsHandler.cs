@@ -15,7 +15,7 @@ internal sealed class AddOffsetsHandler(NodeContext node, TransactionCoordinator
 {
     private const short FirstVersionWithFenced = 2;
 
-    protected override async EngineTask<IResponse> Answer(AddOffsetsToTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(AddOffsetsToTxnRequest request, short version)
     {
         var count = node.Image.Topic(GroupCoordinator.Topic)?.Partitions.Count
             ?? node.Settings.Values.Int("offsets.topic.num.partitions");

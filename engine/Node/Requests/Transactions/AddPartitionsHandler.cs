@@ -42,7 +42,7 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
             : decision.Error);
     }
 
-    protected override async EngineTask<IResponse> Answer(AddPartitionsToTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(AddPartitionsToTxnRequest request, short version)
     {
         if (request.Transactions.Count > Limits.TransactionsPerRequest)
         {

@@ -11,8 +11,8 @@ internal abstract class AwaitingHandler<TRequest> : RequestHandler<TRequest>
         _ = Respond(exchange, request);
 
     /// <summary>Called for each request. It continues even if the connection closes meanwhile.</summary>
-    protected abstract EngineTask<IResponse> Answer(TRequest request, short version);
+    protected abstract EngineTask<IResponse> Respond(TRequest request, short version);
 
     private async EngineTask Respond(Exchange exchange, TRequest request) =>
-        exchange.Respond(await Answer(request, exchange.Version));
+        exchange.Respond(await Respond(request, exchange.Version));
 }

@@ -12,7 +12,7 @@ namespace Testbed.Node.Requests.Transactions;
 internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator)
     : AwaitingHandler<DescribeTransactionsRequest>
 {
-    protected override async EngineTask<IResponse> Answer(DescribeTransactionsRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(DescribeTransactionsRequest request, short version)
     {
         var response = new DescribeTransactionsResponse();
         foreach (var started in request.TransactionalIds.Distinct().Select(Describe).ToList())

@@ -15,7 +15,7 @@ internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : Awaiti
     private const short FirstVersionWithFenced = 2;
     private const short FirstVersionWithBump = 5;
 
-    protected override async EngineTask<IResponse> Answer(EndTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(EndTxnRequest request, short version)
     {
         var sender = new ProducerStamp(request.ProducerId, request.ProducerEpoch);
         var decision = await coordinator.Decide(

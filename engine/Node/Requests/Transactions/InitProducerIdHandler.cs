@@ -19,7 +19,7 @@ internal sealed class InitProducerIdHandler(
 
     private readonly int _timeoutMaxMs = node.Settings.Values.Int("transaction.max.timeout.ms");
 
-    protected override async EngineTask<IResponse> Answer(InitProducerIdRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(InitProducerIdRequest request, short version)
     {
         if (request.TransactionalId is "" || request.ProducerId < 0 != request.ProducerEpoch < 0)
         {

@@ -16,7 +16,7 @@ namespace Testbed.Node.Requests.Transactions;
 internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoordinator coordinator)
     : AwaitingHandler<ListTransactionsRequest>
 {
-    protected override async EngineTask<IResponse> Answer(ListTransactionsRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(ListTransactionsRequest request, short version)
     {
         var hasPattern = request.TransactionalIdPattern is { Length: > 0 };
         var pattern = hasPattern ? TopicPattern.Parse(request.TransactionalIdPattern!, out _) : null;

@@ -25,7 +25,7 @@ internal sealed class TxnOffsetCommitHandler(
     private const short FirstVersionThatAdds = 5;
     private const short FirstVersionWithTopicIds = 6;
 
-    protected override async EngineTask<IResponse> Answer(TxnOffsetCommitRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(TxnOffsetCommitRequest request, short version)
     {
         var response = new TxnOffsetCommitResponse();
         var offsets = new Offsets();
@@ -34,21 +34,21 @@ internal sealed class TxnOffsetCommitHandler(
         foreach (var topic in request.Topics)
         {
             var known = isById ? node.VisibleTopic(topic.TopicId) : node.VisibleTopic(topic.Name);
-            var answers = new TxnOffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
-            response.Topics.Add(answers);
+            var replies = new TxnOffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
+            response.Topics.Add(replies);
             foreach (var part in topic.Partitions)
             {
                 var refusal = groups.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById);
-                answers.Partitions.Add(new() { PartitionIndex = part.PartitionIndex, ErrorCode = refusal });
+                replies.Partitions.Add(new() { PartitionIndex = part.PartitionIndex, ErrorCode = refusal });
                 if (refusal == ErrorCode.None)
                 {
-                    good.Add(answers.Partitions[^1]);
+                    good.Add(replies.Partitions[^1]);
                     offsets.Add((new TopicPartition(known!.Name, part.PartitionIndex), Read(part, known.Id)));
                 }
             }
         }
         var error = good.Count > 0 ? FitVersion(await Commit(request, version, offsets), version) : default;
-        good.ForEach(answer => answer.ErrorCode = error);
+        good.ForEach(reply => reply.ErrorCode = error);
         return response;
     }
 

@@ -12,7 +12,7 @@ namespace Testbed.Node.Requests.Transactions;
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : AwaitingHandler<WriteTxnMarkersRequest>
 {
-    protected override async EngineTask<IResponse> Answer(WriteTxnMarkersRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(WriteTxnMarkersRequest request, short version)
     {
         var response = new WriteTxnMarkersResponse();
         var markers = request.Markers.Take(Limits.TransactionsPerRequest).ToList();

@@ -6,7 +6,7 @@ using Testbed.Node.Replication;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
-using Question = Testbed.Wire.Messages.AddPartitionsToTxnRequestTransaction;
+using TransactionEntry = Testbed.Wire.Messages.AddPartitionsToTxnRequestTransaction;
 using Reply = Testbed.Wire.Messages.AddPartitionsToTxnResponseResult;
 
 namespace Testbed.Node.Requests.Transactions;
@@ -24,7 +24,7 @@ internal sealed class WriteVerifier(NodeContext node, AddPartitionsHandler local
     private readonly long _retryForMs =
         node.Settings.Values.Int("add.partitions.to.txn.retry.backoff.max.ms");
 
-    private readonly BrokerBatcher<Question, AddPartitionsToTxnResponse, Reply> _brokers = new(
+    private readonly BrokerBatcher<TransactionEntry, AddPartitionsToTxnResponse, Reply> _brokers = new(
         node,
         versionMin: 4,
         static questions => new AddPartitionsToTxnRequest { Transactions = questions },
@@ -46,7 +46,7 @@ internal sealed class WriteVerifier(NodeContext node, AddPartitionsHandler local
     /// <summary>Asks the coordinator, and stores its answer for each included partition.</summary>
     public async EngineTask Run(Verification verification)
     {
-        var question = new Question
+        var entry = new TransactionEntry
         {
             TransactionalId = verification.TransactionalId,
             ProducerId = verification.Producer.Id.Value,
@@ -63,7 +63,7 @@ internal sealed class WriteVerifier(NodeContext node, AddPartitionsHandler local
         var deadline = node.Shard.Now.PlusMs(verification.IsVersion2 ? _retryForMs : 0);
         do
         {
-            Store(verification, await Ask(verification, question));
+            Store(verification, await Ask(verification, entry));
         }
         while (node.Shard.Now < deadline
             && verification.Writes.Values.Any(static one => one.Error == ErrorCode.ConcurrentTransactions));
@@ -114,18 +114,18 @@ internal sealed class WriteVerifier(NodeContext node, AddPartitionsHandler local
         _brokers.Stop();
     }
 
-    private async EngineTask<Reply?> Ask(Verification verification, Question question)
+    private async EngineTask<Reply?> Ask(Verification verification, TransactionEntry entry)
     {
         if (node.Image.Topic(TransactionCoordinator.Topic)?.Partitions is not { } partitions)
         {
             return null;
         }
         var coordinator =
-            partitions[CoordinatorTopic.PartitionOf(question.TransactionalId, partitions.Count)];
+            partitions[CoordinatorTopic.PartitionOf(entry.TransactionalId, partitions.Count)];
         verification.CoordinatorEpoch = coordinator.LeaderEpoch.Value;
-        return coordinator.Leader == node.Settings.NodeId ? await local.Decide(question, isOfBroker: true)
+        return coordinator.Leader == node.Settings.NodeId ? await local.Decide(entry, isOfBroker: true)
             : coordinator.Leader == NodeId.None ? null
-            : await _brokers.Send(coordinator.Leader, question);
+            : await _brokers.Send(coordinator.Leader, entry);
     }
 
     private void Store(Verification verification, Reply? reply)

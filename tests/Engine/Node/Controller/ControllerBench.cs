@@ -65,7 +65,7 @@ internal sealed class ControllerBench
             MetadataReplay.Apply(Committed, record);
         }
         End += Records.Count;
-        return decision.Answer;
+        return decision.Response;
     }
 
     public void Pass(int ms) => Now = Now.PlusMs(ms);
@@ -94,7 +94,7 @@ internal sealed class ControllerBench
     };
 
     public BrokerRegistrationResponse Register(BrokerRegistrationRequest request) =>
-        Decide(draft => BrokerRegistration.Answer(draft, Core.Sessions, request, Now));
+        Decide(draft => BrokerRegistration.Respond(draft, Core.Sessions, request, Now));
 
     /// <summary>A heartbeat of a broker that has applied everything, unless it says otherwise.</summary>
     public BrokerHeartbeatResponse Beat(int id, Action<BrokerHeartbeatRequest>? change = null)
@@ -106,7 +106,7 @@ internal sealed class ControllerBench
             CurrentMetadataOffset = End.Value - 1,
         };
         change?.Invoke(request);
-        return Decide(draft => BrokerHeartbeat.Answer(draft, Core.Sessions, request, Now));
+        return Decide(draft => BrokerHeartbeat.Respond(draft, Core.Sessions, request, Now));
     }
 
     /// <summary>Registers a broker and lets it in.</summary>
@@ -175,7 +175,7 @@ internal sealed class ControllerBench
     {
         var request = LeaderReports.Of(Image, Image.Topic(topic)!, Partition(topic), isr);
         change?.Invoke(request);
-        var response = Decide(draft => PartitionAlteration.Answer(draft, request));
+        var response = Decide(draft => PartitionAlteration.Respond(draft, request));
         return response.ErrorCode != ErrorCode.None
             ? response.ErrorCode
             : response.Topics[0].Partitions[0].ErrorCode;

@@ -90,7 +90,7 @@ public sealed class NewcomerTests
             Collect();
         }
         var call = _asked.Last(asked => asked.To == voter);
-        _core.OnAnswer(_now, call, new VoteAnswer(call.Epoch, NodeId.None, isGranted));
+        _core.OnResponse(_now, call, new QuorumVoteResponse(call.Epoch, NodeId.None, isGranted));
     }
 
     private IReadOnlyList<RaftEffect> Collect()
@@ -104,7 +104,7 @@ public sealed class NewcomerTests
     {
         var call = new VoteCall("cluster", Other, asked ?? Self, epoch, logEnd, IsPreVote: false);
         _core.OnCall(_now, call, 2);
-        return Collect().OfType<Answer>().Last().Reply is VoteAnswer { IsGranted: true };
+        return Collect().OfType<SendResponse>().Last().Reply is QuorumVoteResponse { IsGranted: true };
     }
 
     /// <summary>The leader answers with one batch, and it gets to the disk.</summary>
@@ -112,10 +112,10 @@ public sealed class NewcomerTests
     {
         var question = _core.TakeEffects().OfType<Ask>().Last().Call;
         IReadOnlyList<LogBatch> batches = [new(epoch, new Offset(start), new Offset(end), new byte[1])];
-        _core.OnAnswer(
+        _core.OnResponse(
             _now,
             question,
-            new QuorumFetchAnswer(Epoch, Leader.Node, new Offset(committed)) { Batches = batches });
+            new QuorumFetchResponse(Epoch, Leader.Node, new Offset(committed)) { Batches = batches });
         _core.OnFlushed(_now, new Offset(end));
     }
 }

@@ -28,20 +28,20 @@ public sealed class QuorumWireTests
         new FetchSnapshotCall("cluster", One, ReplicaKey.None, Epoch, Snapshot, Position: 4096),
     ];
 
-    private static readonly (ApiKey Api, QuorumAnswer Answer)[] Answers =
+    private static readonly (ApiKey Api, QuorumResponse Answer)[] Answers =
     [
-        (ApiKey.Vote, new VoteAnswer(Epoch, One.Node, IsGranted: true)),
-        (ApiKey.Vote, new QuorumAnswer(ErrorCode.FencedLeaderEpoch, Epoch, NodeId.None)),
-        (ApiKey.BeginQuorumEpoch, new QuorumAnswer(ErrorCode.None, Epoch, One.Node)),
-        (ApiKey.EndQuorumEpoch, new QuorumAnswer(ErrorCode.InconsistentClusterId, Epoch, One.Node)),
-        (ApiKey.Fetch, new QuorumAnswer(ErrorCode.NotLeaderOrFollower, Epoch, One.Node)
+        (ApiKey.Vote, new QuorumVoteResponse(Epoch, One.Node, IsGranted: true)),
+        (ApiKey.Vote, new QuorumResponse(ErrorCode.FencedLeaderEpoch, Epoch, NodeId.None)),
+        (ApiKey.BeginQuorumEpoch, new QuorumResponse(ErrorCode.None, Epoch, One.Node)),
+        (ApiKey.EndQuorumEpoch, new QuorumResponse(ErrorCode.InconsistentClusterId, Epoch, One.Node)),
+        (ApiKey.Fetch, new QuorumResponse(ErrorCode.NotLeaderOrFollower, Epoch, One.Node)
         {
             LeaderAddress = new NetworkAddress("host", 9093),
         }),
-        (ApiKey.Fetch, new QuorumFetchAnswer(Epoch, One.Node, new Offset(70)) { Diverging = End }),
-        (ApiKey.Fetch, new QuorumFetchAnswer(Epoch, One.Node, new Offset(70)) { Snapshot = Snapshot }),
+        (ApiKey.Fetch, new QuorumFetchResponse(Epoch, One.Node, new Offset(70)) { Diverging = End }),
+        (ApiKey.Fetch, new QuorumFetchResponse(Epoch, One.Node, new Offset(70)) { Snapshot = Snapshot }),
         (ApiKey.FetchSnapshot,
-            new FetchSnapshotAnswer(
+            new QuorumSnapshotResponse(
                 Epoch, One.Node, Snapshot, SizeBytes: 9000, Position: 4096, new byte[] { 1, 2 })),
     ];
 
@@ -66,9 +66,9 @@ public sealed class QuorumWireTests
         var (api, answer) = Answers[index];
         var reader = new WireReader(Bytes(QuorumWire.Write(api, answer), api));
         var read = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, Newest(api)));
-        if (answer is FetchSnapshotAnswer part)
+        if (answer is QuorumSnapshotResponse part)
         {
-            var readPart = Assert.IsType<FetchSnapshotAnswer>(read);
+            var readPart = Assert.IsType<QuorumSnapshotResponse>(read);
             Assert.Equal(part.Bytes.ToArray(), readPart.Bytes.ToArray());
             Assert.Equal(part, readPart with { Bytes = part.Bytes });
             return;

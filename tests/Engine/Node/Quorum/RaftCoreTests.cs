@@ -26,8 +26,8 @@ public sealed class RaftCoreTests
         var effects = core.TakeEffects();
         Assert.Equal(new LeaderEpoch(1), effects.OfType<SaveState>().Last().State.Epoch);
         Assert.Equal(Other, effects.OfType<SaveState>().Last().State.VotedFor);
-        var answer = Assert.IsType<Answer>(effects[^1]);
-        Assert.True(Assert.IsType<VoteAnswer>(answer.Reply).IsGranted);
+        var answer = Assert.IsType<SendResponse>(effects[^1]);
+        Assert.True(Assert.IsType<QuorumVoteResponse>(answer.Reply).IsGranted);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class RaftCoreTests
         var fetch = core.TakeEffects().OfType<Ask>().Last().Call;
         Assert.True(HasPromise(core));
 
-        core.OnAnswer(_now, fetch, new QuorumFetchAnswer(new LeaderEpoch(1), new NodeId(3), Offset.Zero));
+        core.OnResponse(_now, fetch, new QuorumFetchResponse(new LeaderEpoch(1), new NodeId(3), Offset.Zero));
         Assert.False(HasPromise(core));
     }
 
@@ -77,7 +77,8 @@ public sealed class RaftCoreTests
         Assert.Equal(RaftRole.Unattached, core.Role);
 
         core.OnCall(_now, Fetch(state.Epoch, 0), 1);
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, core.TakeEffects().OfType<Answer>().Last().Reply.Error);
+        Assert.Equal(
+            ErrorCode.NotLeaderOrFollower, core.TakeEffects().OfType<SendResponse>().Last().Reply.Error);
     }
 
     [Fact]
@@ -89,7 +90,8 @@ public sealed class RaftCoreTests
 
         core.OnCall(_now, Fetch(core.State.Epoch, core.Log.End.Value), 1);
         Assert.Equal(core.Log.End, core.HighWatermark);
-        var reply = Assert.IsType<QuorumFetchAnswer>(core.TakeEffects().OfType<Answer>().Last().Reply);
+        var reply =
+            Assert.IsType<QuorumFetchResponse>(core.TakeEffects().OfType<SendResponse>().Last().Reply);
         Assert.Equal(core.Log.End, reply.HighWatermark);
     }
 
@@ -102,7 +104,8 @@ public sealed class RaftCoreTests
     private bool HasPromise(RaftCore core)
     {
         core.OnCall(_now, Vote(epoch: 1, isPreVote: true), 2);
-        return core.TakeEffects().OfType<Answer>().Last().Reply is VoteAnswer { IsGranted: true };
+        return core.TakeEffects().OfType<SendResponse>().Last().Reply
+            is QuorumVoteResponse { IsGranted: true };
     }
 
     private static FetchCall Fetch(LeaderEpoch epoch, long end) => new(
@@ -132,7 +135,7 @@ public sealed class RaftCoreTests
             var votes = calls.OfType<VoteCall>().ToList();
             foreach (var call in votes)
             {
-                core.OnAnswer(_now, call, new VoteAnswer(call.Epoch, NodeId.None, IsGranted: true));
+                core.OnResponse(_now, call, new QuorumVoteResponse(call.Epoch, NodeId.None, IsGranted: true));
             }
             if (votes.Count == 0)
             {

@@ -47,12 +47,12 @@ internal sealed class Campaign : Role
     /// Counts a response that belongs to this round. Votes from other epochs are ignored, and pre-votes do
     /// not count as votes (Raft 5.2).
     /// </summary>
-    public void OnAnswer(VoteCall call, QuorumAnswer answer)
+    public void OnResponse(VoteCall call, QuorumResponse response)
     {
         if (call.Epoch == _replica.State.Epoch && call.IsPreVote == _isPreVote)
         {
-            var isAgreed = _replica.IsNewcomer && answer.Error == VoteRules.Agrees;
-            _ballots.Record(call.To, isAgreed || answer is VoteAnswer { IsGranted: true });
+            var isAgreed = _replica.IsNewcomer && response.Error == VoteRules.Agrees;
+            _ballots.Record(call.To, isAgreed || response is QuorumVoteResponse { IsGranted: true });
         }
     }
 

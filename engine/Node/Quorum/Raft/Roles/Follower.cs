@@ -67,26 +67,26 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
     /// Handles a response; null means that it was lost. Responses to older requests are ignored. Otherwise
     /// each would trigger another request, and the requests in flight would multiply.
     /// </summary>
-    public void OnAnswer(QuorumCall call, QuorumAnswer? answer)
+    public void OnResponse(QuorumCall call, QuorumResponse? response)
     {
         if (!ReferenceEquals(call, _inFlight))
         {
             return;
         }
         _inFlight = null;
-        switch (answer)
+        switch (response)
         {
-            case QuorumFetchAnswer fetched
+            case QuorumFetchResponse fetched
                 when FetchRules.IsContinued(replica.Log.Last, fetched.Batches, replica.State.Epoch):
                 OnHeard();
                 OnFetched(fetched);
                 break;
-            case FetchSnapshotAnswer part when _download is { } download && download.IsContinuedBy(part):
+            case QuorumSnapshotResponse part when _download is { } download && download.IsContinuedBy(part):
                 OnHeard();
                 OnSnapshotPart(download, part);
                 break;
             default:
-                OnFailure(answer?.Error);
+                OnFailure(response?.Error);
                 break;
         }
     }
@@ -108,7 +108,7 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
             roles.BecomeUnattached(roles.ElectionTimeout());    // the leader resigned or restarted
             return;
         }
-        if (error == QuorumAnswer.ConnectionRefused.Error)
+        if (error == QuorumResponse.ConnectionRefused.Error)
         {
             // A refused connection means that the leader's process has ended, so skip the fetch timeout. If
             // the leader is alive after all, the other voters reject the pre-vote and nothing changes.
@@ -119,27 +119,27 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
         _askAt = replica.Now.PlusMs(replica.Timeouts.RetryBackoffMs);
     }
 
-    private void OnFetched(QuorumFetchAnswer answer)
+    private void OnFetched(QuorumFetchResponse response)
     {
-        if (answer.Diverging is { } end)
+        if (response.Diverging is { } end)
         {
             Truncate(end);
             return;
         }
-        if (answer.Snapshot is { } snapshot)
+        if (response.Snapshot is { } snapshot)
         {
             _download = new SnapshotDownload(snapshot, 0);
             return;
         }
         // Accept the high watermark only now that the log is known to match the leader's.
-        _committed = answer.HighWatermark;
-        if (answer.Batches.Count > 0)
+        _committed = response.HighWatermark;
+        if (response.Batches.Count > 0)
         {
-            replica.Append(answer.Batches);
+            replica.Append(response.Batches);
         }
     }
 
-    private void OnSnapshotPart(SnapshotDownload download, FetchSnapshotAnswer part)
+    private void OnSnapshotPart(SnapshotDownload download, QuorumSnapshotResponse part)
     {
         replica.Do(new StoreSnapshotPart(part.Snapshot, part.Position, part.Bytes));
         var position = part.Position + part.Bytes.Length;
@@ -181,6 +181,6 @@ internal sealed class Follower(Replica replica, Roles roles) : Role
 /// <summary>A snapshot being fetched. The bytes before <paramref name="Position"/> have arrived.</summary>
 internal readonly record struct SnapshotDownload(SnapshotId Snapshot, long Position)
 {
-    public bool IsContinuedBy(FetchSnapshotAnswer answer) =>
-        answer.Snapshot == Snapshot && answer.Position == Position && !answer.Bytes.IsEmpty;
+    public bool IsContinuedBy(QuorumSnapshotResponse response) =>
+        response.Snapshot == Snapshot && response.Position == Position && !response.Bytes.IsEmpty;
 }

@@ -61,7 +61,7 @@ internal sealed class Leader : Role
     public override void Act()
     {
         Commit();
-        AnswerWaiting();
+        RespondToWaiting();
         if (_replica.Now >= QuorumLostAt() || IsRemoved())
         {
             _roles.Resign();
@@ -81,12 +81,12 @@ internal sealed class Leader : Role
         {
             _voters[from.Node.Value] = call.From;
         }
-        AnswerWaitingOf(from.Node);
+        RespondToWaitingOf(from.Node);
         var position = FetchRules.Compare(_replica.Log, call.LogEnd);
         if (!position.IsFollowing)
         {
             _replicas.OnAsked(from, _replica.Now);
-            _replica.Do(new Answer(
+            _replica.Do(new SendResponse(
                 token, Reply() with { Diverging = position.Diverging, Snapshot = position.Snapshot }));
             return;
         }
@@ -98,7 +98,7 @@ internal sealed class Leader : Role
     public void OnFetchSnapshot(FetchSnapshotCall call, long token)
     {
         _replicas.OnAsked(_replica.NameOf(call.From), _replica.Now);
-        _replica.Do(new AnswerWithSnapshot(token, call));
+        _replica.Do(new RespondWithSnapshot(token, call));
     }
 
     public bool IsCaughtUp(ReplicaKey replica) =>
@@ -136,7 +136,7 @@ internal sealed class Leader : Role
     {
         foreach (var fetch in _waiting)
         {
-            _replica.Do(new Answer(fetch.Token, _roles.Plain(ErrorCode.NotLeaderOrFollower)));
+            _replica.Do(new SendResponse(fetch.Token, _roles.Plain(ErrorCode.NotLeaderOrFollower)));
         }
         _waiting.Clear();
     }
@@ -171,7 +171,7 @@ internal sealed class Leader : Role
     /// <summary>True once this leader's removal from the voters is committed. It leads until then.</summary>
     private bool IsRemoved() => !_replica.IsVoter && _replica.HighWatermark > _replica.Voters.LatestAt;
 
-    private void AnswerWaiting()
+    private void RespondToWaiting()
     {
         for (var i = 0; i < _waiting.Count; i++)
         {
@@ -190,7 +190,7 @@ internal sealed class Leader : Role
     /// <summary>
     /// Completes a node's waiting fetch, because a node that fetches again has abandoned it.
     /// </summary>
-    private void AnswerWaitingOf(NodeId node)
+    private void RespondToWaitingOf(NodeId node)
     {
         var index = _waiting.FindIndex(fetch => fetch.Call.From.Node == node);
         if (index >= 0)
@@ -205,8 +205,8 @@ internal sealed class Leader : Role
     {
         var start = fetch.Call.LogEnd.Start;
         _replica.Do(start < _replica.Log.FlushedEnd
-            ? new AnswerWithBatches(fetch.Token, Reply(), start)
-            : new Answer(fetch.Token, Reply()));
+            ? new RespondWithBatches(fetch.Token, Reply(), start)
+            : new SendResponse(fetch.Token, Reply()));
     }
 
     private void NotifyAbsentVoters()
@@ -223,7 +223,8 @@ internal sealed class Leader : Role
         }
     }
 
-    private QuorumFetchAnswer Reply() => new(_replica.State.Epoch, _replica.Key.Node, _replica.HighWatermark);
+    private QuorumFetchResponse Reply() =>
+        new(_replica.State.Epoch, _replica.Key.Node, _replica.HighWatermark);
 }
 
 /// <summary>A fetch that waits for new data, at most until <paramref name="Until"/>.</summary>

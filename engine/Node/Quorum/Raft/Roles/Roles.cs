@@ -167,7 +167,7 @@ internal sealed class Roles
     }
 
     /// <summary>Builds a response with only an error code, the epoch and the leader.</summary>
-    public QuorumAnswer Plain(ErrorCode error) => new(error, _replica.State.Epoch, Leader);
+    public QuorumResponse Plain(ErrorCode error) => new(error, _replica.State.Epoch, Leader);
 
     public Instant ElectionTimeout() =>
         _replica.After(_replica.Timeouts.ElectionMs, _replica.Timeouts.ElectionMs);

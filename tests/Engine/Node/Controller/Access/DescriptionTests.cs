@@ -81,7 +81,7 @@ public sealed class DescriptionTests
         Assert.Equal("Topic t|Group g", Resources((sbyte)ConfigResourceType.Topic, 32, 32));
         Assert.Equal("Topic t|Group g", Resources());
         Assert.Equal(
-            ErrorCode.UnsupportedVersion, ConfigResourceListing.Answer(_bench.Image, [77]).ErrorCode);
+            ErrorCode.UnsupportedVersion, ConfigResourceListing.Respond(_bench.Image, [77]).ErrorCode);
     }
 
     private void PutQuota(params (string Type, string? Name)[] entity) => Put(new ClientQuotaRecord
@@ -107,12 +107,12 @@ public sealed class DescriptionTests
 
     private DescribeClientQuotasResponse Quotas(
         bool isStrict, params List<DescribeClientQuotasRequestComponentData> components) =>
-        QuotaDescription.Answer(
+        QuotaDescription.Respond(
             _bench.Image, new DescribeClientQuotasRequest { Components = components, Strict = isStrict });
 
     private string Credentials(params string[] users)
     {
-        var answer = ScramDescription.Answer(_bench.Image, new DescribeUserScramCredentialsRequest
+        var answer = ScramDescription.Respond(_bench.Image, new DescribeUserScramCredentialsRequest
         {
             Users =
             [
@@ -129,7 +129,7 @@ public sealed class DescriptionTests
     }
 
     private string Resources(params sbyte[] types) => string.Join('|', ConfigResourceListing
-        .Answer(_bench.Image, types).ConfigResources
+        .Respond(_bench.Image, types).ConfigResources
         .Where(static resource => resource.ResourceType is not (4 or 8))
         .Select(static resource => $"{(ConfigResourceType)resource.ResourceType} {resource.ResourceName}"));
 }

@@ -66,12 +66,12 @@ public sealed class QuotaAlterationTests
         entry.Entity.Add(new() { EntityType = "user", EntityName = "ann" });
         entry.Entity.Add(new() { EntityType = "user", EntityName = "bob" });
         entry.Ops.Add(new() { Key = "producer_byte_rate", Value = 5 });
-        var response = _bench.Decide(draft => QuotaAlteration.Answer(draft, new() { Entries = [entry] }));
+        var response = _bench.Decide(draft => QuotaAlteration.Respond(draft, new() { Entries = [entry] }));
         Assert.Equal(ErrorCode.InvalidRequest, response.Entries.Single().ErrorCode);
     }
 
     private ErrorCode Alter(string type, string? name, string key, double? value) =>
-        _bench.Decide(draft => QuotaAlteration.Answer(draft, new AlterClientQuotasRequest
+        _bench.Decide(draft => QuotaAlteration.Respond(draft, new AlterClientQuotasRequest
         {
             Entries =
             [

@@ -42,12 +42,12 @@ public sealed class ScramAlterationTests
 
     private ErrorCode[] Alter(params AlterUserScramCredentialsRequestScramCredentialUpsertion[] wishes) =>
     [
-        .. _bench.Decide(draft => ScramAlteration.Answer(
+        .. _bench.Decide(draft => ScramAlteration.Respond(
             draft, new AlterUserScramCredentialsRequest { Upsertions = [.. wishes] }))
             .Results.Select(static result => result.ErrorCode),
     ];
 
-    private ErrorCode Delete(string user) => _bench.Decide(draft => ScramAlteration.Answer(
+    private ErrorCode Delete(string user) => _bench.Decide(draft => ScramAlteration.Respond(
         draft,
         new AlterUserScramCredentialsRequest
         {

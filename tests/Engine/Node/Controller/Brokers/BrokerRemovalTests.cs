@@ -25,6 +25,6 @@ public sealed class BrokerRemovalTests
         Assert.Equal(ErrorCode.BrokerIdNotRegistered, Remove(1));
     }
 
-    private ErrorCode Remove(int id) => _bench.Decide(draft => BrokerRemoval.Answer(
+    private ErrorCode Remove(int id) => _bench.Decide(draft => BrokerRemoval.Respond(
         draft, _bench.Core.Sessions, new UnregisterBrokerRequest { BrokerId = id })).ErrorCode;
 }

@@ -30,6 +30,6 @@ public sealed class ProducerIdBlocksTests
             BrokerId = broker,
             BrokerEpoch = _bench.Image.Broker(new NodeId(broker))!.Epoch - epochsBack,
         };
-        return _bench.Decide(draft => ProducerIdBlocks.Answer(draft, request));
+        return _bench.Decide(draft => ProducerIdBlocks.Respond(draft, request));
     }
 }

@@ -133,7 +133,7 @@ public sealed class BrokerSettingTests
                 },
             ],
         };
-        return _bench.Decide(draft => ConfigAlteration.Answer(
+        return _bench.Decide(draft => ConfigAlteration.Respond(
             draft, new IncrementalAlterConfigsRequest { Resources = [wish] })).Responses.Single().ErrorCode;
     }
 }

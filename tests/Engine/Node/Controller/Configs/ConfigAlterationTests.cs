@@ -55,7 +55,7 @@ public sealed class ConfigAlterationTests
             ],
         };
 
-        var response = _bench.Decide(draft => ConfigAlteration.Answer(draft, request));
+        var response = _bench.Decide(draft => ConfigAlteration.Respond(draft, request));
 
         Assert.Equal(
             [ErrorCode.InvalidConfig, ErrorCode.UnknownTopicOrPartition, ErrorCode.None],
@@ -68,7 +68,7 @@ public sealed class ConfigAlterationTests
     {
         Alter("t", Set("retention.ms", "5"));
 
-        _bench.Decide(static draft => ConfigAlteration.Answer(draft, new AlterConfigsRequest
+        _bench.Decide(static draft => ConfigAlteration.Respond(draft, new AlterConfigsRequest
         {
             Resources =
             [
@@ -135,14 +135,14 @@ public sealed class ConfigAlterationTests
             Change(MinInSync, value is null ? ConfigOperation.Delete : ConfigOperation.Set, value));
         resource.ResourceType = (sbyte)ConfigResourceType.Broker;
 
-        var response = _bench.Decide(draft => ConfigAlteration.Answer(
+        var response = _bench.Decide(draft => ConfigAlteration.Respond(
             draft, new IncrementalAlterConfigsRequest { Resources = [resource] }));
 
         Assert.Equal(ErrorCode.InvalidConfig, response.Responses[0].ErrorCode);
     }
 
     private ErrorCode Alter(string topic, params IncrementalAlterConfigsRequestAlterableConfig[] changes) =>
-        _bench.Decide(draft => ConfigAlteration.Answer(
+        _bench.Decide(draft => ConfigAlteration.Respond(
             draft, new IncrementalAlterConfigsRequest { Resources = [Resource(topic, changes)] }))
             .Responses[0].ErrorCode;
 

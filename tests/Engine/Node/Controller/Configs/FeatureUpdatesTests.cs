@@ -27,7 +27,7 @@ public sealed class FeatureUpdatesTests
     [Fact]
     public void Controllers_have_a_say_too()
     {
-        _bench.Decide(static draft => ControllerRegistration.Answer(
+        _bench.Decide(static draft => ControllerRegistration.Respond(
             draft, new ControllerRegistrationRequest { ControllerId = 9 }));
 
         Assert.Equal(ErrorCode.InvalidUpdateVersion, Update("transaction.version", 2, Upgrade));
@@ -46,7 +46,7 @@ public sealed class FeatureUpdatesTests
     [Fact]
     public void All_features_of_a_request_are_updated_or_none()
     {
-        var response = _bench.Decide(static draft => FeatureUpdates.Answer(draft, new UpdateFeaturesRequest
+        var response = _bench.Decide(static draft => FeatureUpdates.Respond(draft, new UpdateFeaturesRequest
         {
             FeatureUpdates =
             [
@@ -90,7 +90,7 @@ public sealed class FeatureUpdatesTests
     }
 
     private ErrorCode Update(string feature, short level, sbyte type, QuorumLevel quorum = default) =>
-        _bench.Decide(draft => FeatureUpdates.Answer(draft, new UpdateFeaturesRequest
+        _bench.Decide(draft => FeatureUpdates.Respond(draft, new UpdateFeaturesRequest
         {
             FeatureUpdates =
             [

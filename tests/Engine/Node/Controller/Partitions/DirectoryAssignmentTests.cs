@@ -72,7 +72,7 @@ public sealed class DirectoryAssignmentTests
                 },
             ],
         };
-        var response = bench.Decide(draft => DirectoryAssignment.Answer(draft, request));
+        var response = bench.Decide(draft => DirectoryAssignment.Respond(draft, request));
         return response.Directories[0].Topics[0].Partitions[0].ErrorCode;
     }
 }

@@ -68,13 +68,13 @@ public sealed class ElectionRequestTests
     {
         Assert.Equal(ErrorCode.InvalidRequest, Elect(5));
 
-        var whole = _bench.Decide(static draft => ElectionRequest.Answer(
+        var whole = _bench.Decide(static draft => ElectionRequest.Respond(
             draft, new ElectLeadersRequest { ElectionType = 5, TopicPartitions = null }));
         Assert.Equal(ErrorCode.InvalidRequest, whole.ErrorCode);
         Assert.Empty(whole.ReplicaElectionResults);
     }
 
-    private ErrorCode Elect(sbyte type) => _bench.Decide(draft => ElectionRequest.Answer(
+    private ErrorCode Elect(sbyte type) => _bench.Decide(draft => ElectionRequest.Respond(
         draft,
         new ElectLeadersRequest
         {

@@ -101,7 +101,7 @@ public sealed class ReassignmentRequestsTests
     {
         var request = Request([1, 2, 3], mayChange: false);
 
-        var response = _bench.Decide(draft => ReassignmentRequests.Answer(draft, request));
+        var response = _bench.Decide(draft => ReassignmentRequests.Respond(draft, request));
 
         Assert.Equal(ErrorCode.InvalidReplicationFactor, response.Responses[0].Partitions[0].ErrorCode);
     }
@@ -112,7 +112,7 @@ public sealed class ReassignmentRequestsTests
         _bench.Create("u", [1]);
         Reassign(3, 4);
 
-        var listed = ReassignmentListing.Answer(
+        var listed = ReassignmentListing.Respond(
             _bench.Image, new ListPartitionReassignmentsRequest { Topics = null });
 
         var partition = Assert.Single(Assert.Single(listed.Topics).Partitions);
@@ -121,7 +121,7 @@ public sealed class ReassignmentRequestsTests
     }
 
     private ErrorCode Reassign(params int[]? replicas) =>
-        _bench.Decide(draft => ReassignmentRequests.Answer(draft, Request(replicas, mayChange: true)))
+        _bench.Decide(draft => ReassignmentRequests.Respond(draft, Request(replicas, mayChange: true)))
             .Responses[0].Partitions[0].ErrorCode;
 
     private static AlterPartitionReassignmentsRequest Request(int[]? replicas, bool mayChange) => new()

@@ -87,7 +87,7 @@ public sealed class UnheardBrokersTests
             Partitions = [partition],
         };
         var request = new AlterPartitionReassignmentsRequest { Topics = [topic] };
-        _bench.Decide(draft => ReassignmentRequests.Answer(draft, request));
+        _bench.Decide(draft => ReassignmentRequests.Respond(draft, request));
         Assert.Equal("1 isr 1,2", _bench.State());
 
         _bench.Beat(2);

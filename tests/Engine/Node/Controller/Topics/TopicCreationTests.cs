@@ -87,7 +87,7 @@ public sealed class TopicCreationTests
                 },
             ],
         };
-        _bench.Decide(draft => ReassignmentRequests.Answer(draft, move));
+        _bench.Decide(draft => ReassignmentRequests.Respond(draft, move));
         Assert.Equal(3, _bench.Partition().Replicas.Count);
 
         var wish = new CreatePartitionsRequestTopic { Name = "t", Count = 3, Assignments = null };

@@ -81,15 +81,15 @@ internal sealed class AdminWishes(Prng prng, int brokers)
                 },
             ],
         };
-        return draft => ReassignmentRequests.Answer(draft, request).Responses.Count > 0;
+        return draft => ReassignmentRequests.Respond(draft, request).Responses.Count > 0;
     }
 
-    private static Func<MetadataDraft, bool> Elect(sbyte type) => draft => ElectionRequest.Answer(
+    private static Func<MetadataDraft, bool> Elect(sbyte type) => draft => ElectionRequest.Respond(
         draft, new ElectLeadersRequest { ElectionType = type, TopicPartitions = null })
         .ReplicaElectionResults.Count > 0;
 
     private static Func<MetadataDraft, bool> Configure(string topic, string name, string value) => draft =>
-        ConfigAlteration.Answer(draft, new IncrementalAlterConfigsRequest
+        ConfigAlteration.Respond(draft, new IncrementalAlterConfigsRequest
         {
             Resources =
             [

@@ -80,8 +80,8 @@ public sealed class ControllerPropertyTests
         var topic = draft.Image.Topic(request.Topics[0].TopicId);
         var wish = request.Topics[0].Partitions[0];
         return topic is null || topic.Partitions[wish.PartitionIndex].Leader.Value != request.BrokerId
-            ? PartitionAlteration.Answer(draft, request)
-            : PartitionAlteration.Answer(draft, LeaderReports.Of(
+            ? PartitionAlteration.Respond(draft, request)
+            : PartitionAlteration.Respond(draft, LeaderReports.Of(
                 draft.Image,
                 topic,
                 topic.Partitions[wish.PartitionIndex],

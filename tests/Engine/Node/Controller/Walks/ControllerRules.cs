@@ -10,7 +10,7 @@ namespace Testbed.Tests.Engine.Node;
 internal sealed record ControllerRules
 {
     public Func<MetadataDraft, AlterPartitionRequest, AlterPartitionResponse> Alter { get; init; } =
-        PartitionAlteration.Answer;
+        PartitionAlteration.Respond;
 
     public Action<MetadataDraft, IReadOnlyList<NodeId>> Fence { get; init; } = BrokerStanding.Fence;
 

@@ -125,7 +125,7 @@ internal sealed class ControllerWalk
         }
         Decide(ControllerStep.Other, draft =>
         {
-            var response = BrokerRegistration.Answer(draft, _bench.Core.Sessions, request, _bench.Now);
+            var response = BrokerRegistration.Respond(draft, _bench.Core.Sessions, request, _bench.Now);
             if (response.ErrorCode == ErrorCode.None)
             {
                 OnStarted(broker);
@@ -161,7 +161,7 @@ internal sealed class ControllerWalk
         var before = Image;
         var response = Decide(
             ControllerStep.Other,
-            draft => BrokerHeartbeat.Answer(draft, _bench.Core.Sessions, request, _bench.Now));
+            draft => BrokerHeartbeat.Respond(draft, _bench.Core.Sessions, request, _bench.Now));
         _applied.Check(broker, before, Image, response, _bench.End);
         if (response.ShouldShutDown)
         {
@@ -173,7 +173,7 @@ internal sealed class ControllerWalk
     private void Unregister(int broker)
     {
         var request = new UnregisterBrokerRequest { BrokerId = broker };
-        Decide(ControllerStep.Other, draft => BrokerRemoval.Answer(draft, _bench.Core.Sessions, request));
+        Decide(ControllerStep.Other, draft => BrokerRemoval.Respond(draft, _bench.Core.Sessions, request));
     }
 
     private void PassTime()

@@ -69,7 +69,7 @@ internal sealed class RaftCluster
         }
         else if (target.Life == message.AskerLife)
         {
-            target.Do(core => core.OnAnswer(Network.Now, message.Call, message.Answer));
+            target.Do(core => core.OnResponse(Network.Now, message.Call, message.Answer));
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class RaftCluster
         var asker = Replica(message.Asker);
         if (Random.Chance(1, 2) && asker.IsUp && asker.Life == message.AskerLife)
         {
-            asker.Do(core => core.OnAnswer(Network.Now, message.Call, null));
+            asker.Do(core => core.OnResponse(Network.Now, message.Call, null));
         }
     }
 

@@ -11,7 +11,7 @@ internal sealed record RaftMessage(NodeId Asker, int AskerLife, NodeId Asked, Qu
 {
     public bool IsAnswer { get; init; }
 
-    public QuorumAnswer? Answer { get; init; }
+    public QuorumResponse? Answer { get; init; }
 
     public NodeId Target => IsAnswer ? Asker : Asked;
 }

@@ -20,7 +20,7 @@ internal sealed class RaftNetwork
 
     public void Send(RaftMessage message) => _onTheWay.Add(message);
 
-    public void Answer(long token, QuorumAnswer answer) =>
+    public void Answer(long token, QuorumResponse answer) =>
         Send(Question(token) with { IsAnswer = true, Answer = answer });
 
     public RaftMessage Question(long token) => _questions[(int)token];

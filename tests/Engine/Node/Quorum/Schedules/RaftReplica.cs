@@ -124,13 +124,13 @@ internal sealed class RaftReplica
             case Ask ask:
                 Send(ask.Call);
                 break;
-            case Answer answer:
+            case SendResponse answer:
                 Send(answer.Token, answer.Reply);
                 break;
-            case AnswerWithBatches answer:
+            case RespondWithBatches answer:
                 Send(answer);
                 break;
-            case AnswerWithSnapshot answer:
+            case RespondWithSnapshot answer:
                 Send(answer);
                 break;
             case ChangeRole { Role: RaftRole.Leader } won:
@@ -190,9 +190,9 @@ internal sealed class RaftReplica
         _network.Send(new RaftMessage(Key.Node, Life, call.To.Node, call));
     }
 
-    private void Send(long token, QuorumAnswer answer)
+    private void Send(long token, QuorumResponse answer)
     {
-        if (answer is VoteAnswer { IsGranted: true }
+        if (answer is QuorumVoteResponse { IsGranted: true }
             && _network.Question(token).Call is VoteCall { IsPreVote: false } vote)
         {
             _promises.OnVote(Key, vote.Epoch, vote.From);
@@ -200,7 +200,7 @@ internal sealed class RaftReplica
         _network.Answer(token, answer);
     }
 
-    private void Send(AnswerWithBatches answer)
+    private void Send(RespondWithBatches answer)
     {
         if (Core.Role != RaftRole.Leader || Core.State.Epoch != answer.Reply.Epoch)
         {
@@ -214,12 +214,12 @@ internal sealed class RaftReplica
         _network.Answer(answer.Token, answer.Reply with { Batches = batches });
     }
 
-    private void Send(AnswerWithSnapshot answer)
+    private void Send(RespondWithSnapshot answer)
     {
         var call = answer.Call;
         _network.Answer(answer.Token, Disk.Snapshot?.Id != call.Snapshot
-            ? new QuorumAnswer(ErrorCode.SnapshotNotFound, Core.State.Epoch, Core.State.Leader)
-            : new FetchSnapshotAnswer(
+            ? new QuorumResponse(ErrorCode.SnapshotNotFound, Core.State.Epoch, Core.State.Leader)
+            : new QuorumSnapshotResponse(
                 Core.State.Epoch, Key.Node, call.Snapshot, SnapshotBytes, call.Position, new byte[1]));
     }
 }
