@@ -56,8 +56,8 @@ public sealed class OracleSet
         [
             stored, _logs, replicas, Transactions, _looks, new CleaningLeavesActive(), failed, marker, sent,
             _inspection, _compacted, new LoadedStateIsLogged(Transactions, replicas),
-            new QuorumSteps(voters), new MetadataIsTheSame(), new DamageIsNotTruncated(
-                identities, isSyncedTopic),
+            new QuorumSteps(voters), new MetadataIsTheSame(),
+            new DamageIsNotTruncated(identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), new LeaderIsReached(voters), _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
             new UnsyncedIsLimited(unsyncedLimit), epochs,

@@ -95,8 +95,7 @@ internal static class FaultCheck
             OneWayPartition cut => cut.Side,
             _ => [],
         };
-        var all = plan.Nodes.Select(static node => node.Id).Concat(plan.Clients.Select(static one => one.Id));
-        if (side.Count > 0 && all.All(side.Contains))
+        if (side.Count > 0 && plan.MachineIds.All(side.Contains))
         {
             return "has all nodes and clients on one side, so no link is cut";
         }

@@ -54,6 +54,9 @@ public sealed record Plan
 
     public IReadOnlyList<ClientPlan> Clients { get; init; } = [];
 
+    /// <summary>The test that runs instead of <see cref="Clients"/>; null for other plans.</summary>
+    public ScenarioPlan? Scenario { get; init; }
+
     public NetworkOptions Network { get; init; } = new();
 
     public DiskOptions Disk { get; init; } = new();
@@ -63,6 +66,14 @@ public sealed record Plan
 
     /// <summary>The saved result of an earlier run, if any. Has no effect on the run.</summary>
     public PlanOutcome? Outcome { get; init; }
+
+    /// <summary>The ids of all nodes and client machines, which faults may name.</summary>
+    internal IEnumerable<int> MachineIds =>
+    [
+        .. Nodes.Select(static node => node.Id),
+        .. Clients.Select(static client => client.Id),
+        .. Scenario?.MachineIds ?? [],
+    ];
 
     /// <summary>The voters of the metadata quorum.</summary>
     internal IReadOnlyList<NodeId> Controllers =>

@@ -20,6 +20,12 @@ internal static class PlanCheck
     /// </exception>
     public static void Check(Plan plan)
     {
+        if (plan.Scenario is { } scenario
+            && (scenario.Machines is < 0 or > ScenarioPlan.MachinesMax || plan.Clients.Count > 0))
+        {
+            throw new PlanException(
+                $"scenario: machines must be 0..{ScenarioPlan.MachinesMax}, and clients must be empty.");
+        }
         var problems = Problems(plan).ToList();
         if (problems.Count > 0)
         {
@@ -163,10 +169,7 @@ internal static class PlanCheck
 
     private static IEnumerable<string> OfFaults(Plan plan)
     {
-        var known = new SortedSet<int>(
-        [
-            .. plan.Nodes.Select(static node => node.Id), .. plan.Clients.Select(static client => client.Id),
-        ]);
+        var known = new SortedSet<int>(plan.MachineIds);
         var ids = new SortedSet<int>();
         foreach (var fault in plan.Faults)
         {

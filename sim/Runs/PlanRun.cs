@@ -16,12 +16,11 @@ namespace Testbed.Sim.Runs;
 /// Runs a plan deterministically. First the clients use the cluster while faults are injected. Then all
 /// faults end, all topics are read back, and the clients' histories are checked.
 /// </summary>
-public sealed class PlanRun
+public sealed class PlanRun : IPlanRun
 {
     private readonly Plan _plan;
     private readonly OracleSet _oracles;
     private readonly Cluster _cluster;
-    private readonly FaultInjector _faults;
     private readonly ExpectedState _expected;
     private readonly ClientPrograms _programs;
     private readonly ExploringQueue? _queue;    // null unless the plan reorders events
@@ -50,7 +49,7 @@ public sealed class PlanRun
         _cluster = new Cluster(World, plan, _oracles);
         _expected = new ExpectedState(World, plan, _oracles);
         _programs = new ClientPrograms(_cluster, _expected);
-        _faults = new FaultInjector(_cluster);
+        Faults = new FaultInjector(_cluster);
         _cluster.Damaged = OnDamaged;
     }
 
@@ -68,6 +67,8 @@ public sealed class PlanRun
     /// <summary>The newest metadata image of any node.</summary>
     public MetadataImage NewestMetadata => _oracles.NewestMetadata;
 
+    internal FaultInjector Faults { get; }
+
     /// <summary>
     /// Runs at most until this virtual time. The state then equals that of a full run at the same time.
     /// </summary>
@@ -77,17 +78,22 @@ public sealed class PlanRun
         return Run();
     }
 
+    /// <exception cref="PlanException">The plan has a scenario, which only its own test can run.</exception>
     public SimulationReport Run()
     {
+        if (_plan.Scenario is { } scenario)
+        {
+            throw new PlanException($"The plan needs the assembly with the test {scenario.Test}.");
+        }
         foreach (var client in _plan.Clients)
         {
             World.AddNode(new NodeId(client.Id), shard => _programs.Start(client, shard));
         }
-        _faults.Schedule(_plan.Faults);
+        Faults.Schedule(_plan.Faults);
         var end = new Instant(0).PlusMs(_plan.DurationMs);
         if (World.RunUntil(Instant.Min(end, _until)) && end < _until)
         {
-            _faults.Heal();
+            Faults.Heal();
             ReadBack(end.PlusMs(_plan.ConvergeMs));
         }
         return World.Report();

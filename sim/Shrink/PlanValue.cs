@@ -24,6 +24,7 @@ internal sealed class PlanValue
     [
         "version", "seed", "promises", "convergeMs", "topics", "clients", "faults", "nodes",
         "id", "kind", "name", "topic", "roles", "disks", "replicas", "lossyCrashesMax",
+        "scenario", "test", "machines", "inputs",
         "at", "take", "strategy", "hasOwnTimes",    // properties of the event order
         "configs", "durability", "flush.messages", "flush.ms", "retention.ms", "cleanup.policy",
         "minTicks", "spreadTicks", "slowOneIn", "slowTicks",    // a delay changes as a whole

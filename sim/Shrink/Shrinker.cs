@@ -24,6 +24,11 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
     private string _failure = "";
     private bool _isStopped;
 
+    /// <summary>Proposes plans with simpler inputs for a scenario. They are tried after the faults.</summary>
+    public Func<Plan, IEnumerable<Plan>> SimplerInputs { get; init; } = static _ => [];
+
+    private bool MayTry => !_isStopped && RunCount < runsMax;
+
     public int RunCount { get; private set; }
 
     /// <summary>Returns the smallest failing plan found; null if the given plan does not fail.</summary>
@@ -38,13 +43,16 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
         }
         _failure = failure;
         var before = "";
-        while (!_isStopped && RunCount < runsMax && before != PlanText.Write(_smallest))
+        while (MayTry && before != PlanText.Write(_smallest))
         {
             before = PlanText.Write(_smallest);
             Try(_smallest with { Order = null });
             Thin(static plan => plan.Order?.Picks ?? [], static (plan, rest) =>
                 plan with { Order = plan.Order! with { Picks = rest } });
             Thin(static plan => plan.Faults, static (plan, rest) => plan with { Faults = rest });
+            while (SimplerInputs(_smallest).TakeWhile(_ => MayTry).Any(Try))
+            {
+            }
             Thin(static plan => plan.Topics, WithTopics);
             Thin(static plan => plan.Clients, WithClients);
             Thin(static plan => plan.Nodes, static (plan, rest) =>
@@ -67,8 +75,7 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
     /// <summary>Replaces the clients and drops the faults that target removed clients or nodes.</summary>
     private static Plan WithClients(Plan plan, IReadOnlyList<ClientPlan> clients)
     {
-        var nodes = plan.Nodes.Select(static node => node.Id);
-        var ids = nodes.Concat(clients.Select(static client => client.Id)).ToList();
+        var ids = (plan with { Clients = clients }).MachineIds.ToList();
         return plan with
         {
             Clients = clients,
@@ -141,7 +148,7 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
     {
         candidate = candidate with { Faults = [.. candidate.Faults.OrderBy(static fault => fault.AtMs)] };
         var text = PlanText.Write(candidate);
-        if (_isStopped || RunCount >= runsMax || !_tried.Add(text) || PlanText.TryRead(text) is null)
+        if (!MayTry || !_tried.Add(text) || PlanText.TryRead(text) is null)
         {
             return false;
         }

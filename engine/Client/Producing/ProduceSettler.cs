@@ -91,7 +91,12 @@ internal sealed class ProduceSettler : IDeadlineSink<ProducerPartition>
                 partition.OnRefused(batch, isPermanent: false);
                 _owner.OnSettled(batch, Failure(batch, ProduceStatus.Closed, reply.ErrorCode));
                 break;
+            case ProduceVerdict.Retry when batch.RetryCount >= _options.RetriesMax:
+                partition.OnRefused(batch, isPermanent: false);
+                _owner.OnSettled(batch, Refusal(batch, reply));
+                break;
             case ProduceVerdict.Retry:
+                batch.RetryCount++;
                 partition.OnRetry(batch, _cluster.Shard.Now);
                 Pause(partition);
                 break;

@@ -48,6 +48,9 @@ internal sealed class ProducerBatch(ProducerPartition partition)
     /// <summary>The error of the last failed attempt.</summary>
     public ErrorCode LastError { get; set; }
 
+    /// <summary>How many attempts have ended with a retriable error and were repeated.</summary>
+    public long RetryCount { get; set; }
+
     public ProducerIdentity Identity { get; private set; } = ProducerIdentity.None;
 
     public int BaseSequence { get; private set; } = RecordBatch.NoProducer;

@@ -44,6 +44,9 @@ public sealed record ProducerOptions
     /// <summary>delivery.timeout.ms: the time limit from Send to the result, including retries.</summary>
     public long DeliveryTimeoutMs { get; init; } = 120_000;
 
+    /// <summary>retries: how often a batch is sent again after a retriable error, at most.</summary>
+    public int RetriesMax { get; init; } = int.MaxValue;
+
     public KeylessPartitions Keyless { get; init; }
 
     /// <summary>Set by <see cref="TransactionalProducer"/>; null for any other producer.</summary>

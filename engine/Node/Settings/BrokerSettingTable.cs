@@ -17,6 +17,9 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the default of the topic setting `durability`.</summary>
     public const string LogDurability = "log.durability";
 
+    /// <summary>Testbed only: the implementation of a real node's connections.</summary>
+    public const string SocketTransport = "socket.transport";
+
     private const string ProtocolMapRow =
         "listener.security.protocol.map string dynamic "
         + "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT";
@@ -33,8 +36,9 @@ public static class BrokerSettingTable
         """;
 
     private const string OurRows = """
-        cluster.id     string static ~
-        log.durability string static replicated replicated|fsync
+        cluster.id       string static ~
+        log.durability   string static replicated replicated|fsync
+        socket.transport string static polling    polling|pipelines
         """;
 
     public static SettingTable Table { get; } = new(

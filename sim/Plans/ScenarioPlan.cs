@@ -1,0 +1,27 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Sim.Plans;
+
+/// <summary>
+/// Names a test whose services run in the simulator instead of the built-in workloads. Such a plan needs the
+/// assembly with the test.
+/// </summary>
+public sealed record ScenarioPlan
+{
+    /// <summary>The node id of the first service's machine.</summary>
+    public const int FirstMachine = 101;
+
+    public const int MachinesMax = 100;
+
+    /// <summary>The full name of the test's class, a dot, and the name of the method.</summary>
+    public required string Test { get; init; }
+
+    /// <summary>How many machines for services exist from the start. Faults may name them.</summary>
+    public int Machines { get; init; }
+
+    /// <summary>Tells the test's assembly how to generate the arguments of the test again.</summary>
+    public string Inputs { get; init; } = "";
+
+    internal IEnumerable<int> MachineIds => Enumerable.Range(FirstMachine, Machines);
+}
