@@ -41,6 +41,11 @@ internal static class NetLimits
     /// </summary>
     public const int SendScratchBytes = 64 * 1024;
 
+    /// <summary>The bytes that each pipe of a connection buffers, with socket.transport=pipelines.</summary>
+    public const int PipeBytesMax = 256 * 1024;
+
+    public const int PipeSegmentBytes = 32 * 1024;
+
     /// <summary>The maximum number of connections that the kernel queues until they are accepted.</summary>
     public const int ListenBacklog = 512;
 

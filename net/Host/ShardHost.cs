@@ -50,7 +50,7 @@ public sealed class ShardHost : IShard
         _seed = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         Descriptors = new Descriptors(options.Portable);
         _poller = options.Portable ? new SelectPoller() : new EpollPoller();
-        _network = new SocketNetwork(this, _poller, options.Portable);
+        _network = new SocketNetwork(this, _poller, options);
         _disks = new FileDisk[options.LogDirectories.Count];
         for (var i = 0; i < _disks.Length; i++)
         {
@@ -335,6 +335,9 @@ public sealed record ShardOptions
     /// and fsync instead of fdatasync. Directories are not synced. Must be true outside Linux.
     /// </summary>
     public bool Portable { get; init; } = !OperatingSystem.IsLinux();
+
+    /// <summary>True to send and receive with Pipelines.Sockets.Unofficial, on the thread pool.</summary>
+    public bool UsesPipelines { get; init; }
 }
 
 /// <summary>A queued callback with the token to pass to it.</summary>

@@ -31,6 +31,7 @@ public sealed class NodeHost : IAsyncDisposable
             Id = new ShardId(settings.NodeId, 0),
             LogDirectories = logDirectories,
             Trace = trace,
+            UsesPipelines = settings.Values.Text(BrokerSettingTable.SocketTransport) == "pipelines",
         });
     }
 
@@ -97,6 +98,31 @@ public sealed class NodeHost : IAsyncDisposable
         await Task.WhenAny(closed.Task, _shard.Completion).ConfigureAwait(false);
         await Stop().ConfigureAwait(false);
         _claims.Release();
+    }
+
+    /// <summary>
+    /// Stops the node as kill -9 would: without a controlled shutdown and without a flush. Its ports and
+    /// directories are free afterwards. End a <see cref="Pause"/> first.
+    /// </summary>
+    public async Task Kill()
+    {
+        await Stop().ConfigureAwait(false);
+        _claims.Release();
+    }
+
+    /// <summary>
+    /// Suspends the node's thread until <paramref name="until"/> completes, as SIGSTOP would. The returned
+    /// task completes when the thread is suspended, or when the node has stopped.
+    /// </summary>
+    public Task Pause(Task until)
+    {
+        var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _shard.Post(() =>
+        {
+            paused.SetResult();
+            Task.WaitAny(until);
+        });
+        return Task.WhenAny(paused.Task, _shard.Completion);
     }
 
     private async Task Stop()

@@ -1,6 +1,6 @@
 using System;
+using System.Buffers;
 using System.Collections.Generic;
-using System.IO;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Testbed.Foundation;
@@ -44,6 +44,27 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             share -= sentBytes;
         }
         return progress;
+    }
+
+    /// <summary>
+    /// Moves bytes from the head of the queue into a buffer. Returns false if a file range is unreadable.
+    /// </summary>
+    public bool TryCopyTo(IBufferWriter<byte> output, int bytesMax)
+    {
+        while (bytesMax > 0 && _pieces.TryPeek(out var head))
+        {
+            var into = output.GetSpan();
+            into = into[..Math.Min(into.Length, Math.Min(bytesMax, head.Count - _headSent))];
+            var count = head.Read(_headSent, into);
+            if (count == 0)
+            {
+                return false;
+            }
+            output.Advance(count);
+            Advance(count);
+            bytesMax -= count;
+        }
+        return true;
     }
 
     public void Clear()
@@ -98,7 +119,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             if (head.File is not null)
             {
                 return portable
-                    ? CopyFile(socket, head.File, head.Start + skip, head.Count - skip, out sentBytes)
+                    ? CopyFile(socket, head, skip, out sentBytes)
                     : SendFile(socket, head.File, head.Start + skip, head.Count - skip, out sentBytes);
             }
             if (pieces.Count == 1)
@@ -208,19 +229,10 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             return sent == 0 ? SendProgress.FileUnreadable : ProgressOfErrno(Marshal.GetLastPInvokeError());
         }
 
-        private SendProgress CopyFile(Socket socket, LogFile file, long offset, int count, out int sentBytes)
+        private SendProgress CopyFile(Socket socket, in SendPiece piece, int skip, out int sentBytes)
         {
             sentBytes = 0;
-            int read;
-            try
-            {
-                var into = _scratch.AsSpan(0, Math.Min(count, _scratch.Length));
-                read = RandomAccess.Read(file.Handle, into, offset);
-            }
-            catch (IOException)
-            {
-                return SendProgress.FileUnreadable;
-            }
+            var read = piece.Read(skip, _scratch.AsSpan(0, Math.Min(piece.Count - skip, _scratch.Length)));
             if (read == 0)
             {
                 return SendProgress.FileUnreadable;
@@ -242,28 +254,6 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             LinuxCalls.ErrnoBrokenPipe or LinuxCalls.ErrnoConnectionReset => SendProgress.Broken,
             _ => SendProgress.FileUnreadable,
         };
-    }
-}
-
-/// <summary>
-/// A non-empty byte range in a send queue, from either a pooled buffer (lease) or a file, never both. The
-/// piece retains its buffer or file until <see cref="Release"/> is called.
-/// </summary>
-internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
-{
-    /// <summary>Returns the range of the buffer without its first <paramref name="skip"/> bytes.</summary>
-    public ArraySegment<byte> BytesFrom(int skip)
-    {
-        Invariant.Assert(Lease is not null);
-        var isArray = MemoryMarshal.TryGetArray<byte>(Lease.Memory, out var whole);
-        Invariant.Assert(isArray);
-        return whole.Slice((int)Start + skip, Count - skip);
-    }
-
-    public void Release()
-    {
-        Lease?.Release();
-        File?.EndSend();
     }
 }
 

@@ -65,31 +65,9 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
     }
 
-    public void Send(Lease lease, int start, int count)
-    {
-        Invariant.Assert(start >= 0 && count >= 0 && start <= lease.Capacity - count);
-        if (_isClosed || count == 0)
-        {
-            lease.Release();
-            return;
-        }
-        _unsent.Add(new SendPiece(lease, null, start, count));
-        FlushLater();
-    }
+    public void Send(Lease lease, int start, int count) => Add(SendPiece.Of(lease, start, count));
 
-    public void SendFile(FileRange range)
-    {
-        var file = range.File as LogFile;
-        Invariant.Assert(file is not null);
-        Invariant.Assert(range.Offset >= 0 && range.Count >= 0 && range.Offset <= file.Length - range.Count);
-        if (_isClosed || range.Count == 0)
-        {
-            return;
-        }
-        file.BeginSend();
-        _unsent.Add(new SendPiece(null, file, range.Offset, range.Count));
-        FlushLater();
-    }
+    public void SendFile(FileRange range) => Add(SendPiece.Of(range));
 
     /// <summary>
     /// Stops receiving. Most pauses are short, so the poller is updated only if data arrives during the
@@ -201,6 +179,17 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         _isClosed = true;
         _socket.Dispose();
         _unsent.Clear();
+    }
+
+    private void Add(in SendPiece piece)
+    {
+        if (_isClosed || piece.Count == 0)
+        {
+            piece.Release();
+            return;
+        }
+        _unsent.Add(piece);
+        FlushLater();
     }
 
     private void Receive()

@@ -9,14 +9,15 @@ namespace Testbed.Net;
 /// The TCP network of one shard. Sockets are non-blocking, and the shard thread itself receives and sends
 /// when the poller reports them ready.
 /// </summary>
-internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portable) : INetwork
+internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOptions options) : INetwork
 {
     // The connections to flush in this event loop iteration, without duplicates.
     private readonly List<SocketConnection> _dirty = [];
+    private readonly HashSet<PipeConnection> _piped = [];
 
     public IPoller Poller => poller;
 
-    public SendQueue.SocketWriter Writer { get; } = new(portable);
+    public SendQueue.SocketWriter Writer { get; } = new(options.Portable);
 
     public bool HasDirty => _dirty.Count > 0;
 
@@ -39,8 +40,15 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
     /// <summary>Hands a connected socket to the engine, after clearing the shard's cached time.</summary>
     public void Open(Socket socket, NetworkAddress remote, IConnectionHost host, long token)
     {
-        var connection = new SocketConnection(shard, this, socket, remote);
         shard.BeginUnit();
+        if (options.UsesPipelines)
+        {
+            var piped = new PipeConnection(shard, this, socket, remote);
+            _piped.Add(piped);
+            piped.Start(host.OnOpened(piped, token));
+            return;
+        }
+        var connection = new SocketConnection(shard, this, socket, remote);
         connection.Start(host.OnOpened(connection, token));
     }
 
@@ -64,6 +72,8 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
         }
     }
 
+    public void OnClosed(PipeConnection connection) => _piped.Remove(connection);
+
     public void FlushLater(SocketConnection connection) => _dirty.Add(connection);
 
     /// <summary>
@@ -86,6 +96,10 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, bool portab
         foreach (var target in poller.Targets())
         {
             target.Abandon();
+        }
+        foreach (var connection in _piped)
+        {
+            connection.Abandon();
         }
     }
 

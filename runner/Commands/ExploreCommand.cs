@@ -19,6 +19,8 @@ internal sealed class ExploreCommand
 
     private readonly Argument<string> _path = PlanFile.NewArgument();
 
+    private readonly AssemblyFlag _assembly = new();
+
     private readonly Option<int?> _runs = new("--runs")
     {
         Description = $"Maximum number of runs. Default without --minutes or --exhaustive: {RunsDefault}.",
@@ -76,6 +78,7 @@ internal sealed class ExploreCommand
                 + "1 if a promise is broken.")
         {
             flags._path,
+            flags._assembly.Option,
             flags._runs,
             flags._minutes,
             flags._exhaustive,
@@ -93,8 +96,9 @@ internal sealed class ExploreCommand
         var minutes = parsed.GetValue(_minutes);
         var isExhaustive = parsed.GetValue(_exhaustive);
         var plan = PlanFile.Read(parsed.GetRequiredValue(_path));
-        var exploration = new Exploration(output, parsed.GetValue(_json))
+        var exploration = new Exploration(output, parsed.GetValue(_json), _assembly.Load(parsed, plan))
         {
+            ReplayFlags = _assembly.Given(parsed),
             Plan = plan with { Order = Bounds(parsed, plan.Order, isExhaustive), Outcome = null },
             IsExhaustive = isExhaustive,
             Failures = new SavedFailures(parsed.GetRequiredValue(_failures)),

@@ -31,6 +31,8 @@ internal sealed class SimReplayCommand
         CustomParser = NumberFlag.Between(1, int.MaxValue),
     };
 
+    private readonly AssemblyFlag _assembly = new();
+
     private readonly Option<bool> _trace = TraceFlag.New();
 
     private readonly Option<bool> _json = new("--json")
@@ -47,6 +49,7 @@ internal sealed class SimReplayCommand
                 + "guarantee) is broken. If the run differs from a saved failure, reports where and why.")
         {
             flags._path,
+            flags._assembly.Option,
             flags._until,
             flags._state,
             flags._trace,
@@ -75,8 +78,8 @@ internal sealed class SimReplayCommand
         var path = parsed.GetRequiredValue(_path);
         var plan = PlanFile.Read(path);
         var isJson = parsed.GetValue(_json);
-        var result = new PlanRunner(output, parsed.GetValue(_trace))
-            .Run(plan, $"testbed sim replay {path} --trace", parsed.GetValue(_until));
+        var result = new PlanRunner(output, parsed.GetValue(_trace)) { Scenarios = _assembly.Load(parsed, plan) }
+            .Run(plan, $"testbed sim replay {path}{_assembly.Given(parsed)} --trace", parsed.GetValue(_until));
         if (parsed.GetValue(_state) is { } node)
         {
             PrintState(output, result, node, isJson);

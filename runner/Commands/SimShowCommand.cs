@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.IO;
+using Testbed.Foundation;
 using Testbed.Runner.Sim;
 using Testbed.Runner.Sim.Replaying;
 using Testbed.Runner.Sim.View;
@@ -26,8 +27,8 @@ internal static class SimShowCommand
 
     private static int Show(ShownRun run, Output output)
     {
-        var recorder = RunRecorder.On(run.World);
-        var report = new SimulationGuard(output.OwnsProcess).Run(run.Run);
+        var recorder = RunRecorder.On(run.Run.World);
+        var report = new SimulationGuard(output.OwnsProcess).Run(run.Run, Instant.Never);
         var recording = recorder.Finish();
         var page = RunPage.Write(run, recording);
         var file = Path.GetFullPath(run.Page);

@@ -21,6 +21,8 @@ internal sealed class SimShrinkCommand
 
     private readonly Argument<string> _path = PlanFile.NewArgument();
 
+    private readonly AssemblyFlag _assembly = new();
+
     private readonly Option<string> _target = new("--output", "-o")
     {
         Description = "The file to write the reduced plan to, as a saved failure.",
@@ -52,6 +54,7 @@ internal sealed class SimShrinkCommand
                 + "failure does not need. Ctrl-C stops and keeps the smallest plan so far.")
         {
             flags._path,
+            flags._assembly.Option,
             flags._target,
             flags._test,
             flags._runs,
@@ -91,16 +94,20 @@ internal sealed class SimShrinkCommand
         var plan = PlanFile.Read(path);
         var runsMax = parsed.GetValue(_runs) ?? RunsDefault;
         var watch = Stopwatch.StartNew();
-        var runner = new PlanRunner(output);
+        var runner = new PlanRunner(output) { Scenarios = _assembly.Load(parsed, plan) };
+        if (test is not null && runner.Scenarios is not null)
+        {
+            throw CommandException.NothingRun("the plan already belongs to a test; leave out --test.");
+        }
         var progress = new ProgressLine(output);
         var runCount = 0;
         Shrinker shrinker = null!;
-        shrinker = new Shrinker(Fails, runsMax);
+        shrinker = new Shrinker(Fails, runsMax) { SimplerInputs = one => runner.Scenarios?.SimplerInputs(one) ?? [] };
         var smallest = shrinker.Shrink(plan) ?? throw new CommandException(
             $"'{path}' breaks no promise, so there is nothing to shrink: see testbed sim replay {path}");
         progress.Clear();
 
-        var result = runner.Run(smallest, $"testbed sim replay {target} --trace");
+        var result = runner.Run(smallest, $"testbed sim replay {target}{_assembly.Given(parsed)} --trace");
         var saved = smallest with { Outcome = PlanOutcome.Of(result.World, ProgramVersion.Text) };
         PlanFile.Write(target, saved);
         if (test is not null)

@@ -19,6 +19,9 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
     private readonly SimulationGuard _guard = new(output.OwnsProcess);
     private readonly TracePrinter? _trace = isTraced ? new TracePrinter(output) : null;
 
+    /// <summary>The tests for plans with a scenario; null for other plans.</summary>
+    public IScenarioSource? Scenarios { get; init; }
+
     /// <param name="plan">The plan to run.</param>
     /// <param name="replay">The command line that reproduces the run.</param>
     /// <param name="until">Virtual time at which to stop; null for the whole run.</param>
@@ -26,12 +29,12 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
     public SimRunResult Run(Plan plan, string replay, Instant? until = null, IEventChoice? choice = null)
     {
         var watch = Stopwatch.StartNew();
-        var run = new PlanRun(plan, choice);
+        var run = Scenarios?.Prepare(plan, choice) ?? new PlanRun(plan, choice);
         if (_trace is not null)
         {
             run.World.Trace.ReadLines(_trace.Print, TraceDetail.Events);
         }
-        _guard.Run(() => run.RunUntil(until ?? Instant.Never));
+        _guard.Run(run, until ?? Instant.Never);
         _trace?.ThrowIfFailed();
         return new SimRunResult(run.World, replay, run.AcknowledgedCount, watch.Elapsed)
         {

@@ -1,10 +1,8 @@
-using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.IO;
 using System.Linq;
-using Testbed.Sim;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 
@@ -26,6 +24,7 @@ internal sealed class SimShowFlags
     };
 
     private readonly PlanFlags _plan = new();
+    private readonly AssemblyFlag _assembly = new();
 
     private readonly Option<string> _page = new("--output", "-o")
     {
@@ -36,6 +35,7 @@ internal sealed class SimShowFlags
     public void AddTo(Command command)
     {
         command.Add(_path);
+        command.Add(_assembly.Option);
         command.Add(_seed);
         _plan.AddTo(command);
         command.Add(_page);
@@ -48,22 +48,22 @@ internal sealed class SimShowFlags
         var page = parsed.GetValue(_page);
         if (parsed.GetValue(_path) is { } path)
         {
-            var replay = $"testbed sim replay {path}";
+            var replay = $"testbed sim replay {path}{_assembly.Given(parsed)}";
             page ??= Path.ChangeExtension(path, ".html");
             PlanFile.CheckIsOther(page, path);
-            return Of(PlanFile.Read(path), replay, page);
+            return Of(parsed, PlanFile.Read(path), replay, page);
         }
         var seed = parsed.GetValue(_seed)!.Value;
         var again = $"testbed sim run --seed {seed}{_plan.Given(parsed)}";
-        return Of(_plan.Draw(parsed)(seed), again, page ?? $"run-{seed}.html");
+        return Of(parsed, _plan.Draw(parsed)(seed), again, page ?? $"run-{seed}.html");
     }
 
-    private static ShownRun Of(Plan plan, string replay, string page)
+    private ShownRun Of(ParseResult parsed, Plan plan, string replay, string page)
     {
         try
         {
-            var run = new PlanRun(plan);
-            return new ShownRun(run.World, run.Run, Summary(plan), replay, page, plan.Outcome);
+            var run = _assembly.Load(parsed, plan)?.Prepare(plan, null) ?? new PlanRun(plan);
+            return new ShownRun(run, Summary(plan), replay, page, plan.Outcome);
         }
         catch (PlanException error)
         {
@@ -77,7 +77,7 @@ internal sealed class SimShowFlags
         return
         [
             new("nodes", $"{plan.Nodes.Count}"),
-            new("clients", $"{plan.Clients.Count}"),
+            new("clients", $"{plan.Scenario?.Machines ?? plan.Clients.Count}"),
             new("topics", string.Join(", ", topics)),
             new("faults", $"{plan.Faults.Count} ({plan.Mode.ToString().ToLowerInvariant()})"),
             new("duration", $"{plan.DurationMs / 1_000.0} s"),
@@ -97,15 +97,13 @@ internal sealed class SimShowFlags
 }
 
 /// <summary>A simulated run that `testbed sim show` is about to record.</summary>
-/// <param name="World">The simulation, not started yet.</param>
-/// <param name="Run">Runs the simulation to its end.</param>
+/// <param name="Run">The run, not started yet.</param>
 /// <param name="Summary">Labelled values that summarize the plan.</param>
 /// <param name="Replay">The command line that reproduces the run.</param>
 /// <param name="Page">The file that the page is written to.</param>
 /// <param name="Saved">The earlier outcome if the plan is a saved failure; otherwise null.</param>
 internal sealed record ShownRun(
-    World World,
-    Func<SimulationReport> Run,
+    IPlanRun Run,
     IReadOnlyList<KeyValuePair<string, string>> Summary,
     string Replay,
     string Page,

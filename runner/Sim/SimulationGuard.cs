@@ -1,6 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
+using Testbed.Foundation;
+using Testbed.Sim;
+using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim;
 
@@ -54,6 +57,10 @@ public sealed class SimulationGuard
         TakeCounts();
         return escapes.Count == 0 ? result : throw new SimulationEscapeException(string.Join("; ", escapes));
     }
+
+    /// <summary>Runs a plan. A test's services use threads on purpose, and have their own checks.</summary>
+    public SimulationReport Run(IPlanRun run, Instant until) =>
+        run is PlanRun ? Run(() => run.RunUntil(until)) : run.RunUntil(until);
 
     private T RunIn<T>(NoWaitContext context, Func<T> run)
     {

@@ -13,13 +13,13 @@ public sealed class CloseStormTests(ITestOutputHelper output)
     private const int Connections = 1_000;
     private const int Clients = 4;
 
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Every_connection_is_closed_once_and_nothing_leaks(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Every_connection_is_closed_once_and_nothing_leaks(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = await shard.Run(s => new StormHost(s, new Prng(99)));
         var port = await shard.Listen(host);
         var clients = new Task[Clients];

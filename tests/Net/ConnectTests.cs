@@ -11,14 +11,14 @@ namespace Testbed.Tests.Net;
 /// <summary>Connections that the shard asks for.</summary>
 public sealed class ConnectTests
 {
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Two_shards_talk(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Two_shards_talk(Transport transport)
     {
-        await using var server = new TestShard(portable);
-        await using var client = new TestShard(portable);
+        await using var server = new TestShard(transport);
+        await using var client = new TestShard(transport);
         var port = await server.Listen(await server.Run(s => new EchoHost(s)));
         var host = new PlainHost();
         await Connect(client, host, "127.0.0.1", port, token: 77);
@@ -32,10 +32,10 @@ public sealed class ConnectTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_name_is_looked_up_and_its_addresses_are_tried_until_one_answers(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_name_is_looked_up_and_its_addresses_are_tried_until_one_answers(Transport transport)
     {
-        await using var server = new TestShard(portable);
+        await using var server = new TestShard(transport);
         var port = await server.Listen(await server.Run(s => new EchoHost(s)));
         var host = new PlainHost();
         await Connect(server, host, "localhost", port);
@@ -43,10 +43,10 @@ public sealed class ConnectTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_port_nobody_listens_on_refuses(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_port_nobody_listens_on_refuses(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         await Connect(shard, host, "127.0.0.1", FreePort(), token: 5);
         Assert.Equal(CloseReason.Refused, await Deadline.Of(host.Failed));
@@ -63,11 +63,11 @@ public sealed class ConnectTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_silent_address_costs_no_more_than_the_deadline(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_silent_address_costs_no_more_than_the_deadline(Transport transport)
     {
         using var silent = new SilentListener();
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         var began = await shard.Run(s => s.Now);
         await Connect(shard, host, "127.0.0.1", silent.Port, token: 9, withinMs: 100);

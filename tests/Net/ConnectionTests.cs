@@ -11,13 +11,13 @@ public sealed class ConnectionTests
     private const int Megabyte = 1024 * 1024;
     private const long IdleNanosecondsMax = 100_000_000;    // a loop that spins uses all there is
 
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_peer_that_does_not_read_is_not_read_from(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_peer_that_does_not_read_is_not_read_from(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, bufferBytes: 8192, unsentMax: 64 * 1024));
         using var peer = new Peer(await shard.Listen(echo), receiveBufferBytes: 16 * 1024);
         var stream = new byte[24 * Megabyte];
@@ -37,10 +37,10 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Nothing_is_received_while_reading_is_paused(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Nothing_is_received_while_reading_is_paused(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);
@@ -55,10 +55,10 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_peer_that_only_shuts_its_sending_side_gets_what_waits_for_it(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_peer_that_only_shuts_its_sending_side_gets_what_waits_for_it(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, unsentMax: 8 * Megabyte));
         using var peer = new Peer(await shard.Listen(echo), receiveBufferBytes: 16 * 1024);
         var stream = new byte[4 * Megabyte];
@@ -71,10 +71,10 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_peer_that_stops_sending_and_reading_is_given_up(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_peer_that_stops_sending_and_reading_is_given_up(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, unsentMax: 32 * Megabyte));
         using var peer = new Peer(await shard.Listen(echo), receiveBufferBytes: 16 * 1024);
         peer.Send(new byte[16 * Megabyte]);
@@ -87,10 +87,10 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task The_end_of_the_peers_stream_closes_the_connection(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task The_end_of_the_peers_stream_closes_the_connection(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         peer.Send([1, 2]);
@@ -100,10 +100,10 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_reset_closes_the_connection_even_while_reading_is_paused(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_reset_closes_the_connection_even_while_reading_is_paused(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var hosts = new[] { new PlainHost(), new PlainHost() };
         foreach (var host in hosts)
         {
@@ -120,13 +120,16 @@ public sealed class ConnectionTests
     }
 
     [Theory]
-    [InlineData(CloseReason.Local, true)]
-    [InlineData(CloseReason.Malformed, true)]
-    [InlineData(CloseReason.Reset, false)]
+    [InlineData(Transport.Epoll, CloseReason.Local, true)]
+    [InlineData(Transport.Epoll, CloseReason.Malformed, true)]
+    [InlineData(Transport.Epoll, CloseReason.Reset, false)]
+    [InlineData(Transport.Pipelines, CloseReason.Local, true)]
+    [InlineData(Transport.Pipelines, CloseReason.Malformed, true)]
+    [InlineData(Transport.Pipelines, CloseReason.Reset, false)]
     public async Task Closing_is_told_once_with_its_first_reason_and_never_within_the_call(
-        CloseReason reason, bool isClean)
+        Transport transport, CloseReason reason, bool isClean)
     {
-        await using var shard = new TestShard();
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);
@@ -140,10 +143,11 @@ public sealed class ConnectionTests
         Assert.Equal(isClean, peer.EndsCleanly());
     }
 
-    [Fact]
-    public async Task Answers_sent_just_before_closing_still_leave()
+    [Theory]
+    [MemberData(nameof(Transports))]
+    public async Task Answers_sent_just_before_closing_still_leave(Transport transport)
     {
-        await using var shard = new TestShard();
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);
@@ -158,10 +162,11 @@ public sealed class ConnectionTests
         Assert.True(peer.EndsCleanly());
     }
 
-    [Fact]
-    public async Task A_closed_connection_takes_leases_and_gives_them_back()
+    [Theory]
+    [MemberData(nameof(Transports))]
+    public async Task A_closed_connection_takes_leases_and_gives_them_back(Transport transport)
     {
-        await using var shard = new TestShard();
+        await using var shard = new TestShard(transport);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);

@@ -8,13 +8,13 @@ namespace Testbed.Tests.Net;
 /// <summary>Streams of bytes through a shard and back.</summary>
 public sealed class EchoTests
 {
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Every_byte_comes_back_in_order_however_the_stream_is_cut(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Every_byte_comes_back_in_order_however_the_stream_is_cut(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, bufferBytes: 1000));
         var port = await shard.Listen(echo);
         var streams = new Task[40];
@@ -27,10 +27,10 @@ public sealed class EchoTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Requests_sent_ahead_are_answered_in_order(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Requests_sent_ahead_are_answered_in_order(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, bufferBytes: 64));
         using var peer = new Peer(await shard.Listen(echo));
         var stream = new byte[64 * 1024];
@@ -42,10 +42,10 @@ public sealed class EchoTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task One_turn_sends_many_small_answers_together(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task One_turn_sends_many_small_answers_together(Transport transport)
     {
-        await using var shard = new TestShard(portable);
+        await using var shard = new TestShard(transport);
         var host = new PlainHost(64);
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);

@@ -9,7 +9,7 @@ namespace Testbed.Tests.Net;
 /// <summary>Listening and accepting.</summary>
 public sealed class ListenTests
 {
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Fact]
     public async Task A_port_in_use_is_a_value()
@@ -66,13 +66,13 @@ public sealed class ListenTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_restarted_node_gets_its_port_back_at_once(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_restarted_node_gets_its_port_back_at_once(Transport transport)
     {
         var port = 0;
         for (var i = 0; i < 3; i++)
         {
-            await using var shard = new TestShard(portable);
+            await using var shard = new TestShard(transport);
             var accepted = new PlainHost();
             var at = new NetworkAddress("127.0.0.1", port);
             var listening = await shard.Run(s => s.Network.Listen(at, accepted));

@@ -13,13 +13,13 @@ public sealed class SendFileTests : IDisposable
     private const int Rounds = 300;
     private readonly TempDirectory _directory = new();
 
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task Ranges_of_a_growing_file_arrive_whole_and_in_order_at_a_slow_reader(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task Ranges_of_a_growing_file_arrive_whole_and_in_order_at_a_slow_reader(Transport transport)
     {
-        await using var shard = new TestShard(portable, _directory.Path);
+        await using var shard = new TestShard(transport, _directory.Path);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host), receiveBufferBytes: 8 * 1024);
         var connection = await Deadline.Of(host.Opened);
@@ -33,11 +33,11 @@ public sealed class SendFileTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_file_closed_and_deleted_meanwhile_is_still_sent(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_file_closed_and_deleted_meanwhile_is_still_sent(Transport transport)
     {
         const int Size = 16 * 1024 * 1024;
-        await using var shard = new TestShard(portable, _directory.Path);
+        await using var shard = new TestShard(transport, _directory.Path);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host), receiveBufferBytes: 8 * 1024);
         var connection = await Deadline.Of(host.Opened);
@@ -58,10 +58,10 @@ public sealed class SendFileTests : IDisposable
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_file_that_lost_its_bytes_resets_the_connection(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_file_that_lost_its_bytes_resets_the_connection(Transport transport)
     {
-        await using var shard = new TestShard(portable, _directory.Path);
+        await using var shard = new TestShard(transport, _directory.Path);
         var host = new PlainHost();
         using var peer = new Peer(await shard.Listen(host));
         var connection = await Deadline.Of(host.Opened);

@@ -11,13 +11,13 @@ public sealed class ShardEndTests
 {
     private static readonly NetworkAddress AnyPort = new("127.0.0.1", 0);
 
-    public static TheoryData<bool> AllWorlds => Worlds.All;
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task A_stopped_shard_ends_without_an_error_and_closes_its_connections(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task A_stopped_shard_ends_without_an_error_and_closes_its_connections(Transport transport)
     {
-        var host = NewHost(portable);
+        var host = NewHost(transport);
         var listening = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         var accepted = new PlainHost();
         host.Start(s => listening.SetResult(s.Network.Listen(AnyPort, accepted).Port));
@@ -33,10 +33,10 @@ public sealed class ShardEndTests
     }
 
     [Theory]
-    [MemberData(nameof(AllWorlds))]
-    public async Task An_exception_in_a_unit_of_work_ends_the_shard_and_is_told(bool portable)
+    [MemberData(nameof(Transports))]
+    public async Task An_exception_in_a_unit_of_work_ends_the_shard_and_is_told(Transport transport)
     {
-        var host = NewHost(portable);
+        var host = NewHost(transport);
         var ranAfterwards = false;
         host.Start(s =>
         {
@@ -87,7 +87,7 @@ public sealed class ShardEndTests
         Assert.Null(await Deadline.Of(host.Completion));
     }
 
-    private static ShardHost NewHost(bool portable) =>
+    private static ShardHost NewHost(Transport transport) =>
         new(new ShardOptions { Id = new ShardId(new NodeId(3), 0), Portable = portable });
 
     private static async EngineTask Fail(IShard shard)

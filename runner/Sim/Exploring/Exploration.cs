@@ -5,6 +5,7 @@ using System.Globalization;
 using System.Threading;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim.Exploring;
 
@@ -12,9 +13,9 @@ namespace Testbed.Runner.Sim.Exploring;
 /// Runs one simulation plan with many event orders. For each promise (checked guarantee), saves the first run
 /// that breaks it.
 /// </summary>
-internal sealed class Exploration(Output output, bool isJson)
+internal sealed class Exploration(Output output, bool isJson, IScenarioSource? scenarios)
 {
-    private readonly PlanRunner _runner = new(output);
+    private readonly PlanRunner _runner = new(output) { Scenarios = scenarios };
     private readonly SimRunPrinter _printer = new(output, isJson);
     private readonly ProgressLine _progress = new(output);
     private readonly SortedSet<string> _broken = new(StringComparer.Ordinal);    // ids of broken promises
@@ -28,6 +29,9 @@ internal sealed class Exploration(Output output, bool isJson)
     public required Plan Plan { get; init; }
 
     public required SavedFailures Failures { get; init; }
+
+    /// <summary>The flags that the replay of a saved failure needs, with a leading space.</summary>
+    public required string ReplayFlags { get; init; }
 
     public required int RunsMax { get; init; }
 
@@ -105,7 +109,7 @@ internal sealed class Exploration(Output output, bool isJson)
         {
             var replay = Failures.Save(plan, PlanOutcome.Of(result.World, ProgramVersion.Text));
             _progress.Clear();
-            _printer.Print(result with { Replay = replay });
+            _printer.Print(result with { Replay = replay + ReplayFlags });
         }
     }
 

@@ -59,6 +59,11 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsDeter
     private static SavedComparison Explain(Plan plan, PlanOutcome saved, PlanOutcome now, EventRange range)
     {
         var start = $"differs from the saved run ({Verdict(saved)}): it diverges within events {range}";
+        if (plan.Scenario is not null)
+        {
+            const string Why = "  the test or Testbed has changed, or a service uses the real clock or random numbers";
+            return new SavedComparison([start, Why], true);
+        }
         var found = new ProcessComparison(WorkerProgram.Unlike()).Find(plan, range);
         IReadOnlyList<string> why = found is null
             ? [$"  two processes of this build agree, so {WhatChanged(saved, now)}"]

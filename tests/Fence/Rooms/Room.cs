@@ -12,6 +12,7 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
     /// <summary>The compiler loads it beside Wire; it is no part of any program.</summary>
     public const string Generator = "engine/Wire.Generator";
 
+    private const string Simulation = "runner/Testing/Simulation";
     private const string GeneratorNamespace = "Testbed.Wire.Generator";
 
     public static IReadOnlyList<Room> All { get; } =
@@ -26,6 +27,12 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
         new("models", "Testbed.Models", ["engine/Foundation"]),
         new("sim", "Testbed.Sim", ["engine/Node", "engine/Client", "models"]),
         new("net", "Testbed.Net", ["engine/Node", "engine/Client"]),
+        new("runner/Testing/Broker", "Testbed.Testing", ["net"]),
+        new(Simulation, "Testbed.Testing.Simulation", ["sim"]),
+        new("runner/Testing/Xunit", "Testbed.Testing.Simulation", [Simulation]),
+        new("runner/Testing/Xunit3", "Testbed.Testing.Simulation", [Simulation]),
+        new("runner/Testing/Coyote", "Testbed.Testing.Coyote", ["sim"]),
+        new("runner/Testing/Templates", "KafkaTests", []),
         new("runner", "Testbed.Runner", ["sim", "net", "models"]),
     ];
 

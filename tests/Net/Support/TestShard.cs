@@ -9,13 +9,19 @@ namespace Testbed.Tests.Net;
 internal sealed class TestShard : IAsyncDisposable
 {
     public TestShard(bool portable = false, string? directory = null, ITrace? trace = null)
+        : this(portable ? Transport.Portable : Transport.Epoll, directory, trace)
+    {
+    }
+
+    public TestShard(Transport transport, string? directory = null, ITrace? trace = null)
     {
         Host = new ShardHost(new ShardOptions
         {
             Id = new ShardId(new NodeId(1), 0),
             LogDirectories = directory is null ? [] : [directory],
             Trace = trace ?? new RealTrace(),
-            Portable = portable,
+            Portable = transport == Transport.Portable,
+            UsesPipelines = transport == Transport.Pipelines,
         });
         Host.Start(_ => { });
     }

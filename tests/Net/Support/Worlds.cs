@@ -6,4 +6,15 @@ namespace Testbed.Tests.Net;
 internal static class Worlds
 {
     public static TheoryData<bool> All => new() { false, true };
+
+    public static TheoryData<Transport> Transports =>
+        new() { Transport.Epoll, Transport.Portable, Transport.Pipelines };
+}
+
+/// <summary>The ways in which a shard can drive its sockets.</summary>
+public enum Transport
+{
+    Epoll,
+    Portable,
+    Pipelines,
 }

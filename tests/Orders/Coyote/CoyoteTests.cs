@@ -5,6 +5,7 @@ using System.IO;
 using System.Threading.Tasks;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
+using Testbed.Testing.Coyote;
 using Xunit;
 using Xunit.Abstractions;
 

@@ -1,0 +1,121 @@
+using System;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Net;
+using Testbed.Node.Settings;
+
+namespace Testbed.Testing;
+
+/// <summary>One broker of a test cluster: its ports, its proxy, and its node while that runs.</summary>
+internal sealed class TestBroker(int id, string directory, RequestRules rules) : IDisposable
+{
+    private const int StartSecondsMax = 60;
+
+    private readonly PortReservation _client = new();
+    private readonly PortReservation _peer = new();
+    private readonly PortReservation _controller = new();
+    private NodeSettings? _settings;
+    private NodeHost? _node;
+    private TaskCompletionSource? _pause;
+
+    public int Id => id;
+
+    public string Directory => directory;
+
+    public int ClientPort => _client.Port;
+
+    public int PeerPort => _peer.Port;
+
+    public int ControllerPort => _controller.Port;
+
+    public BrokerProxy Proxy { get; } = new(id, rules);
+
+    /// <summary>The reason if the node has stopped by itself; known after the next kill or stop.</summary>
+    public string? Failure { get; private set; }
+
+    public void Configure(NodeSettings settings) => _settings = settings;
+
+    /// <summary>Starts the node. Completes without a node if <paramref name="stop"/> is cancelled.</summary>
+    public async Task Start(CancellationToken stop)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        limit.CancelAfter(TimeSpan.FromSeconds(StartSecondsMax));
+        (_node, var problem) =
+            await NodeHost.Start(_settings!, new RealTrace(), limit.Token).ConfigureAwait(false);
+        if (_node is not null)
+        {
+            Proxy.Start(ClientPort, _node.Ports[0]);
+        }
+        else if (!stop.IsCancellationRequested)
+        {
+            problem ??= $"it found no active controller in {StartSecondsMax} s. "
+                + "Restart or resume most of the brokers 1 to 3 at the same time.";
+            throw new TestClusterException($"Broker {id} did not start: {problem}");
+        }
+    }
+
+    public Task Kill() => End(static node => node.Kill());
+
+    public Task Stop() => End(static node => node.DisposeAsync().AsTask());
+
+    public Task Pause()
+    {
+        var node = _node ?? throw new TestClusterException($"Broker {id} is down, so it cannot be paused.");
+        if (_pause is not null)
+        {
+            return Task.CompletedTask;
+        }
+        _pause = new TaskCompletionSource();
+        return node.Pause(_pause.Task);
+    }
+
+    public void Resume()
+    {
+        _pause?.SetResult();
+        _pause = null;
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _peer.Dispose();
+        _controller.Dispose();
+    }
+
+    private async Task End(Func<NodeHost, Task> end)
+    {
+        if (_node is not { } node)
+        {
+            return;
+        }
+        _node = null;
+        Failure ??= node.Failure.IsCompleted ? await node.Failure.ConfigureAwait(false) : null;
+        var ending = end(node);
+        Resume();    // only now, so that a killed node handles none of the requests that have piled up
+        await ending.ConfigureAwait(false);
+        Proxy.Stop();
+    }
+}
+
+/// <summary>
+/// Keeps a free port from being given to another socket. The socket is bound and does not listen, so a
+/// listener with SO_REUSEADDR can still use the port. Without a listener, connections are refused.
+/// </summary>
+internal sealed class PortReservation : IDisposable
+{
+    public const string Host = "127.0.0.1";
+
+    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+
+    public PortReservation()
+    {
+        _socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        Port = ((IPEndPoint)_socket.LocalEndPoint!).Port;
+    }
+
+    public int Port { get; }
+
+    public void Dispose() => _socket.Dispose();
+}

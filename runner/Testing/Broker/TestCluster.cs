@@ -1,0 +1,160 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Wire;
+
+namespace Testbed.Testing;
+
+/// <summary>
+/// Real brokers in this process, for any Kafka client. The brokers listen on free loopback ports and have the
+/// ids 1, 2 and so on. Disposing the cluster stops them and deletes their data.
+/// </summary>
+/// <remarks>Calls that kill, restart or pause the same broker must not overlap.</remarks>
+public sealed class TestCluster : IAsyncDisposable
+{
+    private const int BrokersMax = 20;
+    private const int ControllersMax = 3;
+
+    private readonly RequestRules _rules = new();
+    private readonly List<TestBroker> _brokers = [];
+    private readonly DirectoryInfo _directory;
+    private bool _isDisposed;
+
+    private TestCluster(DirectoryInfo directory) => _directory = directory;
+
+    /// <summary>The value for a client's bootstrap.servers. It stays the same after restarts.</summary>
+    public string BootstrapServers =>
+        string.Join(',', _brokers.Select(static broker => $"{PortReservation.Host}:{broker.ClientPort}"));
+
+    /// <summary>The folder that has one log directory for each broker, named after its id.</summary>
+    public string DataDirectory => _directory.FullName;
+
+    /// <summary>Starts a cluster, and completes when all brokers serve requests.</summary>
+    /// <param name="brokers">The number of brokers, 1 to 20. The first three are also controllers.</param>
+    /// <param name="settings">Entries of server.properties, which replace the defaults for tests.</param>
+    /// <exception cref="TestClusterException">A setting is invalid, or a broker could not start.</exception>
+    public static async Task<TestCluster> Start(
+        int brokers = 1, IReadOnlyDictionary<string, string>? settings = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(brokers, 1);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(brokers, BrokersMax);
+        var cluster = new TestCluster(Directory.CreateTempSubdirectory("testbed-cluster-"));
+        try
+        {
+            await cluster.StartBrokers(brokers, settings).ConfigureAwait(false);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Creates a topic, and completes when each of its partitions has a leader.</summary>
+    /// <param name="name">The topic's name.</param>
+    /// <param name="partitions">The number of partitions.</param>
+    /// <param name="configs">Topic settings such as cleanup.policy.</param>
+    /// <exception cref="TestClusterException">The brokers refused the topic or did not respond.</exception>
+    public Task CreateTopic(
+        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
+        Admin().CreateTopic(name, partitions, configs);
+
+    /// <summary>Returns the id of the broker that leads a partition.</summary>
+    /// <exception cref="TestClusterException">The partition does not exist or has no leader.</exception>
+    public Task<int> LeaderOf(string topic, int partition = 0) => Admin().LeaderOf(topic, partition);
+
+    /// <summary>Stops a broker as kill -9 would. Does nothing if the broker is down.</summary>
+    public void Kill(int broker) => Find(broker).Kill().GetAwaiter().GetResult();
+
+    /// <summary>Shuts a broker down cleanly. Its partitions get other leaders first.</summary>
+    public Task Stop(int broker) => Find(broker).Stop();
+
+    /// <summary>
+    /// Starts a broker again with its data and ports, and completes when it serves requests. Shuts it down
+    /// first if it runs. A broker cannot serve while most controllers are down, so restart those together.
+    /// </summary>
+    /// <exception cref="TestClusterException">The broker could not start.</exception>
+    public async Task Restart(int broker)
+    {
+        await Stop(broker).ConfigureAwait(false);
+        await Find(broker).Start(CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Freezes a broker as SIGSTOP would. Its connections stay open and get no responses.</summary>
+    public void Pause(int broker) => Find(broker).Pause().GetAwaiter().GetResult();
+
+    /// <summary>Ends a <see cref="Pause"/>.</summary>
+    public void Resume(int broker) => Find(broker).Resume();
+
+    /// <summary>Resets the connections of all clients with this client.id. They may connect again.</summary>
+    /// <returns>The number of connections that were reset.</returns>
+    public int Disconnect(string clientId) => _brokers.Sum(broker => broker.Proxy.Disconnect(clientId));
+
+    /// <summary>
+    /// Starts a rule for the requests of one API. Of several matching rules, the oldest applies. Rules apply
+    /// to clients only, and not to requests between brokers.
+    /// </summary>
+    public RequestRule On(ApiKey api) => _rules.Add(api);
+
+    /// <exception cref="TestClusterException">A broker has stopped by itself during the test.</exception>
+    public async ValueTask DisposeAsync()
+    {
+        if (_isDisposed)
+        {
+            return;
+        }
+        _isDisposed = true;
+        await Task.WhenAll(_brokers.Select(static broker => broker.Kill())).ConfigureAwait(false);
+        _brokers.ForEach(static broker => broker.Dispose());
+        _directory.Delete(recursive: true);
+        if (_brokers.Find(static broker => broker.Failure is not null) is { } failed)
+        {
+            throw new TestClusterException($"Broker {failed.Id} stopped by itself: {failed.Failure}");
+        }
+    }
+
+    private async Task StartBrokers(int count, IReadOnlyDictionary<string, string>? settings)
+    {
+        for (var id = 1; id <= count; id++)
+        {
+            _brokers.Add(new TestBroker(id, Path.Combine(DataDirectory, $"{id}"), _rules));
+        }
+        var controllers = _brokers.Take(ControllersMax).ToList();
+        _brokers.ForEach(broker => broker.Configure(TestSettings.Of(broker, controllers, count, settings)));
+
+        // The other brokers would wait in vain for a controller that has failed to start.
+        using var failed = new CancellationTokenSource();
+        await Task.WhenAll(_brokers.Select(async broker =>
+        {
+            try
+            {
+                await broker.Start(failed.Token).ConfigureAwait(false);
+            }
+            catch (TestClusterException)
+            {
+                await failed.CancelAsync().ConfigureAwait(false);
+                throw;
+            }
+        })).ConfigureAwait(false);
+    }
+
+    private TestBroker Find(int id)
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        return _brokers.Find(broker => broker.Id == id) ?? throw new ArgumentOutOfRangeException(
+            nameof(id), id, $"The brokers of this cluster have the ids 1 to {_brokers.Count}.");
+    }
+
+    private TestAdmin Admin()
+    {
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        return new TestAdmin([.. _brokers.Select(static broker => broker.ClientPort)]);
+    }
+}
+
+/// <summary>Thrown if a <see cref="TestCluster"/> cannot do what the test asked for.</summary>
+public sealed class TestClusterException(string message) : Exception(message);

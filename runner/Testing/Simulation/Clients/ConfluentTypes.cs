@@ -1,0 +1,67 @@
+using System.Collections.Generic;
+using System.Linq;
+using Confluent.Kafka;
+using Testbed.Client;
+using Testbed.Foundation;
+using EngineError = Testbed.Wire.ErrorCode;
+using EngineOffset = Testbed.Foundation.Offset;
+using EnginePartition = Testbed.Foundation.TopicPartition;
+using Offset = Confluent.Kafka.Offset;
+using TopicPartition = Confluent.Kafka.TopicPartition;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Converts between the types of Confluent.Kafka and those of Testbed's client library.</summary>
+internal static class ConfluentTypes
+{
+    public static EnginePartition ToEngine(this TopicPartition partition) =>
+        new(partition.Topic, partition.Partition.Value);
+
+    public static TopicPartition ToConfluent(this EnginePartition partition) =>
+        new(partition.Topic, partition.Partition);
+
+    public static TopicPartitionOffset ToConfluent(this EnginePartition partition, OffsetAndMetadata? at) =>
+        new(partition.ToConfluent(), at?.Offset.Value ?? Offset.Unset, at?.Epoch.Value is >= 0 and var epoch ? epoch : null);
+
+    /// <summary>Leaves out special offsets such as Offset.Unset, as librdkafka does.</summary>
+    public static SortedDictionary<EnginePartition, OffsetAndMetadata> ToEngine(
+        this IEnumerable<TopicPartitionOffset> offsets)
+    {
+        var all = new SortedDictionary<EnginePartition, OffsetAndMetadata>();
+        foreach (var one in offsets.Where(static one => one.Offset.Value >= 0))
+        {
+            all[one.TopicPartition.ToEngine()] =
+                new OffsetAndMetadata(new EngineOffset(one.Offset.Value), new LeaderEpoch(one.LeaderEpoch ?? -1), "");
+        }
+        return all;
+    }
+
+    /// <summary>The client library reports its own timeouts and lost connections with Kafka's codes.</summary>
+    public static Error ToConfluent(this EngineError error, string? message = null) => Errors.Of(
+        error switch
+        {
+            EngineError.RequestTimedOut => ErrorCode.Local_TimedOut,
+            EngineError.NetworkException => ErrorCode.Local_Transport,
+            _ => (ErrorCode)error,
+        },
+        message);
+
+    public static void ThrowIfFailed(this EngineError error, string? message = null)
+    {
+        if (error != EngineError.None)
+        {
+            throw new KafkaException(error.ToConfluent(message));
+        }
+    }
+}
+
+/// <summary>Creates errors that carry their text, because Confluent.Kafka would ask its native library.</summary>
+internal static class Errors
+{
+    public static Error None { get; } = Of(ErrorCode.NoError, "Success");
+
+    public static Error Of(ErrorCode code, string? reason = null, bool isFatal = false) =>
+        new(code, string.IsNullOrEmpty(reason) ? $"{code}" : reason, isFatal);
+
+    public static KafkaException Exception(ErrorCode code, string? reason = null) => new(Of(code, reason));
+}

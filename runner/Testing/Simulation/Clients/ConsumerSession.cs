@@ -1,0 +1,317 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.ExceptionServices;
+using System.Text.RegularExpressions;
+using System.Threading;
+using Confluent.Kafka;
+using Testbed.Client;
+using Testbed.Foundation;
+using EngineAdmin = Testbed.Client.Admin;
+using EngineError = Testbed.Wire.ErrorCode;
+using EnginePartition = Testbed.Foundation.TopicPartition;
+using Offset = Confluent.Kafka.Offset;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// The subscription and the polling of a simulated consumer. The client library calls the rebalance listener
+/// on the shard, so this class passes each handler to the fiber that waits in Consume or Close.
+/// </summary>
+internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
+{
+    private const long SliceMs = 100;       // how soon a waiting poll notices a cancellation or an event
+    private const long EndSliceMs = 5;
+
+    private readonly ConsumerHandlers _handlers;
+    private readonly Queue<Action> _handlerCalls = new();
+    private readonly Queue<Exception> _failures = new();    // thrown by the next calls of Consume
+    private Instant? _polledAt;    // the end of the last poll while the consumer had partitions from its group
+    private ConsumerPoll? _unreturned;
+    private bool _isPolling;
+
+    public ConsumerSession(ServiceHost host, RdKafkaSettings given, ConsumerHandlers handlers)
+    {
+        _handlers = handlers;
+        Settings = new ConsumerSettings(given);
+        Link = new ClientLink(host, given, "consumer", createsTopics: false);
+        Assignment = new ConsumerAssignment(Link, Settings);
+        Offsets = new StoredOffsets(
+            Link, Settings, Assignment, offsets => _handlerCalls.Enqueue(() => handlers.Committed(offsets)));
+        _ = Offsets.CommitPeriodically();
+        host.Clients.Add(this);
+    }
+
+    public ClientLink Link { get; }
+
+    public ConsumerSettings Settings { get; }
+
+    public ConsumerAssignment Assignment { get; }
+
+    public StoredOffsets Offsets { get; }
+
+    /// <summary>The subscribed topics and patterns; empty if partitions are assigned by hand.</summary>
+    public List<string> Subscription { get; private set; } = [];
+
+    /// <summary>True inside the handler for lost partitions, where commits are refused.</summary>
+    public bool IsLost { get; private set; }
+
+    private GroupConsumer Group => Assignment.Group;
+
+    private bool HasEvent => _handlerCalls.Count > 0 || _failures.Count > 0;
+
+    public void Subscribe(List<string> topics)
+    {
+        if (Subscription.Count == 0)
+        {
+            Assign([]);
+        }
+        Subscription = topics;
+        _ = FollowTopics(topics);
+    }
+
+    /// <summary>Revokes all partitions, commits if that is automatic, and leaves the group.</summary>
+    public void Leave()
+    {
+        Link.Process.WaitUntil(() => !_isPolling);
+        (Subscription, _polledAt, _unreturned) = ([], null, null);
+        Serve(async () =>
+        {
+            await Offsets.AutoCommit(Settings.Group.InstanceId is null && Group.Generation >= 0 ? [] : Assignment.All);
+            await Group.Close();
+            return true;
+        });
+        Assignment.Remove(Assignment.All.Select(static held => held.Id));
+        Assignment.Group = new GroupConsumer(Link.Cluster, Settings.Group, Settings.Reading);
+    }
+
+    /// <summary>Sets the partitions by hand. Those in <paramref name="kept"/> keep their state.</summary>
+    public void Assign(List<TopicPartitionOffset> added, IEnumerable<HeldPartition>? kept = null)
+    {
+        if (Subscription.Count > 0)
+        {
+            throw new NotSupportedException(
+                "A simulated consumer cannot assign partitions while it is subscribed. "
+                    + "Return the offsets from the handler for assigned partitions instead.");
+        }
+        var stays = kept?.Select(static held => held.Id).ToList() ?? [];
+        var removed = Assignment.All.Where(held => !stays.Contains(held.Id)).ToList();
+        _ = Offsets.AutoCommit(removed);
+        Assignment.Remove(removed.Select(static held => held.Id));
+        Group.Assign(stays);
+        Group.Assign([.. stays, .. added.Select(static one => one.TopicPartition.ToEngine())]);
+        added.ForEach(Assignment.Add);
+    }
+
+    /// <summary>
+    /// Returns one record, an error or the end of a partition, which has no records and no error. Returns null
+    /// after the timeout or a cancellation.
+    /// </summary>
+    public ConsumerPoll? Poll(long timeoutMs, CancellationToken cancel)
+    {
+        Link.Process.WaitUntil(() => !_isPolling);
+        if (_polledAt?.PlusMs(Settings.Group.PollIntervalMaxMs) < Link.Shard.Now)
+        {
+            Fail(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded");
+        }
+        var deadline = Link.Shard.Now.PlusMs(Math.Max(timeoutMs, 1));    // a busy loop lets time pass too
+        _isPolling = true;
+        try
+        {
+            while (_unreturned is null && _failures.Count == 0 && Link.Shard.Now < deadline
+                && !cancel.IsCancellationRequested)
+            {
+                _unreturned = Serve(() => PollUntil(deadline, cancel));
+            }
+        }
+        finally
+        {
+            _isPolling = false;
+        }
+        _polledAt = Subscription.Count > 0 && Group.Generation >= 0 && _failures.Count == 0 ? Link.Shard.Now : null;
+        ThrowFailure();
+        (var poll, _unreturned) = (_unreturned, null);
+        return poll;
+    }
+
+    public void ThrowFailure()
+    {
+        if (_failures.TryDequeue(out var failure))
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+    }
+
+    public void Dispose()
+    {
+        if (Link.TryDispose())
+        {
+            Link.Host.Clients.Remove(this);
+            Subscription = [];
+        }
+    }
+
+    public string? Unfinished(IReadOnlyList<IBusyClient> all)
+    {
+        var run = Link.Host.Run;
+        var shared = all.OfType<ConsumerSession>()
+            .Where(other => other.Settings.Group.GroupId == Settings.Group.GroupId)
+            .SelectMany(static other => other.Assignment.All.Select(static held => held.Id));
+        var wanted = run.Partitions.Where(partition => Subscription.Exists(one => Matches(one, partition.Topic)));
+        if (wanted.Except(shared).ToList() is [var orphan, ..])
+        {
+            return $"is subscribed to {orphan}, which no member of its group has been assigned";
+        }
+        return Assignment.All
+            .FirstOrDefault(held => !held.IsPaused && Assignment.NextOffset(held) < run.Leader(held.Id)?.LastStable)
+            is { } behind
+            ? $"has not read {behind.Id} from offset {Assignment.NextOffset(behind)} on"
+            : null;
+    }
+
+    async EngineTask IRebalanceListener.OnAssigned(IReadOnlyList<EnginePartition> partitions)
+    {
+        Link.Host.Log($"assigned [{string.Join(", ", partitions)}]");
+        var names = partitions.Select(static one => one.ToConfluent()).ToList();
+        List<TopicPartitionOffset>? starts = null;
+        await CallHandler(() => starts = _handlers.Assigned([.. names])?.ToList());
+        foreach (var name in names)
+        {
+            var start = starts?.Find(one => one.TopicPartition == name);
+            Assignment.Add(start ?? new TopicPartitionOffset(name, Offset.Unset));
+            Assignment.Pause(Assignment.Find(name.ToEngine())!, isPaused: starts is not null && start is null);
+        }
+    }
+
+    EngineTask IRebalanceListener.OnRevoked(IReadOnlyList<EnginePartition> partitions) => Revoke(partitions, false);
+
+    EngineTask IRebalanceListener.OnLost(IReadOnlyList<EnginePartition> partitions) => Revoke(partitions, true);
+
+    private static bool Matches(string subscribed, string topic) => subscribed.StartsWith('^')
+        ? Regex.IsMatch(topic, subscribed, RegexOptions.None, Regex.InfiniteMatchTimeout)
+        : subscribed == topic;
+
+    private async EngineTask Revoke(IReadOnlyList<EnginePartition> partitions, bool isLost)
+    {
+        Link.Host.Log($"{(isLost ? "lost" : "revoked")} [{string.Join(", ", partitions)}]");
+        var held = partitions.Select(Assignment.Find).OfType<HeldPartition>().ToList();
+        var positions = held.ConvertAll(static one => one.Id.ToConfluent(one.Position));
+        IsLost = isLost;
+        await CallHandler(() => (isLost ? _handlers.Lost : _handlers.Revoked)(positions));
+        IsLost = false;
+        await Offsets.AutoCommit(isLost ? [] : held);
+        Assignment.Remove(partitions);
+    }
+
+    private async EngineTask CallHandler(Action handler)
+    {
+        var done = new EngineOp<bool>(Link.Shard);
+        _handlerCalls.Enqueue(() =>
+        {
+            CallCatching(handler);
+            done.Complete(true);
+        });
+        Link.Host.Run.OnActivity();
+        Link.Process.Wake();
+        await done;
+    }
+
+    /// <summary>Keeps a handler's exception for Consume to throw, because the rebalance must go on.</summary>
+    private void CallCatching(Action handler)
+    {
+        try
+        {
+            handler();
+        }
+        catch (Exception error) when (!Link.Process.IsOver)
+        {
+            _failures.Enqueue(error);
+        }
+    }
+
+    /// <summary>Blocks until the call has ended, and runs the handlers that become due meanwhile.</summary>
+    private T Serve<T>(Func<EngineTask<T>> call)
+    {
+        var (isDone, result) = (false, default(T));
+        _ = Link.Process.Follow(call, value => (isDone, result) = (true, value));
+        while (!isDone || _handlerCalls.Count > 0)
+        {
+            Link.Process.WaitUntil(() => isDone || _handlerCalls.Count > 0);
+            if (_handlerCalls.TryDequeue(out var handler))
+            {
+                CallCatching(handler);
+            }
+        }
+        return result!;
+    }
+
+    private async EngineTask<ConsumerPoll?> PollUntil(Instant deadline, CancellationToken cancel)
+    {
+        while (Link.Shard.Now < deadline && !HasEvent && !cancel.IsCancellationRequested)
+        {
+            if (Settings.ReportsEnd && Assignment.FindUnreportedEnd() is { } ended)
+            {
+                var end = (ended.EndReportedAt = Assignment.NextOffset(ended)).Value;
+                return new ConsumerPoll(ended.Id, EngineError.None, [], end, end);
+            }
+            var awaitsEnd = Settings.ReportsEnd && Assignment.All.Any(static held => held.End is null);
+            var poll = await Group.Poll(Math.Min(awaitsEnd ? EndSliceMs : SliceMs, deadline.MsSince(Link.Shard.Now) + 1));
+            if (poll is { Partition: { } partition, Error: EngineError.None } && Assignment.Find(partition) is { } held)
+            {
+                OnRead(held, poll);
+            }
+            if (poll.Error != EngineError.None || poll.Records.Count > 0)
+            {
+                return poll;
+            }
+        }
+        return null;
+    }
+
+    /// <summary>The position also moves past transaction markers, which Consume does not return.</summary>
+    private void OnRead(HeldPartition held, in ConsumerPoll poll)
+    {
+        Link.Host.Run.OnActivity();
+        held.End = poll.ReadableEnd;
+        var position = Group.Positions()[held.Id];
+        held.Position = position with { Offset = poll.Records is [var record] ? record.Offset + 1 : poll.Next };
+        held.Stored = Settings.AutoStores ? held.Position : held.Stored;
+    }
+
+    /// <summary>Subscribes, reports each missing topic once, and follows the topics that match a pattern.</summary>
+    private async EngineTask FollowTopics(List<string> wanted)
+    {
+        var names = wanted.FindAll(static one => !one.StartsWith('^'));
+        List<string> subscribed = [.. names];
+        var isFirst = true;
+        if (names.Count == wanted.Count)
+        {
+            Group.Subscribe(names, this);
+        }
+        while (Subscription == wanted && (isFirst || names.Count < wanted.Count))
+        {
+            var listed = await new EngineAdmin(Link.Cluster).ListTopics(Timeouts.ForeverMs);
+            if (!listed.IsOk || Subscription != wanted)
+            {
+                await Link.Shard.Delay(Link.Cluster.Options.RetryBackoffMaxMs);
+                continue;
+            }
+            var topics = listed.Value.Select(static topic => topic.Name).ToList();
+            var missing = wanted.Where(one => isFirst && !topics.Exists(topic => Matches(one, topic)));
+            foreach (var one in Link.Cluster.Options.AllowAutoTopicCreation ? [] : missing)
+            {
+                Fail(ErrorCode.UnknownTopicOrPart, $"Subscribed topic not available: {one}");
+            }
+            var matching = topics.Where(topic => wanted.Exists(one => Matches(one, topic))).Union(names).ToList();
+            if (names.Count < wanted.Count && matching.Count > 0 && (isFirst || !matching.SequenceEqual(subscribed)))
+            {
+                Group.Subscribe(subscribed = matching, this);
+            }
+            isFirst = false;
+            await Link.Shard.Delay(Link.Cluster.Options.MetadataMaxAgeMs);
+        }
+    }
+
+    private void Fail(ErrorCode code, string reason) =>
+        _failures.Enqueue(new ConsumeException(new ConsumeResult<byte[], byte[]>(), Errors.Of(code, reason)));
+}

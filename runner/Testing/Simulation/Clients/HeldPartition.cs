@@ -1,0 +1,33 @@
+using Testbed.Client;
+using EngineOffset = Testbed.Foundation.Offset;
+using EnginePartition = Testbed.Foundation.TopicPartition;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>One assigned partition of a simulated consumer.</summary>
+internal sealed class HeldPartition(EnginePartition id)
+{
+    public EnginePartition Id => id;
+
+    /// <summary>The offset after the last record that Consume returned; null before the first.</summary>
+    public OffsetAndMetadata? Position { get; set; }
+
+    /// <summary>The offset for the next commit; null if none was stored since the last commit.</summary>
+    public OffsetAndMetadata? Stored { get; set; }
+
+    /// <summary>The end of the readable records, as last seen.</summary>
+    public EngineOffset? End { get; set; }
+
+    /// <summary>The offset of the last end-of-partition event.</summary>
+    public EngineOffset? EndReportedAt { get; set; }
+
+    public bool IsPaused { get; set; }
+
+    /// <summary>True while the target of a seek is being looked up.</summary>
+    public bool IsSeeking { get; set; }
+
+    /// <summary>Identifies the latest seek, so that the lookup of an earlier seek is ignored.</summary>
+    public int SeekCount { get; set; }
+
+    public bool IsFindingEnd { get; set; }
+}

@@ -1,0 +1,89 @@
+using System;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Compression;
+using EngineAcks = Testbed.Client.Acks;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A producer's settings with the defaults of librdkafka.</summary>
+internal sealed class ProducerSettings
+{
+    private const int IdempotentInFlightMax = 5;
+
+    private readonly string _partitioner;
+
+    public ProducerSettings(RdKafkaSettings given)
+    {
+        Transactions = given.Text("transactional.id") is not { Length: > 0 } id ? null : new TransactionalOptions
+        {
+            TransactionalId = id,
+            TransactionTimeoutMs = given.Number("transaction.timeout.ms", 60_000, 1_000),
+            ForcesOldProtocol = true,
+        };
+        var isIdempotent = given.Flag("enable.idempotence", Transactions is not null);
+        var timeoutMs = given.Number("message.timeout.ms", Transactions?.TransactionTimeoutMs ?? 300_000);
+        Sending = new ProducerOptions
+        {
+            IsIdempotent = isIdempotent,
+            Acks = given.Choice(
+                "acks", EngineAcks.All, ("all", EngineAcks.All), ("-1", EngineAcks.All), ("0", EngineAcks.None), ("1", EngineAcks.Leader)),
+            Codec = given.Choice(
+                "compression.type",
+                CompressionCodec.None,
+                [.. Enum.GetValues<CompressionCodec>().Select(static codec => ($"{codec}", codec))]),
+            LingerMs = given.Number("linger.ms", 5, 0, 900_000),
+            BatchSizeBytes = given.Number("batch.num.messages", 10_000, 1) == 1 ? 1 : given.Number("batch.size", 1_000_000, 1),
+            RequestBytesMax = given.Number("message.max.bytes", 1_000_000, 1_000, 1_000_000_000),
+            BufferBytesMax = long.MaxValue,
+            InFlightMax = given.Number("max.in.flight", isIdempotent ? IdempotentInFlightMax : 1_000_000, 1),
+            RequestTimeoutMs = given.Number("request.timeout.ms", 30_000, 1, 900_000),
+            DeliveryTimeoutMs = timeoutMs == 0 ? Timeouts.ForeverMs : timeoutMs,
+            RetriesMax = given.Number("message.send.max.retries", int.MaxValue),
+        };
+        QueueLengthMax = given.Number("queue.buffering.max.messages", 100_000) is > 0 and var max ? max : int.MaxValue;
+        TopicWaitMs = given.Number("topic.metadata.propagation.max.ms", 30_000);
+        string[] names =
+            ["random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random"];
+        _partitioner = given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
+        if (Conflict() is { } conflict)
+        {
+            throw new InvalidOperationException(conflict);
+        }
+    }
+
+    public ProducerOptions Sending { get; }
+
+    /// <summary>Null for a producer without a transactional id.</summary>
+    public TransactionalOptions? Transactions { get; }
+
+    public int QueueLengthMax { get; }
+
+    /// <summary>How long records wait for a topic that does not exist.</summary>
+    public int TopicWaitMs { get; }
+
+    /// <summary>Returns the partition that librdkafka chooses for a key; null for a random one.</summary>
+    public int? PartitionOf(byte[]? key, int count) => (_partitioner, key) switch
+    {
+        ("random", _) or ("consistent_random", null or []) or ("murmur2_random" or "fnv1a_random", null) => null,
+        ("murmur2" or "murmur2_random", _) => (Murmur2.Hash(key) & int.MaxValue) % count,
+        ("fnv1a" or "fnv1a_random", _) => (int)(Math.Abs((long)Fnv1a(key)) % count),
+        _ => (int)(System.IO.Hashing.Crc32.HashToUInt32(key.AsSpan()) % count),
+    };
+
+    private static int Fnv1a(byte[]? key) =>
+        (key ?? []).Aggregate(unchecked((int)0x811c9dc5), static (hash, next) => unchecked((hash ^ next) * 0x01000193));
+
+    private string? Conflict() => Sending switch
+    {
+        { IsIdempotent: false } when Transactions is not null => "`transactional.id` requires `enable.idempotence=true`",
+        { IsIdempotent: true, Acks: not EngineAcks.All } => "`acks` must be set to `all` when `enable.idempotence` is true",
+        { IsIdempotent: true, InFlightMax: > IdempotentInFlightMax } =>
+            "`max.in.flight` must be set <= 5 when `enable.idempotence` is true",
+        { IsIdempotent: true, RetriesMax: 0 } => "`retries` must be set >= 1 when `enable.idempotence` is true",
+        _ when Sending.DeliveryTimeoutMs <= Sending.LingerMs => "`message.timeout.ms` must be greater than `linger.ms`",
+        _ when Sending.DeliveryTimeoutMs > Transactions?.TransactionTimeoutMs =>
+            "`message.timeout.ms` must be set <= `transaction.timeout.ms`",
+        _ => null,
+    };
+}

@@ -1,0 +1,94 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Reflection;
+using Testbed.Sim.Exploring;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// A test method that takes a <see cref="SimulatedCluster"/> and any inputs. The ClusterProperty attribute
+/// uses this class, and so can other test frameworks. Each run gets a new instance of the test's class.
+/// </summary>
+public sealed class ClusterScenario
+{
+    private readonly Type _type;
+    private readonly MethodInfo _method;
+
+    /// <param name="type">The test's class.</param>
+    /// <param name="method">The name of the test method. Its attribute, if any, gives the settings.</param>
+    public ClusterScenario(Type type, string method)
+    {
+        const BindingFlags Any =
+            BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
+        _type = type;
+        _method = type.GetMethods(Any).FirstOrDefault(one => one.Name == method
+            && one.GetParameters().Any(static parameter => parameter.ParameterType == typeof(SimulatedCluster)))
+            ?? throw new PlanException($"{type} has no method {method} with a SimulatedCluster parameter.");
+        if (_method.ReturnType != typeof(void) && _method.ReturnType != typeof(bool))
+        {
+            throw new PlanException(
+                $"{method} must return void or bool. Put asynchronous code into cluster.Run or cluster.Call.");
+        }
+        Settings = ScenarioSettings.Of(_method);
+    }
+
+    public ScenarioSettings Settings { get; set; }
+
+    /// <summary>The arguments for the constructor of the test's class; null to create stand-ins.</summary>
+    public IReadOnlyList<object?>? ConstructorArguments { get; init; }
+
+    internal string Name => $"{_type.FullName}.{_method.Name}";
+
+    internal string AssemblyPath => _type.Assembly.Location;
+
+    internal ScenarioInputs Inputs => new(_method, Settings.Arbitrary);
+
+    /// <summary>Runs all seeds. Returns a line that says how many runs have passed.</summary>
+    /// <exception cref="ClusterPropertyException">A run has failed. It is shrunk and saved as a plan.</exception>
+    public string Check() => new ScenarioSearch(this).Run();
+
+    /// <summary>Generates the plan of a seed, for `testbed explore`, for Coyote or for <see cref="Prepare"/>.</summary>
+    /// <param name="seed">Any number.</param>
+    /// <param name="services">How many services the test starts, so that faults can hit them.</param>
+    public Plan PlanOf(ulong seed, int services) =>
+        new ScenarioCase(seed, services, $"{Settings.EndSize}").ToPlan(Name, Settings);
+
+    /// <summary>Prepares one run of a plan.</summary>
+    /// <param name="plan">A plan of this test.</param>
+    /// <param name="choice">Chooses the order of events; null to follow the plan.</param>
+    public IPlanRun Prepare(Plan plan, IEventChoice? choice) => NewRun(plan, choice);
+
+    internal ScenarioRun NewRun(Plan plan, IEventChoice? choice)
+    {
+        var (inputs, recipe) = (Inputs, plan.Scenario!.Inputs);
+        inputs.Generate(plan.Seed, recipe);    // throws now, and not as a failure of the test
+        return new ScenarioRun(
+            ScenarioDraw.Complete(plan), choice, cluster => Invoke(inputs.Generate(plan.Seed, recipe, cluster)));
+    }
+
+    private void Invoke(object?[] arguments)
+    {
+        var instance = _method.IsStatic ? null : NewInstance();
+        using var disposable = instance as IDisposable;
+        if (_method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null) is false)
+        {
+            throw new ClusterPropertyException("The property returned false.", null);
+        }
+    }
+
+    private object NewInstance()
+    {
+        var constructor = _type.GetConstructors()[0];
+        var arguments = ConstructorArguments ?? [.. constructor.GetParameters().Select(StandIn.For)];
+
+        // xunit 3 passes its output helper as a function.
+        var values = arguments.Select(static one => one is Func<object> create ? create() : one);
+        return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. values], null);
+    }
+}
+
+/// <summary>Thrown if a run of a test has failed. The message says how to repeat the run.</summary>
+public sealed class ClusterPropertyException(string message, Exception? cause) : Exception(message, cause);

@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Reflection;
+using Testbed.Sim.Exploring;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Finds the tests of an assembly for the `testbed` program, which creates this class by name.</summary>
+internal sealed class AssemblyScenarios(Assembly assembly) : IScenarioSource
+{
+    public IPlanRun Prepare(Plan plan, IEventChoice? choice) => Find(plan).Prepare(plan, choice);
+
+    public IEnumerable<Plan> SimplerInputs(Plan plan) => Find(plan).Inputs
+        .Simpler(plan.Seed, plan.Scenario!.Inputs)
+        .Select(recipe => plan with { Scenario = plan.Scenario with { Inputs = recipe } });
+
+    private ClusterScenario Find(Plan plan)
+    {
+        var test = plan.Scenario!.Test;
+        var dot = test.LastIndexOf('.');
+        return dot > 0 && assembly.GetType(test[..dot]) is { } type
+            ? new ClusterScenario(type, test[(dot + 1)..])
+            : throw new PlanException($"{assembly.GetName().Name} has no class for the test {test}.");
+    }
+}
+
+/// <summary>Replaces the constructor arguments that a test framework would supply.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1852", Justification = "Proxies derive from it.")]
+internal class StandIn : DispatchProxy
+{
+    /// <summary>Creates a fixture, or an interface such as ITestOutputHelper that does nothing.</summary>
+    public static object? For(ParameterInfo parameter) => parameter.ParameterType.IsInterface
+        ? Create(parameter.ParameterType, typeof(StandIn))
+        : Activator.CreateInstance(parameter.ParameterType);
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
+}

@@ -1,0 +1,64 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Decides whether the cluster and the services have finished all their work.</summary>
+internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan quietFor)
+{
+    private Instant _busyAt = run.World.Now;
+    private string _reason = "";
+
+    /// <summary>Returns the latest sign of work, or null if there has been none for long enough.</summary>
+    public string? Unfinished()
+    {
+        if (Work() is { } work)
+        {
+            (_busyAt, _reason) = (run.World.Now, work);
+        }
+        else if (run.ActiveAt > _busyAt)
+        {
+            (_busyAt, _reason) = (run.ActiveAt, "a service keeps reading or writing; use RunFor or RunUntil");
+        }
+        return run.World.Now.Ticks - _busyAt.Ticks >= quietFor.Ticks && Work() is null ? null : _reason;
+    }
+
+    private string? Work()
+    {
+        if (run.World.Now < run.HealsAt || machine.UnstoredCount > 0)
+        {
+            return $"{machine.UnstoredCount} inputs are not stored";
+        }
+        if (run.Services.FirstOrDefault(static service => service.IsAwaited) is { } down)
+        {
+            return $"{down.Name} keeps ending with an exception";
+        }
+        foreach (var partition in run.Partitions)
+        {
+            if (run.Leader(partition) is not { } leader || leader.HighWatermark < leader.End)
+            {
+                return $"{partition} has no leader, or has records that are not replicated";
+            }
+            if (leader.LastStable < leader.HighWatermark)
+            {
+                return $"{partition} has an open transaction";
+            }
+        }
+        var running = run.Services.Where(static service => service.IsRunning).ToList();
+        var clients = running.SelectMany(static service => service.Host!.Clients).ToList();
+        return running
+            .SelectMany(service => service.Host!.Clients.Select(client =>
+                client.Unfinished(clients) is { } work ? $"{service.Name} {work}" : null))
+            .FirstOrDefault(static work => work is not null);
+    }
+}
+
+/// <summary>A client of a service that may have work left.</summary>
+internal interface IBusyClient
+{
+    /// <summary>Called between events. Describes the remaining work, or returns null.</summary>
+    /// <param name="all">The open clients of all running services.</param>
+    string? Unfinished(IReadOnlyList<IBusyClient> all);
+}

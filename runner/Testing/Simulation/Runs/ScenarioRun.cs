@@ -1,0 +1,212 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Sim;
+using Testbed.Sim.Exploring;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Runs;
+using EnginePartition = Testbed.Foundation.TopicPartition;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>One run of a test: the plan's cluster and faults, and the services that the test adds.</summary>
+internal sealed class ScenarioRun : IPlanRun
+{
+    private const long CheckMs = 250;
+    private const long PatienceMs = 600_000;
+    private const int LinesKept = 25;
+
+    private readonly ScenarioStage _stage;
+    private readonly Action<SimulatedCluster> _test;
+    private readonly List<SimulatedService> _services = [];
+    private readonly Queue<string> _lines = new();
+    private readonly int _machineCount;
+    private FiberScheduler? _scheduler;
+    private Instant _until = Instant.Never;
+    private int _launchedCount;    // the services that the test has let start
+
+    public ScenarioRun(Plan plan, IEventChoice? choice, Action<SimulatedCluster> test)
+    {
+        _stage = new ScenarioStage(plan, choice, OnBoot);
+        (_test, _machineCount) = (test, plan.Scenario!.Machines);
+        HealsAt = new Instant(0).PlusMs(plan.DurationMs);
+    }
+
+    public World World => _stage.World;
+
+    public Plan GivenPlan => _stage.GivenPlan;
+
+    public long AcknowledgedCount { get; set; }
+
+    public IReadOnlyList<NetworkAddress> Bootstrap => _stage.Bootstrap;
+
+    public FiberScheduler Scheduler => _scheduler!;
+
+    public Instant HealsAt { get; }
+
+    /// <summary>The last time at which a client read or wrote a record.</summary>
+    public Instant ActiveAt { get; private set; }
+
+    public IReadOnlyList<SimulatedService> Services => _services;
+
+    /// <summary>The exception of the test or of a service that failed the run, if any.</summary>
+    public Exception? Error { get; private set; }
+
+    /// <summary>The last lines that services have logged.</summary>
+    public IEnumerable<string> Lines => _lines;
+
+    /// <summary>The partitions of all topics, including the internal ones.</summary>
+    public IEnumerable<EnginePartition> Partitions => _stage.Oracles.NewestMetadata.Topics.SelectMany(
+        static topic => topic.Partitions.Select(partition => new EnginePartition(topic.Name, partition.Index)));
+
+    public SimulationReport RunUntil(Instant until)
+    {
+        (_until, _scheduler) = (until, new FiberScheduler(World));
+        try
+        {
+            _test(new SimulatedCluster(this));
+        }
+        catch (Exception error)
+        {
+            if (World.Now < _until && Scheduler.CanContinue())
+            {
+                Fail(ScenarioPromises.TestPasses, "the test", error, NodeId.None);
+            }
+        }
+        Scheduler.CanContinue();
+        Scheduler.End();
+        return World.Report();
+    }
+
+    public SimulatedService AddService(string name, Func<ServiceHost, Task> main)
+    {
+        if (_services.Exists(other => other.Name == name) || _services.Count == ScenarioPlan.MachinesMax)
+        {
+            throw new ArgumentException(
+                $"Give each of at most {ScenarioPlan.MachinesMax} services its own name.", nameof(name));
+        }
+        var machine = new NodeId(ScenarioPlan.FirstMachine + _services.Count);
+        _services.Add(new SimulatedService(this, name, machine, main));
+        if (_services.Count > _machineCount)
+        {
+            World.AddNode(machine, OnBoot);
+        }
+        return _services[^1];
+    }
+
+    public void LaunchServices()
+    {
+        _launchedCount = _services.Count;
+        _services.ForEach(static service => service.LaunchIfDue());
+    }
+
+    /// <summary>Runs the events up to this time. Throws into the test if the run has ended.</summary>
+    public void Advance(Instant to)
+    {
+        BeginSteps();
+        World.RunUntil(Instant.Min(to, _until));
+        ThrowIfEnded();
+    }
+
+    /// <summary>Runs until there is no reason to wait. The run fails with the reason if that is too late.</summary>
+    /// <param name="reason">Returns why the test still waits, or null.</param>
+    /// <param name="checkMs">The interval between checks; 0 to check after each event.</param>
+    public void RunWhile(Func<string?> reason, long checkMs = CheckMs)
+    {
+        var limit = Instant.Max(World.Now, HealsAt).PlusMs(PatienceMs);
+        BeginSteps();
+        if (checkMs == 0)
+        {
+            World.RunWhile(() => reason() is not null, Instant.Min(limit, _until));
+        }
+        while (reason() is { } words)
+        {
+            if (World.Now >= limit)
+            {
+                var late = $"{PatienceMs / 60_000} minutes after the last fault, {words}";
+                World.Fail(new BrokenPromise(ScenarioPromises.Finishes, late), NodeId.None);
+            }
+            Advance(World.Now.PlusMs(CheckMs));
+        }
+        ThrowIfEnded();
+    }
+
+    public void Fail(string promise, string culprit, Exception error, NodeId node)
+    {
+        Error = World.Violation is null ? error : Error;
+        World.Fail(new BrokenPromise(promise, $"{culprit} threw {error.GetType().Name}: {error.Message}"), node);
+    }
+
+    public void Log(ServiceProcess process, string line)
+    {
+        process.Shard.Trace.Emit(new ServiceLogged(process.Name, line));
+        _lines.Enqueue($"{World.Now} s  {process.Name}: {line}");
+        if (_lines.Count > LinesKept)
+        {
+            _lines.Dequeue();
+        }
+    }
+
+    public void OnActivity() => ActiveAt = World.Now;
+
+    /// <summary>The oracles of transactions cannot follow a topic's deletion.</summary>
+    public void OnDeletingTopic() => _stage.Oracles.SkipTransactionChecks();
+
+    public bool HasTopic(string name) => PartitionCount(name) > 0;
+
+    public int PartitionCount(string topic) =>
+        _stage.Oracles.NewestMetadata.Topic(topic)?.Partitions.Count ?? 0;
+
+    /// <summary>Whether all running brokers know the topic, so that no client is told it is missing.</summary>
+    public bool IsKnownEverywhere(string topic) => _stage.Oracles.NewestMetadata.Topic(topic) is { } known
+        && World.Nodes.All(node => node.View?.Knows(known.Id) != false);
+
+    public PartitionView? Leader(EnginePartition partition) => World.Nodes
+        .Select(node => node.View?.Find(partition))
+        .FirstOrDefault(static view => view is { Role: "leader" });
+
+    private void BeginSteps()
+    {
+        if (Fiber.Current is not null || Scheduler.IsOver || !Scheduler.IsUnderControl)
+        {
+            throw new InvalidOperationException("Only the test's own thread may use the simulated cluster.");
+        }
+        Scheduler.CheckWaiting();
+    }
+
+    private void ThrowIfEnded()
+    {
+        if (!Scheduler.CanContinue() || World.Now >= _until)
+        {
+            throw new OperationCanceledException("The simulated run has ended.");
+        }
+    }
+
+    private void OnBoot(IShard shard)
+    {
+        var index = shard.Id.Node.Value - ScenarioPlan.FirstMachine;
+        if (index < _launchedCount)
+        {
+            _services[index].LaunchIfDue();
+        }
+    }
+}
+
+/// <summary>The ids of the promises that a test with services can break, besides those of the cluster.</summary>
+public static class ScenarioPromises
+{
+    /// <summary>The test's own code throws no exception.</summary>
+    public const string TestPasses = "test-failed";
+
+    /// <summary>No service has an unhandled exception.</summary>
+    public const string ServiceRuns = "service-failed";
+
+    /// <summary>Every wait of the test ends.</summary>
+    public const string Finishes = "not-finished";
+
+    /// <summary>Services use no real threads, timers or sockets.</summary>
+    public const string Controlled = "not-deterministic";
+}

@@ -1,0 +1,132 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Testbed.Foundation;
+using Testbed.Sim;
+using Offset = Confluent.Kafka.Offset;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The machine on which the test creates topics, writes inputs and reads results.</summary>
+internal sealed class TestMachine
+{
+    private const int Id = 1_000;
+    private const string Forever = "2147483647";
+    private const int LateInputsMs = 2_000;    // inputs are spread over this time if the faults have ended
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromMinutes(5);
+
+    private readonly ScenarioRun _run;
+    private readonly ServiceHost _host;
+    private readonly Dictionary<string, Task> _feeds = [];    // the latest feed of each topic
+
+    public TestMachine(ScenarioRun run)
+    {
+        _run = run;
+        var options = new NodeOptions { WallOffsetMs = 0, DriftPpm = 0 };
+        var node = run.World.AddNode(new NodeId(Id), static _ => { }, options);
+        _host = new ServiceHost(new ServiceProcess("the test", node.Shard!, run.Scheduler, OnException), run);
+    }
+
+    /// <summary>The number of inputs that are not stored yet.</summary>
+    public int UnstoredCount { get; private set; }
+
+    public T Call<T>(Func<ServiceHost, Task<T>> code)
+    {
+        Task<T>? task = null;
+        _host.Process.Spawn(() => task = Start());
+        _run.RunWhile(() => task is { IsCompleted: true } ? null : "a call of the test has not returned", 0);
+        return task!.GetAwaiter().GetResult();
+
+        async Task<T> Start() => await code(_host);
+    }
+
+    public void CreateTopic(string name, int partitions, IReadOnlyDictionary<string, string>? configs) =>
+        Call(async host =>
+        {
+            using var admin = host.AdminClient([]);
+            var topic = new TopicSpecification { Name = name, NumPartitions = partitions, Configs = [] };
+            configs?.ToList().ForEach(config => topic.Configs.Add(config.Key, config.Value));
+            while (!_run.IsKnownEverywhere(name))
+            {
+                try
+                {
+                    await (_run.HasTopic(name) ? Task.Delay(RetryPause, host.Time) : admin.CreateTopicsAsync([topic]));
+                }
+                catch (KafkaException error) when (IsPassing(error))
+                {
+                    await Task.Delay(RetryPause, host.Time);
+                }
+            }
+            return true;
+        });
+
+    public void Feed<TKey, TValue>(string topic, List<Message<TKey, TValue>> messages)
+    {
+        if (!_run.HasTopic(topic))
+        {
+            CreateTopic(topic, 1, null);
+        }
+        UnstoredCount += messages.Count;
+        var (earlier, done) = (_feeds.GetValueOrDefault(topic), new TaskCompletionSource());
+        _feeds[topic] = done.Task;
+        _host.Process.Spawn(() =>
+        {
+            _host.Process.WaitUntil(() => earlier is null or { IsCompleted: true });
+            Send(topic, messages);
+            done.SetResult();
+        });
+    }
+
+    public List<ConsumeResult<TKey, TValue>> Read<TKey, TValue>(string topic) => Call(host =>
+    {
+        var records = new List<ConsumeResult<TKey, TValue>>();
+        var config = new ConsumerConfig { GroupId = "test", EnableAutoCommit = false, EnablePartitionEof = true };
+        using var consumer = host.Consumer<TKey, TValue>(config);
+        for (var index = 0; index < _run.PartitionCount(topic); index++)
+        {
+            consumer.Assign(new TopicPartitionOffset(topic, index, Offset.Beginning));
+            while (consumer.Consume(LookupTimeout) is var record && record is not { IsPartitionEOF: true })
+            {
+                records.Add(record ?? throw new TimeoutException($"{topic}-{index} cannot be read."));
+            }
+        }
+        return Task.FromResult(records);
+    });
+
+    /// <summary>A broker may still be starting or be hit by a fault.</summary>
+    private static bool IsPassing(KafkaException error) =>
+        (error is CreateTopicsException refused ? refused.Results[0].Error : error.Error).Code
+            is ErrorCode.Local_TimedOut or ErrorCode.RequestTimedOut or ErrorCode.TopicAlreadyExists
+            or ErrorCode.InvalidReplicationFactor or ErrorCode.NotController;
+
+    /// <summary>Sends in bursts, with pauses that fill the time until the faults end.</summary>
+    private void Send<TKey, TValue>(string topic, List<Message<TKey, TValue>> messages)
+    {
+        var config = new ProducerConfig { EnableIdempotence = true, MessageTimeoutMs = 0 };
+        config.Set("queue.buffering.max.messages", Forever);
+        using var producer = _host.Producer<TKey, TValue>(config);
+        var start = _host.Time.GetTimestamp();
+        var spanMs = (int)Math.Max((_run.HealsAt.Ticks - _run.World.Now.Ticks) / Instant.TicksPerMs, LateInputsMs);
+        var bursts = Enumerable.Range(0, 1 + _host.Random.Next(messages.Count + 1))
+            .Select(_ => _host.Random.Next(spanMs))
+            .ToList();
+        var times = messages.Select(_ => bursts[_host.Random.Next(bursts.Count)]).Order().ToList();
+        foreach (var (message, atMs) in messages.Zip(times))
+        {
+            var left = TimeSpan.FromMilliseconds(atMs) - _host.Time.GetElapsedTime(start);
+            _host.Sleep(left > TimeSpan.Zero ? left : TimeSpan.Zero);
+            producer.Produce(topic, message, report => UnstoredCount -= report.Error.IsError
+                ? throw new InvalidOperationException($"{topic} refused an input: {report.Error.Reason}")
+                : 1);
+        }
+        producer.Flush();
+    }
+
+    private void OnException(Exception error) =>
+        _run.Fail(ScenarioPromises.TestPasses, "the test", error, new NodeId(Id));
+}

@@ -1,0 +1,82 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Reflection;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Says how many runs a test gets and what they may contain.</summary>
+public sealed record ScenarioSettings
+{
+    /// <summary>The number of runs. The first has no faults.</summary>
+    public int MaxTest { get; init; } = 100;
+
+    /// <summary>The seed of the first run. The variable TESTBED_SEED, a number or `random`, replaces it.</summary>
+    public ulong FirstSeed { get; init; } = 1;
+
+    /// <summary>The number of brokers, 1 to 7; 0 to let each seed choose 1 or 3.</summary>
+    public int Brokers { get; init; }
+
+    public ClusterFaults Faults { get; init; } = ClusterFaults.All;
+
+    /// <summary>FsCheck's size for the inputs of the first run. It grows to <see cref="EndSize"/>.</summary>
+    public int StartSize { get; init; } = 5;
+
+    public int EndSize { get; init; } = 50;
+
+    /// <summary>Types with static members that return FsCheck's Arbitrary instances for the inputs.</summary>
+    public IReadOnlyList<Type> Arbitrary { get; init; } = [];
+
+    /// <summary>The text that a failure has printed. Only that run is then repeated.</summary>
+    public string? Replay { get; init; }
+
+    /// <summary>Reads the named arguments of a method's ClusterProperty attribute.</summary>
+    internal static ScenarioSettings Of(MethodInfo method)
+    {
+        var settings = new ScenarioSettings();
+        var attribute = method.GetCustomAttributesData()
+            .FirstOrDefault(static one => one.AttributeType.Name == "ClusterPropertyAttribute");
+        foreach (var argument in attribute?.NamedArguments ?? [])
+        {
+            var value = argument.TypedValue.Value;
+            settings = argument.MemberName switch
+            {
+                nameof(MaxTest) => settings with { MaxTest = (int)value! },
+                nameof(FirstSeed) => settings with { FirstSeed = (ulong)value! },
+                nameof(Brokers) => settings with { Brokers = (int)value! },
+                nameof(Faults) => settings with { Faults = (ClusterFaults)value! },
+                nameof(StartSize) => settings with { StartSize = (int)value! },
+                nameof(EndSize) => settings with { EndSize = (int)value! },
+                nameof(Replay) => settings with { Replay = (string?)value },
+                nameof(Arbitrary) when value is IEnumerable<CustomAttributeTypedArgument> types =>
+                    settings with { Arbitrary = [.. types.Select(static type => (Type)type.Value!)] },
+                _ => settings,
+            };
+        }
+        return settings;
+    }
+}
+
+/// <summary>The groups of faults that runs may contain. No fault loses an acknowledged record.</summary>
+[Flags]
+public enum ClusterFaults
+{
+    None = 0,
+
+    /// <summary>Services are killed, lose power or are paused.</summary>
+    Services = 1,
+
+    /// <summary>Links are cut or delayed, and connections are reset.</summary>
+    Network = 2,
+
+    /// <summary>Brokers are killed, lose power, are paused or are restarted.</summary>
+    Brokers = 4,
+
+    /// <summary>The disks of brokers are slow or full.</summary>
+    Disks = 8,
+
+    /// <summary>The wall clocks of services are wrong or jump.</summary>
+    Clocks = 16,
+
+    All = Services | Network | Brokers | Disks | Clocks,
+}

@@ -1,0 +1,128 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// A Kafka cluster and the services around it, in virtual time. The faults of the run happen while the test
+/// lets time pass. Use the cluster only from the test's own thread.
+/// </summary>
+/// <remarks>
+/// Keys and values of the types that Confluent.Kafka knows have its formats. All other types are JSON.
+/// </remarks>
+public sealed class SimulatedCluster
+{
+    private static readonly TimeSpan QuietDefault = TimeSpan.FromSeconds(6);
+
+    private readonly ScenarioRun _run;
+    private readonly TestMachine _machine;
+
+    internal SimulatedCluster(ScenarioRun run)
+    {
+        _run = run;
+        _machine = new TestMachine(run);
+    }
+
+    public ulong Seed => _run.World.Seed;
+
+    public int BrokerCount => _run.Bootstrap.Count;
+
+    /// <summary>The virtual time since the run began.</summary>
+    public TimeSpan Elapsed => TimeSpan.FromTicks(_run.World.Now.Ticks);
+
+    /// <summary>The correct date and time. The clocks of services may differ from it.</summary>
+    public DateTimeOffset UtcNow =>
+        DateTimeOffset.FromUnixTimeMilliseconds(_run.World.Options.StartWallMs) + Elapsed;
+
+    /// <summary>
+    /// Adds a service on a new machine. It starts when the test next lets time pass. Call this once for each
+    /// instance, and create the service's memory inside <paramref name="main"/>, so that a crash loses it.
+    /// </summary>
+    public SimulatedService Run(string name, Func<ServiceHost, Task> main) => _run.AddService(name, main);
+
+    /// <inheritdoc cref="Run(string, Func{ServiceHost, Task})"/>
+    public SimulatedService Run(string name, Action<ServiceHost> main) => Run(name, host =>
+    {
+        main(host);
+        return Task.CompletedTask;
+    });
+
+    /// <summary>Creates a topic. Without this call, a topic gets one partition on its first use.</summary>
+    public void CreateTopic(string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
+    {
+        if (_run.HasTopic(name))
+        {
+            throw new InvalidOperationException($"The topic {name} exists; create it before its first use.");
+        }
+        _machine.CreateTopic(name, partitions, configs);
+    }
+
+    /// <summary>
+    /// Stores values without keys, exactly once and in order. They arrive at random times while the faults
+    /// last, as the test lets time pass.
+    /// </summary>
+    public void Produce<TValue>(string topic, IEnumerable<TValue> values) =>
+        Produce(topic, values.Select(static value => new Message<Null, TValue> { Value = value }));
+
+    /// <summary>Stores values with keys. See <see cref="Produce{TValue}"/>.</summary>
+    public void Produce<TKey, TValue>(string topic, IEnumerable<TValue> values, Func<TValue, TKey> key) =>
+        Produce(topic, values.Select(value => new Message<TKey, TValue> { Key = key(value), Value = value }));
+
+    /// <summary>Stores messages with headers or timestamps. See <see cref="Produce{TValue}"/>.</summary>
+    public void Produce<TKey, TValue>(string topic, IEnumerable<Message<TKey, TValue>> messages) =>
+        _machine.Feed(topic, [.. messages]);
+
+    /// <summary>Lets virtual time pass.</summary>
+    public void RunFor(TimeSpan time)
+    {
+        _run.LaunchServices();
+        _run.Advance(new Instant(_run.World.Now.Ticks + time.Ticks));
+    }
+
+    /// <summary>Lets time pass until the condition holds. Fails ten minutes after the last fault.</summary>
+    public void RunUntil(Func<bool> condition)
+    {
+        _run.LaunchServices();
+        _run.RunWhile(() => condition() ? null : "the condition of RunUntil does not hold");
+    }
+
+    /// <summary>
+    /// Lets time pass until all faults have ended, all inputs are stored and all consumers have read
+    /// everything. Fails the test if that has not happened ten minutes after the last fault.
+    /// </summary>
+    /// <param name="quietFor">How long no service must have read or written a record. Default: 6 s.</param>
+    public void RunUntilQuiet(TimeSpan? quietFor = null)
+    {
+        _run.LaunchServices();
+        var check = new QuietCheck(_run, _machine, quietFor ?? QuietDefault);
+        _run.RunWhile(check.Unfinished);
+    }
+
+    /// <summary>Returns the values of all committed records, partition by partition.</summary>
+    public IReadOnlyList<TValue> ReadAll<TKey, TValue>(string topic) =>
+        [.. ReadRecords<TKey, TValue>(topic).Select(static record => record.Message.Value)];
+
+    /// <summary>Returns all committed records, partition by partition.</summary>
+    public IReadOnlyList<ConsumeResult<TKey, TValue>> ReadRecords<TKey, TValue>(string topic) =>
+        _machine.Read<TKey, TValue>(topic);
+
+    /// <summary>
+    /// Runs code with clients of its own, on a machine that never crashes. Time passes until it returns.
+    /// </summary>
+    public T Call<T>(Func<ServiceHost, T> code)
+    {
+        _run.LaunchServices();
+        return _machine.Call(host => Task.FromResult(code(host)));
+    }
+
+    /// <inheritdoc cref="Call{T}(Func{ServiceHost, T})"/>
+    public T Call<T>(Func<ServiceHost, Task<T>> code)
+    {
+        _run.LaunchServices();
+        return _machine.Call(code);
+    }
+}

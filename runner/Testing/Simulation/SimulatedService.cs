@@ -1,0 +1,126 @@
+using System;
+using System.Collections.Generic;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Sim;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// A service on its own simulated machine. After a crash, the service starts again with a new
+/// <see cref="ServiceHost"/>. When its main method returns, its process ends and is not started again.
+/// </summary>
+public sealed class SimulatedService
+{
+    private const long RestartMs = 1_000;
+
+    private readonly ScenarioRun _run;
+    private readonly NodeId _machine;
+    private readonly Func<ServiceHost, Task> _main;
+    private readonly List<Type> _restartsAfter = [];
+    private bool _isWanted = true;
+    private Instant _notBefore;
+
+    internal SimulatedService(ScenarioRun run, string name, NodeId machine, Func<ServiceHost, Task> main) =>
+        (_run, Name, _machine, _main) = (run, name, machine, main);
+
+    public string Name { get; }
+
+    /// <summary>How often the service has started, including restarts after faults.</summary>
+    public int StartCount { get; private set; }
+
+    /// <summary>True from a start until the process ends.</summary>
+    public bool IsRunning => Host is { Process.IsAlive: true };
+
+    internal ServiceHost? Host { get; private set; }
+
+    /// <summary>True if the service is down and will start again by itself.</summary>
+    internal bool IsAwaited => _isWanted && !IsRunning;
+
+    /// <summary>
+    /// Makes an unhandled exception of this type restart the service after a second, as a supervisor would.
+    /// Any other unhandled exception fails the test.
+    /// </summary>
+    public SimulatedService RestartsAfter<TException>()
+        where TException : Exception
+    {
+        _restartsAfter.Add(typeof(TException));
+        return this;
+    }
+
+    /// <summary>Ends the process as kill -9 would. It stays down until <see cref="Start"/>.</summary>
+    public void Kill()
+    {
+        _isWanted = false;
+        EndProcess();
+    }
+
+    /// <summary>Cancels <see cref="ServiceHost.Stopping"/>, and runs until the service has ended.</summary>
+    public void Stop()
+    {
+        _isWanted = false;
+        Host?.Process.BeginStop();
+        _run.RunWhile(() => IsRunning ? $"{Name} has not returned after host.Stopping was cancelled" : null);
+    }
+
+    /// <summary>Starts a service again that was killed or stopped, or that has returned.</summary>
+    public void Start() => _isWanted = true;
+
+    /// <summary>Starts the process if it should run and its machine is up.</summary>
+    internal void LaunchIfDue()
+    {
+        if (!IsAwaited || _run.World.Now < _notBefore || _run.World.Node(_machine).Shard is not { } shard)
+        {
+            return;
+        }
+        StartCount++;
+        var host = Host = new ServiceHost(new ServiceProcess(Name, shard, _run.Scheduler, OnException), _run);
+        host.Process.Spawn(() => _ = RunMain(host));
+    }
+
+    private async Task RunMain(ServiceHost host)
+    {
+        host.Log("started");
+        try
+        {
+            await _main(host);
+        }
+        catch (OperationCanceledException) when (host.Stopping.IsCancellationRequested)
+        {
+            // The usual way to stop.
+        }
+        catch (Exception error)
+        {
+            host.Process.OnException(error);
+            return;
+        }
+        if (!host.Process.IsOver && host == Host)
+        {
+            host.Log("returned");
+            Kill();
+        }
+    }
+
+    private void OnException(Exception error)
+    {
+        Host!.Log($"threw {error.GetType().Name}: {error.Message}");
+        if (!_restartsAfter.Exists(type => type.IsInstanceOfType(error)))
+        {
+            _run.Fail(ScenarioPromises.ServiceRuns, Name, error, _machine);
+            return;
+        }
+        _notBefore = _run.World.Now.PlusMs(RestartMs);
+        _run.World.At(_notBefore, LaunchIfDue);
+        EndProcess();
+    }
+
+    /// <summary>Leaves the machine running without a process, so that faults find it as they expect.</summary>
+    private void EndProcess()
+    {
+        if (IsRunning)
+        {
+            _run.World.Crash(_machine, CrashKind.Process);
+            _run.World.Restart(_machine);
+        }
+    }
+}

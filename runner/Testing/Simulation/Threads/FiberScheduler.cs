@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Sim;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Passes control between the simulator and the fibers of one run. Fibers run in the order in which they
+/// became ready, inside an event of their machine. Virtual time stands still meanwhile.
+/// </summary>
+internal sealed class FiberScheduler
+{
+    private readonly World _world;
+    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private readonly List<(Fiber Fiber, Func<bool> Condition)> _waiting = [];
+    private readonly List<ServiceProcess> _processes = [];
+    private string? _escape;
+    private volatile bool _isOver;
+
+    public FiberScheduler(World world)
+    {
+        _world = world;
+        RuntimeWatcher.Start();
+    }
+
+    /// <summary>True once the run has ended. Code of services then only unwinds.</summary>
+    public bool IsOver => _isOver;
+
+    /// <summary>Describes the first action of a service that the simulator could not control.</summary>
+    public string? Escape => Volatile.Read(ref _escape);
+
+    /// <summary>Whether the calling thread is the simulator's or has the turn.</summary>
+    public bool IsUnderControl =>
+        Environment.CurrentManagedThreadId == _thread || Fiber.Current?.Process.Scheduler == this;
+
+    public IEnumerable<ServiceProcess> Running => _processes.Where(static process => process.IsAlive);
+
+    public void Add(ServiceProcess process) => _processes.Add(process);
+
+    /// <summary>Thread-safe. The run fails at its next step.</summary>
+    public void OnEscape(string words) => Interlocked.CompareExchange(ref _escape, words, null);
+
+    /// <summary>Called on the fiber's thread. Returns when the condition holds or the run is over.</summary>
+    public void Park(Fiber fiber, Func<bool> condition)
+    {
+        _waiting.Add((fiber, condition));
+        fiber.Yield();
+    }
+
+    /// <summary>Makes the fibers ready whose conditions hold.</summary>
+    public void CheckWaiting()
+    {
+        for (var index = 0; index < _waiting.Count; index++)
+        {
+            var (fiber, condition) = _waiting[index];
+            if (fiber.Process.IsAlive && condition())
+            {
+                _waiting.RemoveAt(index--);
+                fiber.Process.MakeReady(fiber);
+            }
+        }
+    }
+
+    /// <summary>Fails the run if a service has escaped. Returns false if the run has failed.</summary>
+    public bool CanContinue()
+    {
+        if (Escape is { } words)
+        {
+            _world.Fail(new BrokenPromise(ScenarioPromises.Controlled, words), NodeId.None);
+        }
+        return _world.Violation is null;
+    }
+
+    /// <summary>
+    /// Frees the threads of all fibers, including those of killed processes. Their calls now throw. This
+    /// comes after the test's assertions, so that no finally block of a killed process affects the result.
+    /// </summary>
+    public void End()
+    {
+        _isOver = true;
+        var fibers = _waiting.Select(static one => one.Fiber)
+            .Concat(_processes.SelectMany(static process => process.Ready))
+            .Where(static fiber => fiber.HoldsThread)
+            .ToList();
+        _processes.ForEach(static process => process.CancelAtEnd());
+        fibers.ForEach(static fiber => fiber.Run());
+    }
+}

@@ -1,0 +1,45 @@
+using System;
+using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
+using System.Threading;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A reusable thread for fibers, because starting a thread costs more than most fibers do.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
+internal sealed class FiberThread
+{
+    private static readonly ConcurrentStack<FiberThread> Idle = new();
+
+    private readonly SemaphoreSlim _hasJob = new(0);
+    private Action? _job;
+
+    public static void Run(Action job)
+    {
+        if (!Idle.TryPop(out var thread))
+        {
+            thread = new FiberThread();
+            new Thread(thread.Loop) { IsBackground = true, Name = "testbed fiber" }.UnsafeStart();
+        }
+        thread._job = job;
+        thread._hasJob.Release();
+    }
+
+    private void Loop()
+    {
+        while (true)
+        {
+            try
+            {
+                _hasJob.Wait();
+            }
+            catch (ThreadInterruptedException)
+            {
+                continue;    // the interrupt was meant for a fiber that has ended meanwhile
+            }
+            _job!();
+            _job = null;
+            Idle.Push(this);
+        }
+    }
+}

@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics.Tracing;
+using System.Threading;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Listens to the events that the .NET runtime raises on the acting thread. It turns the thread pool items of
+/// services into fibers, and reports their real timers and sockets. Other threads are not affected.
+/// </summary>
+internal sealed class RuntimeWatcher : EventListener
+{
+    private const string Framework = "System.Diagnostics.Eventing.FrameworkEventSource";
+    private const EventKeywords PoolAndTimers = (EventKeywords)0x12;
+
+    // Waiting fibers occupy pool threads, and the pool adds threads above its minimum only slowly.
+    private const int PoolThreadsMin = 256;
+
+    private static readonly Lazy<RuntimeWatcher> Instance = new(Create);
+    private static readonly Dictionary<long, Queue<Fiber>> Queued = [];    // by the runtime's id of the item
+
+    private volatile bool _hasSeenPool;
+
+    /// <summary>Starts listening, once for the whole process.</summary>
+    public static void Start() => _ = Instance.Value;
+
+    protected override void OnEventSourceCreated(EventSource eventSource)
+    {
+        if (eventSource.Name == Framework)
+        {
+            EnableEvents(eventSource, EventLevel.Verbose, PoolAndTimers);
+        }
+        else if (eventSource.Name == "System.Net.Sockets")
+        {
+            EnableEvents(eventSource, EventLevel.Informational);
+        }
+    }
+
+    protected override void OnEventWritten(EventWrittenEventArgs eventData)
+    {
+        var fiber = Fiber.Current;
+        switch (eventData.EventName)
+        {
+            case "ThreadPoolDequeueWork":
+                _hasSeenPool = true;
+                Fiber.OnDequeued(Take((long)eventData.Payload![0]!));
+                break;
+            case "ThreadPoolEnqueueWork" when fiber is { Process.IsOver: false }:
+                Add((long)eventData.Payload![0]!, fiber.Process.Spawn(body: null));
+                break;
+            case "ThreadTransferSend":
+                fiber?.Process.OnEscape(
+                    "started a real timer. Pass host.Time to Task.Delay, PeriodicTimer, WaitAsync and "
+                        + "CancellationTokenSource, or call host.Time.CreateTimer.");
+                break;
+            case "ConnectStart" or "AcceptStart":
+                fiber?.Process.OnEscape(
+                    "used a real socket. Get Kafka clients from the host, and give the service in-memory "
+                        + "fakes of other systems.");
+                break;
+            default:
+                break;
+        }
+    }
+
+    private static RuntimeWatcher Create()
+    {
+        ThreadPool.GetMinThreads(out var workers, out var completionPorts);
+        ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completionPorts);
+        AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
+        {
+            if (thrown.Exception is ThreadInterruptedException && Fiber.Current is { IsInterrupted: true } one)
+            {
+                one.Process.OnEscape("slept in real time. Await Task.Delay with host.Time, or call host.Sleep.");
+            }
+        };
+
+        // The pool notices a new listener only when it next runs work.
+        var watcher = new RuntimeWatcher();
+        var isWatching = SpinWait.SpinUntil(
+            () => ThreadPool.UnsafeQueueUserWorkItem(static _ => { }, null) && watcher._hasSeenPool,
+            TimeSpan.FromSeconds(30));
+        return isWatching ? watcher : throw new InvalidOperationException(
+            "The simulator needs the runtime's events. Do not set EventSourceSupport to false in the tests.");
+    }
+
+    private static void Add(long id, Fiber fiber)
+    {
+        lock (Queued)
+        {
+            Queued.TryAdd(id, new Queue<Fiber>());
+            Queued[id].Enqueue(fiber);
+        }
+    }
+
+    private static Fiber? Take(long id)
+    {
+        lock (Queued)
+        {
+            if (!Queued.TryGetValue(id, out var fibers))
+            {
+                return null;
+            }
+            if (fibers.Count == 1)
+            {
+                Queued.Remove(id);
+            }
+            return fibers.Dequeue();
+        }
+    }
+}

@@ -1,0 +1,257 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using System.Threading;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Testbed.Foundation;
+using Testbed.Sim;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// One incarnation of a service on a simulated machine. Bridges the service's blocking and asynchronous calls
+/// to the client library, which runs on the machine's shard.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
+internal sealed class ServiceProcess : IWork
+{
+    private const long DrainToken = 0;
+    private const long TimeoutToken = 1;
+    private const int FibersPerInstantMax = 200_000;
+    private const int ThrowsAtEndMax = 100;
+
+    // Flows into all code that a service starts, so that code on a foreign thread is noticed.
+    private static readonly AsyncLocal<ServiceProcess?> Owner = new(OnOwnerChanged);
+
+    private readonly Queue<Fiber> _ready = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly ExecutionContext _cleanContext = ExecutionContext.Capture()!;
+    private readonly Action<Exception> _onException;
+    private bool _isPosted;
+    private int _throwsAtEnd;
+
+    /// <param name="name">The service's name, for messages.</param>
+    /// <param name="shard">The machine's current incarnation.</param>
+    /// <param name="scheduler">The scheduler of the run.</param>
+    /// <param name="onException">Called on a fiber with an exception that the service did not handle.</param>
+    public ServiceProcess(string name, SimShard shard, FiberScheduler scheduler, Action<Exception> onException)
+    {
+        (Name, Shard, Scheduler, _onException) = (name, shard, scheduler, onException);
+        Context = new ServiceContext(this);
+        scheduler.Add(this);
+    }
+
+    public string Name { get; }
+
+    public SimShard Shard { get; }
+
+    public FiberScheduler Scheduler { get; }
+
+    public ServiceContext Context { get; }
+
+    public bool IsAlive => Shard.IsAlive;
+
+    public bool IsOver => Scheduler.IsOver;
+
+    public CancellationToken Stopping => _stopping.Token;
+
+    public IEnumerable<Fiber> Ready => _ready;
+
+    /// <summary>Queues code of the service. A null body stands for an item in the thread pool.</summary>
+    public Fiber Spawn(Action? body)
+    {
+        var fiber = new Fiber(this, body);
+        if (!Scheduler.IsUnderControl)
+        {
+            OnEscape("was continued from outside the simulation. Replace real I/O with in-memory fakes.");
+        }
+        else if (!IsOver)
+        {
+            MakeReady(fiber);
+        }
+        return fiber;
+    }
+
+    public void MakeReady(Fiber fiber)
+    {
+        _ready.Enqueue(fiber);
+        Wake();
+    }
+
+    /// <summary>Schedules a check of the conditions that fibers wait for.</summary>
+    public void Wake()
+    {
+        if (!_isPosted)
+        {
+            _isPosted = true;
+            Shard.Post(this, DrainToken);
+        }
+    }
+
+    public void BeginStop() => Spawn(_stopping.Cancel);
+
+    /// <summary>Ends loops that catch all exceptions until the service is told to stop.</summary>
+    public void CancelAtEnd() => _ = _stopping.CancelAsync();
+
+    /// <summary>Call first in each method of a client. Returns only if the caller may use the shard.</summary>
+    public void Enter()
+    {
+        var fiber = Fiber.Current;
+        if (!IsOver && fiber?.Process.Scheduler != Scheduler)
+        {
+            throw new InvalidOperationException(
+                "A simulated client works only in code that cluster.Run or cluster.Call has started.");
+        }
+        if (!IsOver && fiber!.Process != this)
+        {
+            fiber.Process = this;
+            if (!IsAlive)
+            {
+                Scheduler.Park(fiber, static () => false);
+            }
+        }
+        ThrowIfOver();
+    }
+
+    /// <summary>Blocks the fiber. Returns false after the timeout, which is negative for none.</summary>
+    public bool WaitUntil(Func<bool> condition, long timeoutMs = -1)
+    {
+        Enter();
+        if (condition() || timeoutMs == 0)
+        {
+            return condition();
+        }
+        var deadline = timeoutMs < 0 ? Instant.Never : Shard.Now.PlusMs(timeoutMs);
+        var timer = timeoutMs < 0 ? default : Shard.SetTimer(deadline, this, TimeoutToken);
+        while (!condition() && Shard.Now < deadline)
+        {
+            Scheduler.Park(Fiber.Current!, () => condition() || Shard.Now >= deadline);
+            ThrowIfOver();
+        }
+        Shard.Cancel(timer);
+        return condition();
+    }
+
+    /// <summary>Runs a call of the client library, and blocks the fiber until it has a result.</summary>
+    public T Call<T>(Func<EngineTask<T>> call)
+    {
+        Enter();
+        var (isDone, result) = (false, default(T));
+        _ = Follow(call, value => (isDone, result) = (true, value));
+        WaitUntil(() => isDone);
+        return result!;
+    }
+
+    /// <summary>Starts a call of the client library. A fiber converts its result and ends the task.</summary>
+    public Task<TResult> Begin<T, TResult>(Func<EngineTask<T>> call, Func<T, TResult> convert)
+    {
+        Enter();
+        var done = new TaskCompletionSource<TResult>();
+        _ = Follow(call, value => Spawn(() =>
+        {
+            try
+            {
+                done.SetResult(convert(value));
+            }
+            catch (KafkaException error)
+            {
+                done.SetException(error);
+            }
+        }));
+        return done.Task;
+    }
+
+    /// <summary>Starts a call, passes on its result on the shard, and then wakes the waiting fibers.</summary>
+    public async EngineTask Follow<T>(Func<EngineTask<T>> call, Action<T> onResult)
+    {
+        onResult(await call());
+        Wake();
+    }
+
+    /// <summary>Called on a fiber's thread to run its code.</summary>
+    public void Execute(Action body) => ExecutionContext.Run(
+        _cleanContext,
+        _ =>
+        {
+            Owner.Value = this;
+            try
+            {
+                body();
+            }
+            catch (Exception error)
+            {
+                OnException(error);
+            }
+        },
+        null);
+
+    public void OnException(Exception error)
+    {
+        if (!IsOver && Scheduler.Escape is null)
+        {
+            _onException(error);
+        }
+    }
+
+    /// <summary>Reports an action that the simulator cannot control, with its place in the code.</summary>
+    public void OnEscape(string words)
+    {
+        if (!IsOver && Scheduler.Escape is null)
+        {
+            Scheduler.OnEscape($"{Name} {words}{CodePlace.Of(new StackTrace(fNeedFileInfo: true))}");
+        }
+    }
+
+    void IWork.Run(long token)
+    {
+        var wasPosted = _isPosted && token != DrainToken;
+        _isPosted = true;    // this loop also runs the fibers that become ready meanwhile
+        Scheduler.CheckWaiting();
+        for (var count = 0; IsAlive && Scheduler.CanContinue() && _ready.TryDequeue(out var fiber); count++)
+        {
+            var problem = fiber.Run() ?? (count < FibersPerInstantMax
+                ? null
+                : "never waits, so virtual time cannot advance. Await Task.Delay with host.Time in the loop.");
+            if (problem is not null)
+            {
+                Scheduler.OnEscape($"{Name} {problem}");
+                continue;
+            }
+            Scheduler.CheckWaiting();
+        }
+        _isPosted = wasPosted;
+    }
+
+    private static void OnOwnerChanged(AsyncLocalValueChangedArgs<ServiceProcess?> change)
+    {
+        if (change.CurrentValue is { Scheduler.IsUnderControl: false } process)
+        {
+            process.OnEscape(
+                "runs code on a thread of its own, at the same time as other code. Use Task.Run instead of "
+                    + "new Thread or TaskCreationOptions.LongRunning, and host.Stopping to end the service.");
+        }
+    }
+
+    /// <summary>
+    /// Unwinds the thread after the run. The thread stays blocked instead if its code keeps catching the
+    /// exception, or if no task would catch it. An unhandled exception would end the test process.
+    /// </summary>
+    private void ThrowIfOver()
+    {
+        if (!IsOver)
+        {
+            return;
+        }
+        var fiber = Fiber.Current;
+        var isCaught = fiber is { IsPooled: false } || CodePlace.IsInTask(new StackTrace());
+        if (isCaught && Interlocked.Increment(ref _throwsAtEnd) <= ThrowsAtEndMax)
+        {
+            throw new OperationCanceledException("The simulated run is over.", Stopping);
+        }
+        Thread.CurrentThread.IsBackground = true;
+        fiber?.Yield();
+        Thread.Sleep(Timeout.Infinite);
+    }
+}

@@ -1,0 +1,67 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The clocks and timers of a service's machine. Timer callbacks run as fibers.</summary>
+internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
+{
+    public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
+
+    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+    public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(process.Shard.WallMs);
+
+    public override long GetTimestamp() => process.Shard.Now.Ticks;
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    {
+        var context = ExecutionContext.Capture();
+        var timer = new VirtualTimer(
+            process,
+            context is null ? () => callback(state) : () => ExecutionContext.Run(context, callback.Invoke, state));
+        timer.Change(dueTime, period);
+        return timer;
+    }
+
+    private sealed class VirtualTimer(ServiceProcess process, Action callback) : ITimer, IWork
+    {
+        private TimerId _timer;
+        private TimeSpan _period;
+        private bool _isDisposed;
+
+        public bool Change(TimeSpan dueTime, TimeSpan period)
+        {
+            if (_isDisposed || process.IsOver || !process.Scheduler.IsUnderControl)
+            {
+                return false;
+            }
+            process.Shard.Cancel(_timer);
+            _period = period;
+            _timer = dueTime == Timeout.InfiniteTimeSpan
+                ? default
+                : process.Shard.SetTimer(new Instant(process.Shard.Now.Ticks + dueTime.Ticks), this, 0);
+            return true;
+        }
+
+        public void Run(long token)
+        {
+            Change(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan, _period);
+            process.Spawn(callback);
+        }
+
+        public void Dispose()
+        {
+            Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _isDisposed = true;
+        }
+
+        public ValueTask DisposeAsync()
+        {
+            Dispose();
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using System;
+using FsCheck.Xunit;
+using Xunit.Sdk;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Runs a test many times, each time with another simulated cluster, other faults and other inputs. Of
+/// FsCheck's settings, MaxTest, StartSize, EndSize, Arbitrary and Replay apply.
+/// </summary>
+[AttributeUsage(AttributeTargets.Method)]
+[XunitTestCaseDiscoverer("Testbed.Testing.Simulation.ClusterTestDiscoverer", "Testbed.Testing.Xunit")]
+public sealed class ClusterPropertyAttribute : PropertyAttribute
+{
+    /// <inheritdoc cref="ScenarioSettings.FirstSeed"/>
+    public ulong FirstSeed { get; set; } = 1;
+
+    /// <inheritdoc cref="ScenarioSettings.Brokers"/>
+    public int Brokers { get; set; }
+
+    public ClusterFaults Faults { get; set; } = ClusterFaults.All;
+}
