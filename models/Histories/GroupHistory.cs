@@ -35,6 +35,12 @@ public sealed class GroupHistory
     /// </summary>
     public long ReadEnd(int partition) => _partitions[partition].ReadEnd;
 
+    /// <summary>
+    /// Returns how often the partition was assigned. Only the latest assignment must start at the offset that
+    /// was committed last, because a replaced member may still return records that it fetched earlier.
+    /// </summary>
+    public int AssignmentCount(int partition) => _partitions[partition].AssignmentCount;
+
     /// <summary>Checks promise G1: a generation assigns each partition to only one member.</summary>
     /// <param name="member">The member's group.instance.id, or its member id if it has none.</param>
     /// <param name="generation">The generation of the assignment.</param>

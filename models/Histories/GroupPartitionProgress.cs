@@ -19,7 +19,9 @@ internal sealed class GroupPartitionProgress
     /// <summary>The offset known to be committed when the partition was last assigned.</summary>
     public long Owed { get; private set; }
 
-    public void OnAssigned() => Owed = _committed;
+    public int AssignmentCount { get; private set; }
+
+    public void OnAssigned() => (Owed, AssignmentCount) = (_committed, AssignmentCount + 1);
 
     /// <summary>
     /// Responses may arrive late, so a commit of an older generation does not replace a newer one.

@@ -26,7 +26,7 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
 
     private readonly GroupHistory _group = client.Expected.Group(plan.Group, topic.Name);
     private readonly Prng _random = client.Shard.Random("workload");
-    private readonly SortedSet<int> _begun = [];    // partitions read since their assignment
+    private readonly SortedDictionary<int, int> _unread = [];    // by partition: its assignment's number
     private readonly SortedDictionary<int, (string Member, int Generation)> _since = [];    // by partition
     private GroupConsumer _consumer = null!;
     private string? _instance = plan.Instance;
@@ -55,9 +55,9 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
         var member = _instance ?? _consumer.MemberId;
         foreach (var partition in partitions.Where(IsJudged))
         {
-            _begun.Remove(partition.Partition);
             _since[partition.Partition] = (member, _consumer.Generation);
             var broken = _group.OnAssigned(member, _consumer.Generation, partition.Partition);
+            _unread[partition.Partition] = _group.AssignmentCount(partition.Partition);
 
             // Disk damage may erase the group's records, and its generation numbers then repeat.
             client.Check(client.Expected.IsDamaged ? null : broken);
@@ -141,7 +141,8 @@ internal sealed class GroupMemberProgram(ClientContext client, ExpectedTopic top
                 partition,
                 records[0].Offset.Value,
                 records[^1].Offset.Value + 1,
-                isBeginning: _begun.Add(partition),
+                isBeginning: _unread.Remove(partition, out var number)
+                    && number == _group.AssignmentCount(partition),
                 client.Expected.StartOf(topic, partition)));
         }
     }
