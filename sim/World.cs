@@ -76,6 +76,9 @@ public sealed class World
     /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 
+    /// <summary>The ids of promises that do not fail the run, because a test breaks them on purpose.</summary>
+    public SortedSet<string> Waived { get; } = new(StringComparer.Ordinal);
+
     /// <summary>All nodes, ordered by id.</summary>
     public IReadOnlyCollection<SimNode> Nodes => _nodes.Values;
 
@@ -169,7 +172,8 @@ public sealed class World
     /// <summary>
     /// Reports a broken promise and ends the run after the current event. Only the first is kept.
     /// </summary>
-    public void Fail(BrokenPromise promise, NodeId node) => Violation ??= new Violation(promise, node, Now);
+    public void Fail(BrokenPromise promise, NodeId node) =>
+        Violation ??= Waived.Contains(promise.Id) ? null : new Violation(promise, node, Now);
 
     /// <summary>
     /// Creates the random stream for one purpose and entity, such as "node-clock" and a node id. Keep the
