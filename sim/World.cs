@@ -76,7 +76,7 @@ public sealed class World
     /// <summary>Records which disks are damaged, so that oracles can relax their checks.</summary>
     public DamageLedger Damage { get; } = new();
 
-    /// <summary>The ids of promises that do not fail the run, because a test breaks them on purpose.</summary>
+    /// <summary>The ids of promises that a test breaks on purpose. They do not fail the run.</summary>
     public SortedSet<string> Waived { get; } = new(StringComparer.Ordinal);
 
     /// <summary>All nodes, ordered by id.</summary>

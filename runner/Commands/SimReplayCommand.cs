@@ -78,8 +78,10 @@ internal sealed class SimReplayCommand
         var path = parsed.GetRequiredValue(_path);
         var plan = PlanFile.Read(path);
         var isJson = parsed.GetValue(_json);
-        var result = new PlanRunner(output, parsed.GetValue(_trace)) { Scenarios = _assembly.Load(parsed, plan) }
-            .Run(plan, $"testbed sim replay {path}{_assembly.Given(parsed)} --trace", parsed.GetValue(_until));
+        var result =
+            new PlanRunner(output, parsed.GetValue(_trace)) { Scenarios = _assembly.Load(parsed, plan) }
+            .Run(
+                plan, $"testbed sim replay {path}{_assembly.Given(parsed)} --trace", parsed.GetValue(_until));
         if (parsed.GetValue(_state) is { } node)
         {
             PrintState(output, result, node, isJson);

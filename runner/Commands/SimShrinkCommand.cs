@@ -102,7 +102,10 @@ internal sealed class SimShrinkCommand
         var progress = new ProgressLine(output);
         var runCount = 0;
         Shrinker shrinker = null!;
-        shrinker = new Shrinker(Fails, runsMax) { SimplerInputs = one => runner.Scenarios?.SimplerInputs(one) ?? [] };
+        shrinker = new Shrinker(Fails, runsMax)
+        {
+            SimplerInputs = one => runner.Scenarios?.SimplerInputs(one) ?? [],
+        };
         var smallest = shrinker.Shrink(plan) ?? throw new CommandException(
             $"'{path}' breaks no promise, so there is nothing to shrink: see testbed sim replay {path}");
         progress.Clear();

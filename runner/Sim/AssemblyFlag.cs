@@ -20,11 +20,13 @@ internal sealed class AssemblyFlag
     };
 
     /// <summary>Returns the flag as given, with a leading space, for a printed command; or "".</summary>
-    public string Given(ParseResult parsed) => parsed.GetValue(Option) is { } path ? $" --assembly {path}" : "";
+    public string Given(ParseResult parsed) =>
+        parsed.GetValue(Option) is { } path ? $" --assembly {path}" : "";
 
     /// <summary>Returns null for a plan without a scenario.</summary>
     /// <exception cref="CommandException">The assembly is missing or does not fit the plan.</exception>
-    public IScenarioSource? Load(ParseResult parsed, Plan plan) => (plan.Scenario, parsed.GetValue(Option)) switch
+    public IScenarioSource? Load(ParseResult parsed, Plan plan) =>
+        (plan.Scenario, parsed.GetValue(Option)) switch
     {
         (null, null) => null,
         (null, _) => throw CommandException.NothingRun("the plan names no test; leave out --assembly."),
@@ -44,8 +46,10 @@ internal sealed class AssemblyFlag
         try
         {
             var context = new TestFolder(folder);
-            var type = context.LoadFromAssemblyName(new AssemblyName(Package)).GetType($"{Package}.AssemblyScenarios");
-            var source = (IScenarioSource)Activator.CreateInstance(type!, context.LoadFromAssemblyPath(path))!;
+            var type = context.LoadFromAssemblyName(new AssemblyName(Package)).GetType(
+                $"{Package}.AssemblyScenarios");
+            var source =
+                (IScenarioSource)Activator.CreateInstance(type!, context.LoadFromAssemblyPath(path))!;
             source.Prepare(plan, null);    // finds a missing test before any run
             return source;
         }

@@ -13,6 +13,7 @@ namespace Testbed.Tests.Benchmarks;
 /// `-- groups HOST:PORT [MEMBERS] [PARTITIONS]` measures how long groups take to rebalance.
 /// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
 /// processor time of the brokers with these process ids.
+/// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
 /// </summary>
 public static class Program
 {
@@ -34,13 +35,21 @@ public static class Program
         }
         if (args is [TransactionsWord, var broker, ..])
         {
-            var brokers = args.Skip(4).Select(static id => Process.GetProcessById(int.Parse(id))).ToArray();
+            var brokers = Processes([.. args.Skip(4)]);
             await TransactionMeasurement.Run(
                 Address(broker), Number(args, 2, 1_000), Number(args, 3, 1), brokers);
             return;
         }
+        if (args is [("requests" or "idle" or "failover") and var what, var address, _, ..])
+        {
+            await BrokerMeasurement.Run(what, Address(address), Processes(args[2..]));
+            return;
+        }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
     }
+
+    private static Process[] Processes(string[] ids) =>
+        [.. ids.Select(static id => Process.GetProcessById(int.Parse(id)))];
 
     private static NetworkAddress Address(string text)
     {

@@ -52,7 +52,7 @@ public sealed class ShardEndTests
     [Fact]
     public async Task A_failed_boot_ends_the_shard()
     {
-        var host = NewHost(portable: false);
+        var host = NewHost(Transport.Epoll);
         host.Start(_ => Invariant.Assert(Environment.ProcessId < 0));
         Assert.IsType<InvariantException>(await Deadline.Of(host.Completion));
     }
@@ -60,7 +60,7 @@ public sealed class ShardEndTests
     [Fact]
     public async Task An_exception_in_a_workflow_nobody_awaits_ends_the_shard()
     {
-        var host = NewHost(portable: false);
+        var host = NewHost(Transport.Epoll);
         host.Start(s => _ = Fail(s));
         Assert.IsType<InvalidTimeZoneException>(await Deadline.Of(host.Completion));
     }
@@ -68,7 +68,7 @@ public sealed class ShardEndTests
     [Fact]
     public async Task An_exception_in_a_sink_ends_the_shard_and_with_it_all_connections()
     {
-        var host = NewHost(portable: false);
+        var host = NewHost(Transport.Epoll);
         var listening = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         host.Start(s => listening.SetResult(s.Network.Listen(AnyPort, new Trap()).Port));
         using var bystander = new Peer(await Deadline.Of(listening.Task));
@@ -81,14 +81,20 @@ public sealed class ShardEndTests
     [Fact]
     public async Task A_shard_stopped_before_its_start_boots_and_ends()
     {
-        var host = NewHost(portable: false);
+        var host = NewHost(Transport.Epoll);
         host.Stop();
         host.Start(_ => { });
         Assert.Null(await Deadline.Of(host.Completion));
     }
 
     private static ShardHost NewHost(Transport transport) =>
-        new(new ShardOptions { Id = new ShardId(new NodeId(3), 0), Portable = portable });
+        new(
+            new ShardOptions
+            {
+                Id = new ShardId(new NodeId(3), 0),
+                Portable = transport == Transport.Portable,
+                UsesPipelines = transport == Transport.Pipelines,
+            });
 
     private static async EngineTask Fail(IShard shard)
     {

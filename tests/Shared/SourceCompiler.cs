@@ -28,7 +28,7 @@ internal static class SourceCompiler
             OutputKind.DynamicallyLinkedLibrary,
             optimizationLevel: OptimizationLevel.Release,
             checkOverflow: true,
-            nullableContextOptions: NullableContextOptions.Enable);
+            nullableContextOptions: NullableContextOptions.Annotations);    // the flow analysis is slow
         return CSharpCompilation.Create(assembly, trees, references, options);
     }
 

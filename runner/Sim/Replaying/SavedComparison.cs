@@ -61,7 +61,8 @@ internal sealed record SavedComparison(IReadOnlyList<string> Lines, bool IsDeter
         var start = $"differs from the saved run ({Verdict(saved)}): it diverges within events {range}";
         if (plan.Scenario is not null)
         {
-            const string Why = "  the test or Testbed has changed, or a service uses the real clock or random numbers";
+            const string Why =
+                "  the test or Testbed has changed, or a service uses the real clock or random numbers";
             return new SavedComparison([start, Why], true);
         }
         var found = new ProcessComparison(WorkerProgram.Unlike()).Find(plan, range);

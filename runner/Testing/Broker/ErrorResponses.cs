@@ -115,7 +115,10 @@ internal static class ErrorResponses
             Name = topic.Name,
             TopicId = topic.TopicId,
             Partitions = topic.Partitions.ConvertAll(part =>
-                new OffsetCommitResponsePartition { PartitionIndex = part.PartitionIndex, ErrorCode = error }),
+                new OffsetCommitResponsePartition
+                {
+                    PartitionIndex = part.PartitionIndex, ErrorCode = error,
+                }),
         }),
     };
 

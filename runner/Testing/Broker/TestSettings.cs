@@ -28,6 +28,7 @@ internal static class TestSettings
         new("controller.quorum.election.timeout.ms", "100"),
         new("controller.quorum.election.backoff.max.ms", "100"),
         new("log.cleaner.backoff.ms", "500"),
+        new("log.retention.ms", "-1"),    // test data often has old timestamps
         new("log.retention.check.interval.ms", "500"),
 
         // Without fetch sessions each Fetch request names its topics, so that rules can match them.

@@ -25,12 +25,13 @@ public sealed class ClusterScenario
             BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
         _type = type;
         _method = type.GetMethods(Any).FirstOrDefault(one => one.Name == method
-            && one.GetParameters().Any(static parameter => parameter.ParameterType == typeof(SimulatedCluster)))
+            && one.GetParameters().Any(
+                static parameter => parameter.ParameterType == typeof(SimulatedCluster)))
             ?? throw new PlanException($"{type} has no method {method} with a SimulatedCluster parameter.");
         if (_method.ReturnType != typeof(void) && _method.ReturnType != typeof(bool))
         {
             throw new PlanException(
-                $"{method} must return void or bool. Put asynchronous code into cluster.Run or cluster.Call.");
+                $"{method} must return void or bool. Run asynchronous code with cluster.Call.");
         }
         Settings = ScenarioSettings.Of(_method);
     }
@@ -47,10 +48,14 @@ public sealed class ClusterScenario
     internal ScenarioInputs Inputs => new(_method, Settings.Arbitrary);
 
     /// <summary>Runs all seeds. Returns a line that says how many runs have passed.</summary>
-    /// <exception cref="ClusterPropertyException">A run has failed. It is shrunk and saved as a plan.</exception>
+    /// <exception cref="ClusterPropertyException">
+    /// A run has failed. It is shrunk and saved as a plan.
+    /// </exception>
     public string Check() => new ScenarioSearch(this).Run();
 
-    /// <summary>Generates the plan of a seed, for `testbed explore`, for Coyote or for <see cref="Prepare"/>.</summary>
+    /// <summary>
+    /// Generates the plan of a seed, for `testbed explore`, for Coyote or for <see cref="Prepare"/>.
+    /// </summary>
     /// <param name="seed">Any number.</param>
     /// <param name="services">How many services the test starts, so that faults can hit them.</param>
     public Plan PlanOf(ulong seed, int services) =>
@@ -66,7 +71,9 @@ public sealed class ClusterScenario
         var (inputs, recipe) = (Inputs, plan.Scenario!.Inputs);
         inputs.Generate(plan.Seed, recipe);    // throws now, and not as a failure of the test
         return new ScenarioRun(
-            ScenarioDraw.Complete(plan), choice, cluster => Invoke(inputs.Generate(plan.Seed, recipe, cluster)));
+            ScenarioDraw.Complete(plan),
+            choice,
+            cluster => Invoke(inputs.Generate(plan.Seed, recipe, cluster)));
     }
 
     private void Invoke(object?[] arguments)

@@ -11,11 +11,19 @@ public sealed record ScenarioSettings
     /// <summary>The number of runs. The first has no faults.</summary>
     public int MaxTest { get; init; } = 100;
 
-    /// <summary>The seed of the first run. The variable TESTBED_SEED, a number or `random`, replaces it.</summary>
+    /// <summary>
+    /// The seed of the first run. The variable TESTBED_SEED, a number or `random`, replaces it.
+    /// </summary>
     public ulong FirstSeed { get; init; } = 1;
 
     /// <summary>The number of brokers, 1 to 7; 0 to let each seed choose 1 or 3.</summary>
     public int Brokers { get; init; }
+
+    /// <summary>
+    /// Entries of server.properties for all brokers. The attribute takes them as "name=value".
+    /// </summary>
+    public IReadOnlyDictionary<string, string> BrokerSettings { get; init; } =
+        new Dictionary<string, string>();
 
     public ClusterFaults Faults { get; init; } = ClusterFaults.All;
 
@@ -26,6 +34,9 @@ public sealed record ScenarioSettings
 
     /// <summary>Types with static members that return FsCheck's Arbitrary instances for the inputs.</summary>
     public IReadOnlyList<Type> Arbitrary { get; init; } = [];
+
+    /// <summary>The number of runs that may be spent on making a failure smaller.</summary>
+    public int ShrinkRunsMax { get; init; } = 100;
 
     /// <summary>The text that a failure has printed. Only that run is then repeated.</summary>
     public string? Replay { get; init; }
@@ -47,14 +58,23 @@ public sealed record ScenarioSettings
                 nameof(Faults) => settings with { Faults = (ClusterFaults)value! },
                 nameof(StartSize) => settings with { StartSize = (int)value! },
                 nameof(EndSize) => settings with { EndSize = (int)value! },
+                nameof(ShrinkRunsMax) => settings with { ShrinkRunsMax = (int)value! },
                 nameof(Replay) => settings with { Replay = (string?)value },
                 nameof(Arbitrary) when value is IEnumerable<CustomAttributeTypedArgument> types =>
                     settings with { Arbitrary = [.. types.Select(static type => (Type)type.Value!)] },
+                nameof(BrokerSettings) when value is IEnumerable<CustomAttributeTypedArgument> entries =>
+                    settings with { BrokerSettings = entries.Select(Entry).ToDictionary() },
                 _ => settings,
             };
         }
         return settings;
     }
+
+    private static (string Name, string Value) Entry(CustomAttributeTypedArgument given) =>
+        $"{given.Value}".Split('=', 2, StringSplitOptions.TrimEntries) is [var name, var value]
+            ? (name, value)
+            : throw new ArgumentException(
+                $"Write the broker setting '{given.Value}' as name=value.", nameof(given));
 }
 
 /// <summary>The groups of faults that runs may contain. No fault loses an acknowledged record.</summary>

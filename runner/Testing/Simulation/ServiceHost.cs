@@ -32,7 +32,9 @@ public sealed class ServiceHost
     /// <summary>Random numbers that depend only on the seed.</summary>
     public Random Random { get; }
 
-    /// <summary>Cancelled when the test calls <see cref="SimulatedService.Stop"/>, but not by a kill.</summary>
+    /// <summary>
+    /// Cancelled when the test calls <see cref="SimulatedService.Stop"/>, but not by a kill.
+    /// </summary>
     public CancellationToken Stopping => Process.Stopping;
 
     /// <summary>Creates loggers that write to <see cref="Log"/>.</summary>
@@ -48,7 +50,11 @@ public sealed class ServiceHost
     /// <summary>Adds a line to the report of a failure and to the timeline of `testbed sim show`.</summary>
     public void Log(string line)
     {
-        if (!Process.IsOver && Process.Scheduler.IsUnderControl && Process.IsAlive)
+        if (!Process.Scheduler.IsUnderControl)
+        {
+            Process.OnEscape("logged from a thread outside the simulation.");
+        }
+        else if (!Process.IsOver && Process.IsAlive)
         {
             _run.Log(Process, line);
         }
@@ -57,18 +63,24 @@ public sealed class ServiceHost
     /// <summary>Blocks for a span of virtual time. Use it instead of Thread.Sleep.</summary>
     public void Sleep(TimeSpan time) => Process.WaitUntil(static () => false, Timeouts.Ms(time));
 
-    /// <summary>Creates a consumer. Types without a deserializer in Confluent.Kafka are read as JSON.</summary>
+    /// <summary>
+    /// Creates a consumer. Types without a deserializer in Confluent.Kafka are read as JSON.
+    /// </summary>
     public IConsumer<TKey, TValue> Consumer<TKey, TValue>(IEnumerable<KeyValuePair<string, string>> config) =>
         ConsumerBuilder<TKey, TValue>(config).Build();
 
-    /// <summary>Creates a producer. Types without a serializer in Confluent.Kafka are written as JSON.</summary>
+    /// <summary>
+    /// Creates a producer. Types without a serializer in Confluent.Kafka are written as JSON.
+    /// </summary>
     public IProducer<TKey, TValue> Producer<TKey, TValue>(IEnumerable<KeyValuePair<string, string>> config) =>
         ProducerBuilder<TKey, TValue>(config).Build();
 
     public IAdminClient AdminClient(IEnumerable<KeyValuePair<string, string>> config) =>
         AdminClientBuilder(config).Build();
 
-    /// <summary>Returns a builder for handlers and deserializers, which builds a simulated consumer.</summary>
+    /// <summary>
+    /// Returns a builder for handlers and deserializers, which builds a simulated consumer.
+    /// </summary>
     public ConsumerBuilder<TKey, TValue> ConsumerBuilder<TKey, TValue>(
         IEnumerable<KeyValuePair<string, string>> config) =>
         new SimulatedConsumerBuilder<TKey, TValue>(this, config);

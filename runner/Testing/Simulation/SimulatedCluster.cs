@@ -52,7 +52,8 @@ public sealed class SimulatedCluster
     });
 
     /// <summary>Creates a topic. Without this call, a topic gets one partition on its first use.</summary>
-    public void CreateTopic(string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
+    public void CreateTopic(
+        string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null)
     {
         if (_run.HasTopic(name))
         {

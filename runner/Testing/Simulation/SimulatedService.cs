@@ -114,7 +114,9 @@ public sealed class SimulatedService
         EndProcess();
     }
 
-    /// <summary>Leaves the machine running without a process, so that faults find it as they expect.</summary>
+    /// <summary>
+    /// Leaves the machine running without a process, so that faults find it as they expect.
+    /// </summary>
     private void EndProcess()
     {
         if (IsRunning)

@@ -71,6 +71,8 @@ internal sealed class ClusterTestCase : XunitTestCase
 internal sealed class ClusterTestDiscoverer(IMessageSink sink) : IXunitTestCaseDiscoverer
 {
     public IEnumerable<IXunitTestCase> Discover(
-        ITestFrameworkDiscoveryOptions discoveryOptions, ITestMethod testMethod, IAttributeInfo factAttribute) =>
+        ITestFrameworkDiscoveryOptions discoveryOptions,
+        ITestMethod testMethod,
+        IAttributeInfo factAttribute) =>
         [new ClusterTestCase(sink, discoveryOptions, testMethod)];
 }

@@ -18,5 +18,11 @@ public sealed class ClusterPropertyAttribute : PropertyAttribute
     /// <inheritdoc cref="ScenarioSettings.Brokers"/>
     public int Brokers { get; set; }
 
+    /// <inheritdoc cref="ScenarioSettings.BrokerSettings"/>
+    public string[] BrokerSettings { get; set; } = [];
+
+    /// <inheritdoc cref="ScenarioSettings.ShrinkRunsMax"/>
+    public int ShrinkRunsMax { get; set; } = 100;
+
     public ClusterFaults Faults { get; set; } = ClusterFaults.All;
 }

@@ -64,7 +64,8 @@ internal sealed class ClusterTestCase : XunitTestCase, ISelfExecutingXunitTestCa
         /// <summary>The scenario creates an instance for each run.</summary>
         protected override bool IsTestClassCreatable(XunitTestRunnerContext ctxt) => false;
 
-        protected override ValueTask<TimeSpan> InvokeTest(XunitTestRunnerContext ctxt, object? testClassInstance) =>
+        protected override ValueTask<TimeSpan> InvokeTest(
+            XunitTestRunnerContext ctxt, object? testClassInstance) =>
             new(ExecutionTimer.Measure(() => ctxt.Aggregator.Run(() =>
             {
                 var method = ctxt.Test.TestMethod;
@@ -82,9 +83,12 @@ internal sealed class ClusterTestCase : XunitTestCase, ISelfExecutingXunitTestCa
 internal sealed class ClusterTestDiscoverer : IXunitTestCaseDiscoverer
 {
     public ValueTask<IReadOnlyCollection<IXunitTestCase>> Discover(
-        ITestFrameworkDiscoveryOptions discoveryOptions, IXunitTestMethod testMethod, IFactAttribute factAttribute)
+        ITestFrameworkDiscoveryOptions discoveryOptions,
+        IXunitTestMethod testMethod,
+        IFactAttribute factAttribute)
     {
         var details = TestIntrospectionHelper.GetTestCaseDetails(discoveryOptions, testMethod, factAttribute);
-        return new([new ClusterTestCase(testMethod, details.TestCaseDisplayName, details.UniqueID, factAttribute)]);
+        return new(
+            [new ClusterTestCase(testMethod, details.TestCaseDisplayName, details.UniqueID, factAttribute)]);
     }
 }

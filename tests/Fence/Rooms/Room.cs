@@ -32,9 +32,15 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
         new("runner/Testing/Xunit", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Xunit3", "Testbed.Testing.Simulation", [Simulation]),
         new("runner/Testing/Coyote", "Testbed.Testing.Coyote", ["sim"]),
-        new("runner/Testing/Templates", "KafkaTests", []),
+        new("runner/Testing/Templates", "KafkaTests", [])
+        {
+            Packages = ["runner/Testing/Broker", Simulation],
+        },
         new("runner", "Testbed.Runner", ["sim", "net", "models"]),
     ];
+
+    /// <summary>The rooms that a template's code uses as packages, without a project reference.</summary>
+    public IReadOnlyList<string> Packages { get; init; } = [];
 
     /// <summary>The room that a file lies in; null outside all rooms, as tests are.</summary>
     public static Room? Of(string path) => All.FirstOrDefault(room => path.StartsWith(room.Folder + "/"));
@@ -52,7 +58,7 @@ internal sealed record Room(string Folder, string Namespace, IReadOnlyList<strin
     private static bool IsInside(string name, string space) => (name + ".").StartsWith(space + ".");
 
     /// <summary>All rooms that this one refers to, directly or through others.</summary>
-    private IEnumerable<Room> Below() => RefersTo
+    private IEnumerable<Room> Below() => RefersTo.Concat(Packages)
         .Select(folder => All.Single(room => room.Folder == folder))
         .SelectMany(room => room.Below().Append(room));
 }

@@ -16,7 +16,8 @@ internal sealed class ClientLink(ServiceHost host, RdKafkaSettings settings, str
 
     public IShard Shard => host.Process.Shard;
 
-    public string Name { get; } = $"{settings.Text("client.id") ?? "rdkafka"}#{kind}-{host.NextClientNumber()}";
+    public string Name { get; } =
+        $"{settings.Text("client.id") ?? "rdkafka"}#{kind}-{host.NextClientNumber()}";
 
     public ClusterClient Cluster { get; } =
         new(host.Process.Shard, settings.Cluster(host.Run.Bootstrap, createsTopics));

@@ -10,14 +10,16 @@ namespace Testbed.Testing.Simulation;
 /// <summary>The calls of a simulated admin client that read and change settings.</summary>
 internal sealed class ConfigCalls(AdminCalls calls)
 {
-    public async Task<List<DescribeConfigsResult>> Describe(IEnumerable<ConfigResource> resources, TimeSpan? timeout)
+    public async Task<List<DescribeConfigsResult>> Describe(
+        IEnumerable<ConfigResource> resources, TimeSpan? timeout)
     {
         var reports = await calls.ForEach(
             resources,
             timeout,
             (resource, ms) => calls.Admin.DescribeConfigs(KindOf(resource), [resource.Name], ms),
             static (resource, result) => Report(resource, AdminCalls.ValueOf(result)[0]),
-            static all => all.Exists(static one => one.Error.IsError) ? new DescribeConfigsException(all) : null);
+            static all =>
+                all.Exists(static one => one.Error.IsError) ? new DescribeConfigsException(all) : null);
         return reports.ConvertAll(static one =>
             new DescribeConfigsResult { ConfigResource = one.ConfigResource, Entries = one.Entries });
     }
@@ -34,8 +36,11 @@ internal sealed class ConfigCalls(AdminCalls calls)
                 ConfigResource = one.Resource,
                 Error = AdminCalls.ValueOf(result).Error.ToConfluent(result.Value!.Message),
             },
-            static all => all.Exists(static one => one.Error.IsError) ? new IncrementalAlterConfigsException(all) : null);
-        return reports.ConvertAll(static one => new IncrementalAlterConfigsResult { ConfigResource = one.ConfigResource });
+            static all => all.Exists(static one => one.Error.IsError)
+                ? new IncrementalAlterConfigsException(all)
+                : null);
+        return reports.ConvertAll(
+            static one => new IncrementalAlterConfigsResult { ConfigResource = one.ConfigResource });
     }
 
     private static ConfigResourceKind KindOf(ConfigResource resource) =>

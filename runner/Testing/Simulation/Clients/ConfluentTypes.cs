@@ -21,7 +21,14 @@ internal static class ConfluentTypes
         new(partition.Topic, partition.Partition);
 
     public static TopicPartitionOffset ToConfluent(this EnginePartition partition, OffsetAndMetadata? at) =>
-        new(partition.ToConfluent(), at?.Offset.Value ?? Offset.Unset, at?.Epoch.Value is >= 0 and var epoch ? epoch : null);
+        new(
+            partition.ToConfluent(),
+            at?.Offset.Value ?? Offset.Unset,
+            at?.Epoch.Value is >= 0 and var epoch ? epoch : null);
+
+    public static TopicPartitionOffset ToConfluent(
+        this EnginePartition partition, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
+        partition.ToConfluent(offsets.TryGetValue(partition, out var found) ? found : null);
 
     /// <summary>Leaves out special offsets such as Offset.Unset, as librdkafka does.</summary>
     public static SortedDictionary<EnginePartition, OffsetAndMetadata> ToEngine(
@@ -31,12 +38,15 @@ internal static class ConfluentTypes
         foreach (var one in offsets.Where(static one => one.Offset.Value >= 0))
         {
             all[one.TopicPartition.ToEngine()] =
-                new OffsetAndMetadata(new EngineOffset(one.Offset.Value), new LeaderEpoch(one.LeaderEpoch ?? -1), "");
+                new OffsetAndMetadata(
+                    new EngineOffset(one.Offset.Value), new LeaderEpoch(one.LeaderEpoch ?? -1), "");
         }
         return all;
     }
 
-    /// <summary>The client library reports its own timeouts and lost connections with Kafka's codes.</summary>
+    /// <summary>
+    /// The client library reports its own timeouts and lost connections with Kafka's codes.
+    /// </summary>
     public static Error ToConfluent(this EngineError error, string? message = null) => Errors.Of(
         error switch
         {
@@ -55,7 +65,9 @@ internal static class ConfluentTypes
     }
 }
 
-/// <summary>Creates errors that carry their text, because Confluent.Kafka would ask its native library.</summary>
+/// <summary>
+/// Creates errors that carry their text, because Confluent.Kafka would ask its native library.
+/// </summary>
 internal static class Errors
 {
     public static Error None { get; } = Of(ErrorCode.NoError, "Success");

@@ -14,7 +14,7 @@ namespace Testbed.Testing.Simulation;
 /// The partitions of a consumer, with librdkafka's view of each: the position after the last returned record,
 /// the stored offset, and the pause flag.
 /// </summary>
-internal sealed class ConsumerAssignment(ClientLink link, ConsumerSettings settings)
+internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSettings settings)
 {
     private readonly SortedDictionary<EnginePartition, HeldPartition> _held = [];
     private readonly OffsetFinder _finder = new(link.Cluster);
@@ -40,10 +40,13 @@ internal sealed class ConsumerAssignment(ClientLink link, ConsumerSettings setti
     public void Remove(IEnumerable<EnginePartition> partitions) =>
         partitions.ToList().ForEach(partition => _held.Remove(partition));
 
-    /// <summary>Moves to an offset. Special offsets such as Offset.End are looked up in the background.</summary>
+    /// <summary>
+    /// Moves to an offset. Special offsets such as Offset.End are looked up in the background.
+    /// </summary>
     public void Seek(HeldPartition held, Offset to)
     {
-        (held.SeekCount, held.IsSeeking, held.EndReportedAt, held.End) = (held.SeekCount + 1, to.Value < 0, null, null);
+        (held.SeekCount, held.IsSeeking, held.EndReportedAt, held.End) =
+            (held.SeekCount + 1, to.Value < 0, null, null);
         if (held.IsSeeking)
         {
             _ = LookUp(held, to);
@@ -69,7 +72,8 @@ internal sealed class ConsumerAssignment(ClientLink link, ConsumerSettings setti
     }
 
     /// <summary>The offset that the next fetch starts at; None while it is being looked up.</summary>
-    public EngineOffset NextOffset(HeldPartition held) => held.IsSeeking ? EngineOffset.None : Group.Position(held.Id);
+    public EngineOffset NextOffset(HeldPartition held) =>
+        held.IsSeeking ? EngineOffset.None : Group.Position(held.Id);
 
     /// <summary>
     /// Returns a partition whose end is reached and not yet reported. An empty fetch does not tell the end,
@@ -133,7 +137,8 @@ internal sealed class ConsumerAssignment(ClientLink link, ConsumerSettings setti
             }
             isEarliest = settings.Group.OffsetReset == OffsetReset.Earliest;
         }
-        var found = await Find(partition, isEarliest ? OffsetFinder.Earliest : OffsetFinder.Latest, timeoutMs);
+        var found =
+            await Find(partition, isEarliest ? OffsetFinder.Earliest : OffsetFinder.Latest, timeoutMs);
         return found.Error == EngineError.None ? found.Offset : EngineOffset.None;
     }
 }

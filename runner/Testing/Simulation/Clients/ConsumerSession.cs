@@ -26,14 +26,15 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     private readonly ConsumerHandlers _handlers;
     private readonly Queue<Action> _handlerCalls = new();
     private readonly Queue<Exception> _failures = new();    // thrown by the next calls of Consume
-    private Instant? _polledAt;    // the end of the last poll while the consumer had partitions from its group
+    private Instant? _polledAt;    // the end of the last poll as a member of the group
     private ConsumerPoll? _unreturned;
     private bool _isPolling;
+    private bool _isInLostHandler;
 
     public ConsumerSession(ServiceHost host, RdKafkaSettings given, ConsumerHandlers handlers)
     {
         _handlers = handlers;
-        Settings = new ConsumerSettings(given);
+        Settings = new RdKafkaConsumerSettings(given);
         Link = new ClientLink(host, given, "consumer", createsTopics: false);
         Assignment = new ConsumerAssignment(Link, Settings);
         Offsets = new StoredOffsets(
@@ -44,7 +45,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
 
     public ClientLink Link { get; }
 
-    public ConsumerSettings Settings { get; }
+    public RdKafkaConsumerSettings Settings { get; }
 
     public ConsumerAssignment Assignment { get; }
 
@@ -53,8 +54,11 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     /// <summary>The subscribed topics and patterns; empty if partitions are assigned by hand.</summary>
     public List<string> Subscription { get; private set; } = [];
 
-    /// <summary>True inside the handler for lost partitions, where commits are refused.</summary>
-    public bool IsLost { get; private set; }
+    /// <summary>True from the loss of the partitions until their handler has returned.</summary>
+    public bool IsLost => _isInLostHandler || IsPollLate;
+
+    private bool IsPollLate =>
+        !_isPolling && _polledAt?.PlusMs(Settings.Group.PollIntervalMaxMs) < Link.Shard.Now;
 
     private GroupConsumer Group => Assignment.Group;
 
@@ -77,7 +81,8 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         (Subscription, _polledAt, _unreturned) = ([], null, null);
         Serve(async () =>
         {
-            await Offsets.AutoCommit(Settings.Group.InstanceId is null && Group.Generation >= 0 ? [] : Assignment.All);
+            await Offsets.AutoCommit(
+                Settings.Group.InstanceId is null && Group.Generation >= 0 ? [] : Assignment.All);
             await Group.Close();
             return true;
         });
@@ -104,13 +109,13 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     }
 
     /// <summary>
-    /// Returns one record, an error or the end of a partition, which has no records and no error. Returns null
-    /// after the timeout or a cancellation.
+    /// Returns one record, an error or the end of a partition, which has no records and no error. Returns
+    /// null after the timeout or a cancellation.
     /// </summary>
     public ConsumerPoll? Poll(long timeoutMs, CancellationToken cancel)
     {
         Link.Process.WaitUntil(() => !_isPolling);
-        if (_polledAt?.PlusMs(Settings.Group.PollIntervalMaxMs) < Link.Shard.Now)
+        if (IsPollLate)
         {
             Fail(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded");
         }
@@ -128,7 +133,9 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         {
             _isPolling = false;
         }
-        _polledAt = Subscription.Count > 0 && Group.Generation >= 0 && _failures.Count == 0 ? Link.Shard.Now : null;
+        _polledAt = Subscription.Count > 0 && Group.Generation >= 0 && _failures.Count == 0
+            ? Link.Shard.Now
+            : null;
         ThrowFailure();
         (var poll, _unreturned) = (_unreturned, null);
         return poll;
@@ -157,13 +164,15 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         var shared = all.OfType<ConsumerSession>()
             .Where(other => other.Settings.Group.GroupId == Settings.Group.GroupId)
             .SelectMany(static other => other.Assignment.All.Select(static held => held.Id));
-        var wanted = run.Partitions.Where(partition => Subscription.Exists(one => Matches(one, partition.Topic)));
+        var wanted =
+            run.Partitions.Where(partition => Subscription.Exists(one => Matches(one, partition.Topic)));
         if (wanted.Except(shared).ToList() is [var orphan, ..])
         {
             return $"is subscribed to {orphan}, which no member of its group has been assigned";
         }
         return Assignment.All
-            .FirstOrDefault(held => !held.IsPaused && Assignment.NextOffset(held) < run.Leader(held.Id)?.LastStable)
+            .FirstOrDefault(
+                held => !held.IsPaused && Assignment.NextOffset(held) < run.Leader(held.Id)?.LastStable)
             is { } behind
             ? $"has not read {behind.Id} from offset {Assignment.NextOffset(behind)} on"
             : null;
@@ -179,13 +188,16 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         {
             var start = starts?.Find(one => one.TopicPartition == name);
             Assignment.Add(start ?? new TopicPartitionOffset(name, Offset.Unset));
-            Assignment.Pause(Assignment.Find(name.ToEngine())!, isPaused: starts is not null && start is null);
+            Assignment.Pause(
+                Assignment.Find(name.ToEngine())!, isPaused: starts is not null && start is null);
         }
     }
 
-    EngineTask IRebalanceListener.OnRevoked(IReadOnlyList<EnginePartition> partitions) => Revoke(partitions, false);
+    EngineTask IRebalanceListener.OnRevoked(IReadOnlyList<EnginePartition> partitions) =>
+        Revoke(partitions, false);
 
-    EngineTask IRebalanceListener.OnLost(IReadOnlyList<EnginePartition> partitions) => Revoke(partitions, true);
+    EngineTask IRebalanceListener.OnLost(IReadOnlyList<EnginePartition> partitions) =>
+        Revoke(partitions, true);
 
     private static bool Matches(string subscribed, string topic) => subscribed.StartsWith('^')
         ? Regex.IsMatch(topic, subscribed, RegexOptions.None, Regex.InfiniteMatchTimeout)
@@ -196,9 +208,9 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         Link.Host.Log($"{(isLost ? "lost" : "revoked")} [{string.Join(", ", partitions)}]");
         var held = partitions.Select(Assignment.Find).OfType<HeldPartition>().ToList();
         var positions = held.ConvertAll(static one => one.Id.ToConfluent(one.Position));
-        IsLost = isLost;
+        _isInLostHandler = isLost;
         await CallHandler(() => (isLost ? _handlers.Lost : _handlers.Revoked)(positions));
-        IsLost = false;
+        _isInLostHandler = false;
         await Offsets.AutoCommit(isLost ? [] : held);
         Assignment.Remove(partitions);
     }
@@ -255,8 +267,10 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
                 return new ConsumerPoll(ended.Id, EngineError.None, [], end, end);
             }
             var awaitsEnd = Settings.ReportsEnd && Assignment.All.Any(static held => held.End is null);
-            var poll = await Group.Poll(Math.Min(awaitsEnd ? EndSliceMs : SliceMs, deadline.MsSince(Link.Shard.Now) + 1));
-            if (poll is { Partition: { } partition, Error: EngineError.None } && Assignment.Find(partition) is { } held)
+            var poll = await Group.Poll(
+                Math.Min(awaitsEnd ? EndSliceMs : SliceMs, deadline.MsSince(Link.Shard.Now) + 1));
+            if (poll is { Partition: { } partition, Error: EngineError.None }
+                && Assignment.Find(partition) is { } held)
             {
                 OnRead(held, poll);
             }
@@ -274,11 +288,14 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         Link.Host.Run.OnActivity();
         held.End = poll.ReadableEnd;
         var position = Group.Positions()[held.Id];
-        held.Position = position with { Offset = poll.Records is [var record] ? record.Offset + 1 : poll.Next };
+        held.Position =
+            position with { Offset = poll.Records is [var record] ? record.Offset + 1 : poll.Next };
         held.Stored = Settings.AutoStores ? held.Position : held.Stored;
     }
 
-    /// <summary>Subscribes, reports each missing topic once, and follows the topics that match a pattern.</summary>
+    /// <summary>
+    /// Subscribes, reports each missing topic once, and follows the topics that match a pattern.
+    /// </summary>
     private async EngineTask FollowTopics(List<string> wanted)
     {
         var names = wanted.FindAll(static one => !one.StartsWith('^'));
@@ -297,13 +314,16 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
                 continue;
             }
             var topics = listed.Value.Select(static topic => topic.Name).ToList();
-            var missing = wanted.Where(one => isFirst && !topics.Exists(topic => Matches(one, topic)));
+            var missing = wanted.Where(
+                one => isFirst && !Link.Host.Run.Partitions.Any(known => Matches(one, known.Topic)));
             foreach (var one in Link.Cluster.Options.AllowAutoTopicCreation ? [] : missing)
             {
                 Fail(ErrorCode.UnknownTopicOrPart, $"Subscribed topic not available: {one}");
             }
-            var matching = topics.Where(topic => wanted.Exists(one => Matches(one, topic))).Union(names).ToList();
-            if (names.Count < wanted.Count && matching.Count > 0 && (isFirst || !matching.SequenceEqual(subscribed)))
+            var matching =
+                topics.Where(topic => wanted.Exists(one => Matches(one, topic))).Union(names).ToList();
+            if (names.Count < wanted.Count && matching.Count > 0
+                && (isFirst || !matching.SequenceEqual(subscribed)))
             {
                 Group.Subscribe(subscribed = matching, this);
             }

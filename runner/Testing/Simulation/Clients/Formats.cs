@@ -5,7 +5,9 @@ using Confluent.Kafka;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Chooses the default serializers: those of Confluent.Kafka, and JSON for all other types.</summary>
+/// <summary>
+/// Chooses the default serializers: those of Confluent.Kafka, and JSON for all other types.
+/// </summary>
 internal static class Formats
 {
     private static readonly JsonSerializerOptions Json = new()
@@ -14,7 +16,8 @@ internal static class Formats
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
     };
 
-    public static ISerializer<T> Serializer<T>() => BuiltIn<ISerializer<T>>(typeof(Serializers)) ?? new JsonFormat<T>();
+    public static ISerializer<T> Serializer<T>() =>
+        BuiltIn<ISerializer<T>>(typeof(Serializers)) ?? new JsonFormat<T>();
 
     public static IDeserializer<T> Deserializer<T>() =>
         BuiltIn<IDeserializer<T>>(typeof(Deserializers)) ?? new JsonFormat<T>();
@@ -23,7 +26,8 @@ internal static class Formats
 
     private static TFormat? BuiltIn<TFormat>(Type holder)
         where TFormat : class =>
-        Array.Find(holder.GetFields(), static field => field.FieldType == typeof(TFormat))?.GetValue(null) as TFormat;
+        Array.Find(holder.GetFields(), static one => one.FieldType == typeof(TFormat))
+            ?.GetValue(null) as TFormat;
 
     /// <summary>Null is a record without a value, also called a tombstone.</summary>
     private sealed class JsonFormat<T> : ISerializer<T>, IDeserializer<T>

@@ -15,7 +15,10 @@ internal sealed class GroupCalls(AdminCalls calls)
     public async Task<ListConsumerGroupsResult> List(ListConsumerGroupsOptions? options)
     {
         var lists = await calls.ForEach(
-            [0], options?.RequestTimeout, (_, ms) => calls.Admin.ListGroups(ms), static (_, result) => AdminCalls.ValueOf(result));
+            [0],
+            options?.RequestTimeout,
+            (_, ms) => calls.Admin.ListGroups(ms),
+            static (_, result) => AdminCalls.ValueOf(result));
         var groups = lists[0].Select(static group => new ConsumerGroupListing
         {
             GroupId = group.Id,
@@ -33,21 +36,27 @@ internal sealed class GroupCalls(AdminCalls calls)
         };
     }
 
-    public async Task<DescribeConsumerGroupsResult> Describe(IEnumerable<string> groups, TimeSpan? timeout) => new()
+    public async Task<DescribeConsumerGroupsResult> Describe(IEnumerable<string> groups, TimeSpan? timeout) =>
+        new()
     {
-        ConsumerGroupDescriptions = await calls.ForEach(groups, timeout, calls.Admin.DescribeGroup, Description),
+        ConsumerGroupDescriptions =
+            await calls.ForEach(groups, timeout, calls.Admin.DescribeGroup, Description),
     };
 
     public Task<List<ListConsumerGroupOffsetsResult>> ListOffsets(
         IEnumerable<ConsumerGroupTopicPartitions> groups, TimeSpan? timeout) => calls.ForEach(
-            groups.Select(static one => (one.Group, Asked: one.TopicPartitions?.ConvertAll(static name => name.ToEngine()))),
+            groups.Select(
+                static one =>
+                    (one.Group, Asked: one.TopicPartitions?.ConvertAll(static name => name.ToEngine()))),
             timeout,
             (one, ms) => calls.Admin.ListGroupOffsets(one.Group, ms, one.Asked),
             static (one, found) =>
             {
                 found.Error.ThrowIfFailed();
-                var offsets = (one.Asked ?? [.. found.Offsets.Keys]).ConvertAll(partition => new TopicPartitionOffsetError(
-                    partition.ToConfluent(found.Offsets.TryGetValue(partition, out var at) ? at : null), Errors.None));
+                var offsets = (one.Asked ?? [.. found.Offsets.Keys]).ConvertAll(
+                    partition => new TopicPartitionOffsetError(
+                    partition.ToConfluent(found.Offsets),
+                    Errors.None));
                 return new ListConsumerGroupOffsetsResult { Group = one.Group, Partitions = offsets };
             });
 
@@ -65,8 +74,12 @@ internal sealed class GroupCalls(AdminCalls calls)
                 Partitions = one.TopicPartitionOffsets.ConvertAll(offset =>
                     new TopicPartitionOffsetError(offset, result.Error.ToConfluent())),
             },
-            static all => all.Exists(static one => one.Error.IsError) ? new AlterConsumerGroupOffsetsException(all) : null);
-        return reports.ConvertAll(static one => new AlterConsumerGroupOffsetsResult { Group = one.Group, Partitions = one.Partitions });
+            static all => all.Exists(static one => one.Error.IsError)
+                ? new AlterConsumerGroupOffsetsException(all)
+                : null);
+        return reports.ConvertAll(
+            static one =>
+                new AlterConsumerGroupOffsetsResult { Group = one.Group, Partitions = one.Partitions });
     }
 
     public async Task<DeleteConsumerGroupOffsetsResult> DeleteOffsets(
@@ -75,7 +88,8 @@ internal sealed class GroupCalls(AdminCalls calls)
         await calls.ForEach(
             [group],
             timeout,
-            (_, ms) => calls.Admin.DeleteGroupOffsets(group, partitions.ConvertAll(static one => one.ToEngine()), ms),
+            (_, ms) => calls.Admin.DeleteGroupOffsets(
+                group, partitions.ConvertAll(static one => one.ToEngine()), ms),
             (_, result) => new DeleteConsumerGroupOffsetsReport
             {
                 Group = group,
@@ -102,7 +116,8 @@ internal sealed class GroupCalls(AdminCalls calls)
             State = Parse<ConsumerGroupState>(group.State),
             GroupType = Parse<ConsumerGroupType>(group.Type),
             PartitionAssignor = group.Assignor,
-            Coordinator = new() { Id = group.Coordinator.Value, Host = group.Address.Host, Port = group.Address.Port },
+            Coordinator =
+                new() { Id = group.Coordinator.Value, Host = group.Address.Host, Port = group.Address.Port },
             Members =
             [
                 .. group.Members.Select(static member => new MemberDescription
@@ -111,7 +126,10 @@ internal sealed class GroupCalls(AdminCalls calls)
                     GroupInstanceId = member.InstanceId,
                     ClientId = member.ClientId,
                     Host = member.Host,
-                    Assignment = new() { TopicPartitions = [.. member.Assignment.Select(static one => one.ToConfluent())] },
+                    Assignment = new()
+                    {
+                        TopicPartitions = [.. member.Assignment.Select(static one => one.ToConfluent())],
+                    },
                 }),
             ],
         };

@@ -12,8 +12,8 @@ using ErrorCode = Confluent.Kafka.ErrorCode;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Sends the serialized records of a simulated producer. A record waits, in order, until the partitions of its
-/// topic are known. Its report runs as a fiber.
+/// Sends the serialized records of a simulated producer. A record waits, in order, until the partitions of
+/// its topic are known. Its report runs as a fiber.
 /// </summary>
 internal sealed class ProducerSession : IProduceListener, IBusyClient
 {
@@ -24,7 +24,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 
     public ProducerSession(ServiceHost host, RdKafkaSettings given)
     {
-        Settings = new ProducerSettings(given);
+        Settings = new RdKafkaProducerSettings(given);
         Link = new ClientLink(host, given, "producer", createsTopics: true);
         if (Settings.Transactions is { } options)
         {
@@ -43,9 +43,12 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 
     public ClientLink Link { get; }
 
-    public ProducerSettings Settings { get; }
+    public RdKafkaProducerSettings Settings { get; }
 
     public TransactionalProducer? Transactional { get; }
+
+    /// <summary>The error that has stopped the transactional producer.</summary>
+    public ErrorCode FatalError { get; set; } = ErrorCode.Local_Fatal;
 
     /// <summary>The number of records whose report has not begun to run.</summary>
     public int QueueLength { get; private set; }
@@ -57,21 +60,24 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     public Error? Send(OutgoingRecord outgoing)
     {
         var record = outgoing.Record;
-        var isKnown = Link.Cluster.Metadata.TopicOf(record.Topic) is { IsFound: true, Topic.PartitionCount: > 0 };
-        var count = isKnown ? Link.Cluster.Metadata.TopicOf(record.Topic).Topic!.PartitionCount : int.MaxValue;
+        var isKnown =
+            Link.Cluster.Metadata.TopicOf(record.Topic) is { IsFound: true, Topic.PartitionCount: > 0 };
+        var count = isKnown
+            ? Link.Cluster.Metadata.TopicOf(record.Topic).Topic!.PartitionCount
+            : int.MaxValue;
+        var sizeBytes = (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0);
         ErrorCode? refusal = Transactional?.State switch
         {
-            TransactionalState.Stopped => ErrorCode.Local_Fatal,
+            TransactionalState.Stopped => FatalError,
             not (null or TransactionalState.Open) => ErrorCode.Local_State,
-            _ when (record.Key?.Length ?? 0) + (record.Value?.Length ?? 0) > Settings.Sending.RequestBytesMax =>
-                ErrorCode.MsgSizeTooLarge,
+            _ when sizeBytes > Settings.Sending.RequestBytesMax => ErrorCode.MsgSizeTooLarge,
             _ when QueueLength >= Settings.QueueLengthMax => ErrorCode.Local_QueueFull,
             _ when record.Partition >= count => ErrorCode.Local_UnknownPartition,
             _ => null,
         };
         if (refusal is { } code)
         {
-            return Errors.Of(code, isFatal: code == ErrorCode.Local_Fatal);
+            return Errors.Of(code);
         }
         QueueLength++;
         if (_unrouted.TryGetValue(record.Topic, out var waiting))
@@ -195,4 +201,5 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 }
 
 /// <summary>A serialized record, and the code that reports its result to the service.</summary>
-internal sealed record OutgoingRecord(ProducerRecord Record, Instant QueuedAt, Action<ProduceResult, Error> Report);
+internal sealed record OutgoingRecord(
+    ProducerRecord Record, Instant QueuedAt, Action<ProduceResult, Error> Report);

@@ -7,7 +7,9 @@ using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The transactional calls of a simulated producer, with the exceptions of Confluent.Kafka.</summary>
+/// <summary>
+/// The transactional calls of a simulated producer, with the exceptions of Confluent.Kafka.
+/// </summary>
 internal sealed class ProducerTransactions(ProducerSession session)
 {
     private bool _isCalling;
@@ -18,7 +20,9 @@ internal sealed class ProducerTransactions(ProducerSession session)
     public void Begin() => Call(static producer => producer.Begin(Timeouts.ForeverMs));
 
     public void SendOffsets(
-        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, ConsumerGroupIdentity group, long timeoutMs) =>
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets,
+        ConsumerGroupIdentity group,
+        long timeoutMs) =>
         Call(producer => producer.SendOffsets(offsets, group, Limit(timeoutMs, transactions: 1)));
 
     public void End(bool isCommit, long timeoutMs)
@@ -52,8 +56,10 @@ internal sealed class ProducerTransactions(ProducerSession session)
         {
             throw result.Status switch
             {
-                TransactionalStatus.Abortable => new KafkaTxnRequiresAbortException(result.Error.ToConfluent()),
-                TransactionalStatus.TimedOut => new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut)),
+                TransactionalStatus.Abortable =>
+                    new KafkaTxnRequiresAbortException(result.Error.ToConfluent()),
+                TransactionalStatus.TimedOut =>
+                    new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut)),
                 TransactionalStatus.WrongState =>
                     Errors.Exception(ErrorCode.Local_State, $"Operation not valid in state {producer.State}"),
                 TransactionalStatus.Fenced => Fatal(ErrorCode.Local_Fenced),
@@ -67,7 +73,7 @@ internal sealed class ProducerTransactions(ProducerSession session)
         var error = Errors.Of(code, isFatal: true);
         if (!_hasReportedFatal)
         {
-            _hasReportedFatal = true;
+            (_hasReportedFatal, session.FatalError) = (true, code);
             session.Link.Process.Spawn(() => session.FatalErrorHandler(error));
         }
         return new KafkaException(error);

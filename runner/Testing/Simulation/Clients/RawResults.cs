@@ -15,7 +15,8 @@ internal static class RawResults
         {
             return result;
         }
-        (result.Topic, result.Partition, result.Offset) = (partition.Topic, partition.Partition, poll.Next.Value);
+        (result.Topic, result.Partition, result.Offset) =
+            (partition.Topic, partition.Partition, poll.Next.Value);
         if (poll.Records is not [var record])
         {
             result.IsPartitionEOF = poll.Error == EngineError.None;
@@ -28,7 +29,8 @@ internal static class RawResults
         {
             Key = record.Key?.ToArray()!,
             Value = record.Value?.ToArray()!,
-            Timestamp = new Timestamp(record.TimestampMs, isOfBroker ? TimestampType.LogAppendTime : TimestampType.CreateTime),
+            Timestamp = new Timestamp(
+                record.TimestampMs, isOfBroker ? TimestampType.LogAppendTime : TimestampType.CreateTime),
             Headers = [],
         };
         foreach (var header in record.Headers)
@@ -42,18 +44,21 @@ internal static class RawResults
     {
         EngineError.OffsetOutOfRange => Errors.Of(
             ErrorCode.Local_AutoOffsetReset, "There is no valid offset, and auto.offset.reset is error."),
-        EngineError.FencedInstanceId => Errors.Of(ErrorCode.Local_Fatal, "Another member has the instance id.", true),
+        EngineError.FencedInstanceId =>
+            Errors.Of(ErrorCode.Local_Fatal, "Another member has the instance id.", true),
         _ => error.ToConfluent(),
     };
 
     /// <exception cref="ConsumeException">The deserializer has failed. The record is skipped.</exception>
-    public static T Deserialize<T>(ConsumeResult<byte[], byte[]> raw, IDeserializer<T> format, MessageComponentType part)
+    public static T Deserialize<T>(
+        ConsumeResult<byte[], byte[]> raw, IDeserializer<T> format, MessageComponentType part)
     {
         var isKey = part == MessageComponentType.Key;
         var bytes = isKey ? raw.Message.Key : raw.Message.Value;
         try
         {
-            return format.Deserialize(bytes, bytes is null, new SerializationContext(part, raw.Topic, raw.Message.Headers));
+            return format.Deserialize(
+                bytes, bytes is null, new SerializationContext(part, raw.Topic, raw.Message.Headers));
         }
         catch (Exception error)
         {

@@ -56,17 +56,23 @@ internal sealed class RdKafkaSettings
     /// <exception cref="ArgumentException">The value is no number in the range.</exception>
     public int Number(string name, int byDefault, int least = 0, int most = int.MaxValue) =>
         Text(name) is not { } text ? byDefault
-        : double.TryParse(text, CultureInfo.InvariantCulture, out var value) && value >= least && value <= most
+        : double.TryParse(text, CultureInfo.InvariantCulture, out var value) && value >= least
+            && value <= most
             ? (int)Math.Ceiling(value)
             : throw new ArgumentException(
-                $"Configuration property \"{name}\" value {text} is outside allowed range {least}..{most}", name);
+                $"Configuration property \"{name}\" value {text} is outside allowed range {least}..{most}",
+                name);
 
     /// <exception cref="ArgumentException">The value is none of the choices.</exception>
-    public T Choice<T>(string name, T byDefault, params (string Word, T Value)[] choices) =>
-        Text(name) is not { } text ? byDefault
-        : Array.FindIndex(choices, one => one.Word.Equals(text, StringComparison.OrdinalIgnoreCase)) is >= 0 and var at
-            ? choices[at].Value
-            : throw new ArgumentException($"Invalid value \"{text}\" for configuration property \"{name}\"", name);
+    public T Choice<T>(string name, T byDefault, params (string Word, T Value)[] choices)
+    {
+        var text = Text(name);
+        var index =
+            Array.FindIndex(choices, one => one.Word.Equals(text, StringComparison.OrdinalIgnoreCase));
+        return text is null ? byDefault
+            : index >= 0 ? choices[index].Value
+            : throw new ArgumentException($"Invalid value \"{text}\" for the property \"{name}\"", name);
+    }
 
     public ClusterOptions Cluster(IReadOnlyList<NetworkAddress> bootstrap, bool createsTopics) => new()
     {
@@ -74,8 +80,11 @@ internal sealed class RdKafkaSettings
         AllowAutoTopicCreation = Flag("allow.auto.create.topics", createsTopics),
         RequestTimeoutMs = Number("socket.timeout.ms", 60_000, 10, 300_000),
         RetryBackoffMs = Number("retry.backoff.ms", 100, 1, 300_000),
-        RetryBackoffMaxMs = Math.Max(Number("retry.backoff.max.ms", 1_000, 1), Number("retry.backoff.ms", 100)),
-        MetadataMaxAgeMs = Number("topic.metadata.refresh.interval.ms", 300_000, -1) is > 0 and var ms ? ms : 900_000,
+        RetryBackoffMaxMs =
+            Math.Max(Number("retry.backoff.max.ms", 1_000, 1), Number("retry.backoff.ms", 100)),
+        MetadataMaxAgeMs = Number("topic.metadata.refresh.interval.ms", 300_000, -1) is > 0 and var ms
+            ? ms
+            : 900_000,
         Connections = new ConnectionOptions { ClientId = Text("client.id") ?? "rdkafka" },
     };
 
@@ -88,7 +97,8 @@ internal sealed class RdKafkaSettings
         {
             if (Nullable.GetUnderlyingType(property.PropertyType) is { } type)
             {
-                property.SetValue(config, type.IsEnum ? Enum.GetValues(type).GetValue(0) : Activator.CreateInstance(type));
+                property.SetValue(
+                    config, type.IsEnum ? Enum.GetValues(type).GetValue(0) : Activator.CreateInstance(type));
             }
             else if (property.PropertyType == typeof(string))
             {

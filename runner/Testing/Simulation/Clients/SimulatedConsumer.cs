@@ -105,10 +105,12 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
     {
         if (Entered.Settings.AutoStores)
         {
-            throw Errors.Exception(ErrorCode.Local_InvalidArg, "StoreOffset needs enable.auto.offset.store=false.");
+            throw Errors.Exception(
+                ErrorCode.Local_InvalidArg, "StoreOffset needs enable.auto.offset.store=false.");
         }
         var held = Held.Find(offset.TopicPartition.ToEngine())
-            ?? throw Errors.Exception(ErrorCode.Local_State, $"{offset.TopicPartition} is not assigned.");
+            ?? throw Errors.Exception(
+                ErrorCode.Local_UnknownPartition, $"{offset.TopicPartition} is not assigned.");
         held.Stored = offset.Offset.IsSpecial ? null : new[] { offset }.ToEngine()[held.Id];
     }
 
@@ -116,21 +118,29 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
     {
         var offsets = StoredOffsets.Of(Held.All);
         Commit(offsets);
-        return [.. Held.All.Select(held => held.Id.ToConfluent(offsets.TryGetValue(held.Id, out var at) ? at : null))];
+        return [.. Held.All.Select(held => held.Id.ToConfluent(offsets))];
     }
 
-    public void Commit(IEnumerable<TopicPartitionOffset> offsets) => Commit(offsets.ToEngine());
+    public void Commit(IEnumerable<TopicPartitionOffset> offsets)
+    {
+        if (offsets.ToList() is [_, ..] all)
+        {
+            Commit(all.ToEngine());
+        }
+    }
 
     public void Commit(ConsumeResult<TKey, TValue> result) => Commit(
         result.Message is null
-            ? throw new InvalidOperationException("Attempt was made to commit offset corresponding to an empty consume result")
+            ? throw new InvalidOperationException(
+                "Attempt was made to commit offset corresponding to an empty consume result")
             : [After(result)]);
 
     public void Seek(TopicPartitionOffset tpo)
     {
         var held = Held.Find(tpo.TopicPartition.ToEngine())
-            ?? throw Errors.Exception(ErrorCode.Local_UnknownPartition, $"{tpo.TopicPartition} is not assigned.");
-        held.Stored = null;
+            ?? throw Errors.Exception(
+                ErrorCode.Local_UnknownPartition, $"{tpo.TopicPartition} is not assigned.");
+        held.Position = null;
         Held.Seek(held, tpo.Offset);
     }
 
@@ -149,7 +159,8 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         }
         var found = Process.Call(() => session.Assignment.Group.Committed(asked, Timeouts.Ms(timeout)));
         found.Error.ThrowIfFailed();
-        return asked.ConvertAll(one => one.ToConfluent(found.Offsets.TryGetValue(one, out var at) ? at : null));
+        return asked.ConvertAll(
+            one => one.ToConfluent(found.Offsets));
     }
 
     public Offset Position(TopicPartition partition) =>
@@ -197,7 +208,8 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
     {
         if (Entered.IsLost || offsets.Count == 0)
         {
-            throw Errors.Exception(session.IsLost ? ErrorCode.Local_AssignmentLost : ErrorCode.Local_NoOffset);
+            throw Errors.Exception(
+                session.IsLost ? ErrorCode.Local_AssignmentLost : ErrorCode.Local_NoOffset);
         }
         var result = Process.Call(() => session.Offsets.Commit(offsets));
         if (result.Error.IsError)
@@ -214,7 +226,8 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         foreach (var partition in partitions)
         {
             var held = Held.Find(partition.ToEngine());
-            results.Add(new(partition, held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
+            results.Add(
+                new(partition, held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
             if (held is not null)
             {
                 Held.Pause(held, isPaused);
@@ -228,7 +241,8 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     private Offset FindOffset(TopicPartition partition, long timestampMs, TimeSpan timeout)
     {
-        var found = Process.Call(() => session.Assignment.Find(partition.ToEngine(), timestampMs, Timeouts.Ms(timeout)));
+        var found = Process.Call(
+            () => session.Assignment.Find(partition.ToEngine(), timestampMs, Timeouts.Ms(timeout)));
         return found.Error switch
         {
             EngineError.None => found.Offset.Value,

@@ -4,19 +4,26 @@ using Confluent.Kafka;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Builds a simulated consumer from the handlers and deserializers that the service has set.</summary>
+/// <summary>
+/// Builds a simulated consumer from the handlers and deserializers that the service has set.
+/// </summary>
 internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
-    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ConsumerBuilder<TKey, TValue>(config)
+    ServiceHost host,
+    IEnumerable<KeyValuePair<string, string>> config) : ConsumerBuilder<TKey,
+    TValue>(config)
 {
     public override IConsumer<TKey, TValue> Build()
     {
         host.Process.Enter();
         var keys = Choose(KeyDeserializer, KeyDeserializerBuilder, AsyncKeyDeserializerBuilder, isKey: true);
-        var values = Choose(ValueDeserializer, ValueDeserializerBuilder, AsyncValueDeserializerBuilder, isKey: false);
-        var hasFormatSettings = (KeyDeserializerBuilder ?? ValueDeserializerBuilder ?? AsyncKeyDeserializerBuilder
+        var values =
+            Choose(ValueDeserializer, ValueDeserializerBuilder, AsyncValueDeserializerBuilder, isKey: false);
+        var hasFormatSettings =
+            (KeyDeserializerBuilder ?? ValueDeserializerBuilder ?? AsyncKeyDeserializerBuilder
             ?? (object?)AsyncValueDeserializerBuilder) is not null;
         var settings = new RdKafkaSettings(Config, ignoresUnknown: hasFormatSettings);
-        var (assigned, revoked, committed) = (PartitionsAssignedHandler, PartitionsRevokedHandler, OffsetsCommittedHandler);
+        var (assigned, revoked, committed) =
+            (PartitionsAssignedHandler, PartitionsRevokedHandler, OffsetsCommittedHandler);
         var lost = PartitionsLostHandler ?? revoked;
         SimulatedConsumer<TKey, TValue> consumer = null!;
         var handlers = new ConsumerHandlers(
@@ -24,12 +31,16 @@ internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
             Revoked: positions => revoked?.Invoke(consumer, positions),
             Lost: positions => lost?.Invoke(consumer, positions),
             Committed: offsets => committed?.Invoke(consumer, offsets));
-        consumer = new SimulatedConsumer<TKey, TValue>(new ConsumerSession(host, settings, handlers), keys, values);
+        consumer =
+            new SimulatedConsumer<TKey, TValue>(new ConsumerSession(host, settings, handlers), keys, values);
         return consumer;
     }
 
     private IDeserializer<T> Choose<T>(
-        IDeserializer<T>? given, IDeserializerBuilder<T>? builder, IAsyncDeserializerBuilder<T>? later, bool isKey) =>
+        IDeserializer<T>? given,
+        IDeserializerBuilder<T>? builder,
+        IAsyncDeserializerBuilder<T>? later,
+        bool isKey) =>
         given
         ?? builder?.Build(Config, isKey)
         ?? (later is null

@@ -25,29 +25,35 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         ProduceAsync(new TopicPartition(topic, Confluent.Kafka.Partition.Any), message, cancellationToken);
 
     public async Task<DeliveryResult<TKey, TValue>> ProduceAsync(
-        TopicPartition topicPartition, Message<TKey, TValue> message, CancellationToken cancellationToken = default)
+        TopicPartition topicPartition,
+        Message<TKey, TValue> message,
+        CancellationToken cancellationToken = default)
     {
         var done = new TaskCompletionSource<DeliveryReport<TKey, TValue>>();
-        await Send(topicPartition, message, done.SetResult);
+        await Send(topicPartition, message, done.SetResult, mayWait: true);
         var delivered = await done.Task.WaitAsync(cancellationToken);
-        return delivered.Error.IsError ? throw new ProduceException<TKey, TValue>(delivered.Error, delivered) : delivered;
+        var result = new DeliveryResult<TKey, TValue>
+        {
+            TopicPartitionOffset = delivered.TopicPartitionOffset,
+            Status = delivered.Status,
+            Message = delivered.Message,
+        };
+        return delivered.Error.IsError
+            ? throw new ProduceException<TKey, TValue>(delivered.Error, result)
+            : result;
     }
 
     public void Produce(
-        string topic, Message<TKey, TValue> message, Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
+        string topic,
+        Message<TKey, TValue> message,
+        Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
         Produce(new TopicPartition(topic, Confluent.Kafka.Partition.Any), message, deliveryHandler);
 
     public void Produce(
         TopicPartition topicPartition,
         Message<TKey, TValue> message,
-        Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null)
-    {
-        if (keys.IsAsync || values.IsAsync)
-        {
-            throw new InvalidOperationException("Produce needs an ISerializer; use ProduceAsync with this one.");
-        }
-        Send(topicPartition, message, deliveryHandler).GetAwaiter().GetResult();
-    }
+        Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
+        Send(topicPartition, message, deliveryHandler, mayWait: false).GetAwaiter().GetResult();
 
     /// <summary>Reports run by themselves, so this only lets time pass.</summary>
     public int Poll(TimeSpan timeout)
@@ -79,11 +85,13 @@ internal sealed class SimulatedProducer<TKey, TValue>(
 
     public void BeginTransaction() => _transactions.Begin();
 
-    public void CommitTransaction(TimeSpan timeout) => _transactions.End(isCommit: true, Timeouts.Ms(timeout));
+    public void CommitTransaction(TimeSpan timeout) =>
+        _transactions.End(isCommit: true, Timeouts.Ms(timeout));
 
     public void CommitTransaction() => CommitTransaction(Timeout.InfiniteTimeSpan);
 
-    public void AbortTransaction(TimeSpan timeout) => _transactions.End(isCommit: false, Timeouts.Ms(timeout));
+    public void AbortTransaction(TimeSpan timeout) =>
+        _transactions.End(isCommit: false, Timeouts.Ms(timeout));
 
     public void AbortTransaction() => AbortTransaction(Timeout.InfiniteTimeSpan);
 
@@ -92,7 +100,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         _transactions.SendOffsets(
             offsets.ToEngine(),
             (groupMetadata as GroupMembershipToken)?.Identity
-                ?? throw new ArgumentException("Pass the metadata of a simulated consumer.", nameof(groupMetadata)),
+                ?? throw new ArgumentException(
+                    "Pass the metadata of a simulated consumer.", nameof(groupMetadata)),
             Timeouts.Ms(timeout));
 
     public void Dispose() => session.Dispose();
@@ -103,7 +112,11 @@ internal sealed class SimulatedProducer<TKey, TValue>(
     {
     }
 
-    private async Task Send(TopicPartition to, Message<TKey, TValue> message, Action<DeliveryReport<TKey, TValue>>? report)
+    private async Task Send(
+        TopicPartition to,
+        Message<TKey, TValue> message,
+        Action<DeliveryReport<TKey, TValue>>? report,
+        bool mayWait)
     {
         session.Link.Enter();
         if (message.Timestamp is { Type: not TimestampType.CreateTime } given && given != Timestamp.Default)
@@ -117,12 +130,17 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         var record = new ProducerRecord(to.Topic, Bytes(key), Bytes(value))
         {
             Partition = to.Partition.IsSpecial ? null : to.Partition.Value,
-            TimestampMs = message.Timestamp.UnixTimestampMs is not 0 and var ms ? ms : session.Link.Shard.WallMs,
-            Headers = headers.Select(static one => new RecordHeader(one.Key, Bytes(one.GetValueBytes()))).ToArray(),
+            TimestampMs = message.Timestamp.UnixTimestampMs is not 0 and var ms
+                ? ms
+                : session.Link.Shard.WallMs,
+            Headers =
+                headers.Select(static one => new RecordHeader(one.Key, Bytes(one.GetValueBytes()))).ToArray(),
         };
         var copy = new Message<TKey, TValue> { Key = message.Key, Value = message.Value, Headers = headers };
         var outgoing = new OutgoingRecord(
-            record, session.Link.Shard.Now, (result, error) => report?.Invoke(ReportOf(copy, record, result, error)));
+            record,
+            session.Link.Shard.Now,
+            (result, error) => report?.Invoke(ReportOf(copy, record, result, error)));
         if (session.Send(outgoing) is { } refusal)
         {
             throw Refused(refusal, null);
@@ -132,7 +150,9 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         {
             try
             {
-                return await format.Serialize(data, to.Topic, headers);
+                return format.IsAsync && !mayWait
+                    ? throw new InvalidOperationException("An IAsyncSerializer needs ProduceAsync.")
+                    : await format.Serialize(data, to.Topic, headers);
             }
             catch (Exception error) when (!session.Link.Process.IsOver)
             {
@@ -142,11 +162,15 @@ internal sealed class SimulatedProducer<TKey, TValue>(
 
         ProduceException<TKey, TValue> Refused(Error error, Exception? cause) => new(
             error,
-            new DeliveryResult<TKey, TValue> { Message = message, TopicPartitionOffset = new(to, Offset.Unset) },
+            new DeliveryResult<TKey, TValue>
+            {
+                Message = message, TopicPartitionOffset = new(to, Offset.Unset),
+            },
             cause);
     }
 
-    private static ReadOnlyMemory<byte>? Bytes(byte[]? bytes) => bytes is null ? null : (ReadOnlyMemory<byte>?)bytes.ToArray();
+    private static ReadOnlyMemory<byte>? Bytes(byte[]? bytes) =>
+        bytes is null ? null : (ReadOnlyMemory<byte>?)bytes.ToArray();
 
     private DeliveryReport<TKey, TValue> ReportOf(
         Message<TKey, TValue> message, in ProducerRecord record, in ProduceResult result, Error error)

@@ -6,7 +6,9 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>Builds a simulated producer from the handlers and serializers that the service has set.</summary>
 internal sealed class SimulatedProducerBuilder<TKey, TValue>(
-    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ProducerBuilder<TKey, TValue>(config)
+    ServiceHost host,
+    IEnumerable<KeyValuePair<string, string>> config) : ProducerBuilder<TKey,
+    TValue>(config)
 {
     public override IProducer<TKey, TValue> Build()
     {
@@ -36,19 +38,24 @@ internal sealed class SimulatedProducerBuilder<TKey, TValue>(
 }
 
 /// <summary>Serializes the keys or the values of a producer.</summary>
-internal sealed class PartFormat<T>(MessageComponentType part, ISerializer<T>? given, IAsyncSerializer<T>? later)
+internal sealed class PartFormat<T>(
+    MessageComponentType part, ISerializer<T>? given, IAsyncSerializer<T>? later)
 {
     private readonly ISerializer<T> _serializer = given ?? Formats.Serializer<T>();
 
     public bool IsAsync => later is not null;
 
     public ErrorCode Failure =>
-        part == MessageComponentType.Key ? ErrorCode.Local_KeySerialization : ErrorCode.Local_ValueSerialization;
+        part == MessageComponentType.Key
+            ? ErrorCode.Local_KeySerialization
+            : ErrorCode.Local_ValueSerialization;
 
     /// <summary>Completes at once unless the serializer is asynchronous.</summary>
     public async Task<byte[]?> Serialize(T data, string topic, Headers headers)
     {
         var context = new SerializationContext(part, topic, headers);
-        return later is null ? _serializer.Serialize(data, context) : await later.SerializeAsync(data, context);
+        return later is null
+            ? _serializer.Serialize(data, context)
+            : await later.SerializeAsync(data, context);
     }
 }

@@ -11,9 +11,14 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>Commits the stored offsets of a consumer, on request and automatically.</summary>
 internal sealed class StoredOffsets(
-    ClientLink link, ConsumerSettings settings, ConsumerAssignment assignment, Action<CommittedOffsets> onAutoCommit)
+    ClientLink link,
+    RdKafkaConsumerSettings settings,
+    ConsumerAssignment assignment,
+    Action<CommittedOffsets> onAutoCommit)
 {
-    /// <summary>Commits in the background until the client is closed, also while the service is busy.</summary>
+    /// <summary>
+    /// Commits in the background until the client is closed, also while the service is busy.
+    /// </summary>
     public async EngineTask CommitPeriodically()
     {
         while (settings is { AutoCommits: true, AutoCommitIntervalMs: > 0 } && !link.Cluster.IsClosed)
@@ -33,11 +38,13 @@ internal sealed class StoredOffsets(
     }
 
     /// <summary>Returns the offsets that were stored since their last commit.</summary>
-    public static SortedDictionary<EnginePartition, OffsetAndMetadata> Of(IEnumerable<HeldPartition> partitions) =>
+    public static SortedDictionary<EnginePartition, OffsetAndMetadata> Of(
+        IEnumerable<HeldPartition> partitions) =>
         new(partitions.Where(static held => held.Stored is not null)
             .ToDictionary(static held => held.Id, static held => held.Stored!.Value));
 
-    public async EngineTask<CommittedOffsets> Commit(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
+    public async EngineTask<CommittedOffsets> Commit(
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
     {
         var result = await assignment.Group.Commit(offsets, settings.Group.SessionTimeoutMs);
         var refused = result.Refused.ToDictionary();

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 using System.Linq;
 using System.Reflection;
 using Testbed.Sim.Exploring;
@@ -8,7 +9,9 @@ using Testbed.Sim.Runs;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Finds the tests of an assembly for the `testbed` program, which creates this class by name.</summary>
+/// <summary>
+/// Finds the tests of an assembly for the `testbed` program, which creates this class by name.
+/// </summary>
 internal sealed class AssemblyScenarios(Assembly assembly) : IScenarioSource
 {
     public IPlanRun Prepare(Plan plan, IEventChoice? choice) => Find(plan).Prepare(plan, choice);
@@ -28,12 +31,13 @@ internal sealed class AssemblyScenarios(Assembly assembly) : IScenarioSource
 }
 
 /// <summary>Replaces the constructor arguments that a test framework would supply.</summary>
-[System.Diagnostics.CodeAnalysis.SuppressMessage("Performance", "CA1852", Justification = "Proxies derive from it.")]
+[SuppressMessage("Performance", "CA1852", Justification = "Proxies derive from it.")]
 internal class StandIn : DispatchProxy
 {
     /// <summary>Creates a fixture, or an interface such as ITestOutputHelper that does nothing.</summary>
-    public static object? For(ParameterInfo parameter) => parameter.ParameterType.IsInterface
-        ? Create(parameter.ParameterType, typeof(StandIn))
+    public static object? For(ParameterInfo parameter) =>
+        parameter.HasDefaultValue ? parameter.DefaultValue
+        : parameter.ParameterType.IsInterface ? Create(parameter.ParameterType, typeof(StandIn))
         : Activator.CreateInstance(parameter.ParameterType);
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;

@@ -27,8 +27,10 @@ internal sealed class FailureReport(Plan plan, ScenarioRun run)
     {
         var violation = run.World.Violation!;
         var text = new StringBuilder($"{violation.Promise.Words}\n\n");
-        text.Append(CultureInfo.InvariantCulture, $"{Headline} Seed {plan.Seed} broke {violation.Promise.Id} ");
-        text.Append(CultureInfo.InvariantCulture, $"at {violation.Time} s, with {plan.Nodes.Count} broker(s).\n");
+        text.Append(
+            CultureInfo.InvariantCulture, $"{Headline} Seed {plan.Seed} broke {violation.Promise.Id} ");
+        text.Append(
+            CultureInfo.InvariantCulture, $"at {violation.Time} s, with {plan.Nodes.Count} broker(s).\n");
         Section(text, "Inputs", Inputs);
         Section(text, "Faults", plan.Faults.Select(Describe).DefaultIfEmpty("none"));
         Section(text, "Machines", run.Services.Select(

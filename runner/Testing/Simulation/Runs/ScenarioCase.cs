@@ -28,7 +28,8 @@ internal sealed record ScenarioCase(ulong Seed, int Machines, string Inputs)
             || !byte.TryParse(second, CultureInfo.InvariantCulture, out var machines)
             || (faults != "*" && !faults.All(static one => one == ',' || char.IsAsciiDigit(one))))
         {
-            throw new ArgumentException($"Replay = \"{text}\" is not a text that a failure has printed.", nameof(text));
+            throw new ArgumentException(
+                $"Replay = \"{text}\" is not a text that a failure has printed.", nameof(text));
         }
         var ids = faults.Split(',', StringSplitOptions.RemoveEmptyEntries);
         return new ScenarioCase(seed, machines, inputs)
@@ -50,5 +51,6 @@ internal sealed record ScenarioCase(ulong Seed, int Machines, string Inputs)
     }
 
     public override string ToString() =>
-        $"{Seed}:{Machines}:{(MayReorder ? 'o' : 't')}:{(Faults is null ? "*" : string.Join(',', Faults))}:{Inputs}";
+        $"{Seed}:{Machines}:{(MayReorder ? 'o' : 't')}:"
+        + $"{(Faults is null ? "*" : string.Join(',', Faults))}:{Inputs}";
 }

@@ -12,20 +12,23 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Generates the cluster and the faults of a test's run from a seed.</summary>
 internal static class ScenarioDraw
 {
-    private const long FirstFaultMs = 2_000;    // brokers have started and topics exist by then
+    private const long FirstFaultMs = 3_000;    // brokers have started and topics exist by then
     private const int FaultsMax = 8;
     private const int SkipMax = 5;
     private const string AtRequest = "at-request";
+    private const string Outage = "outage";
 
     /// <summary>Each kind stands as often as its weight.</summary>
     private static readonly (ClusterFaults Group, string[] Kinds)[] Groups =
     [
         (ClusterFaults.Services,
-            [ProcessCrash.Named, PowerCut.Named, Pause.Named, Pause.Named, AtRequest, AtRequest, AtRequest]),
+        [
+            ProcessCrash.Named, PowerCut.Named, Pause.Named, Outage, Outage, AtRequest, AtRequest, AtRequest,
+        ]),
         (ClusterFaults.Network,
         [
             NetworkPartition.Named, OneWayPartition.Named, ConnectionReset.Named, Stall.Named,
-            MessageDelay.Named, AtRequest, AtRequest,
+            MessageDelay.Named, Outage, Outage, AtRequest, AtRequest,
         ]),
         (ClusterFaults.Brokers,
             [ProcessCrash.Named, PowerCut.Named, Restart.Named, Pause.Named, RollingRestart.Named]),
@@ -35,11 +38,18 @@ internal static class ScenarioDraw
 
     private static readonly ApiKey[] Requests =
     [
-        ApiKey.Produce, ApiKey.Produce, ApiKey.Produce, ApiKey.OffsetCommit, ApiKey.OffsetCommit, ApiKey.Fetch,
+        ApiKey.Produce,
+        ApiKey.Produce,
+        ApiKey.Produce,
+        ApiKey.OffsetCommit,
+        ApiKey.OffsetCommit,
+        ApiKey.Fetch,
         ApiKey.EndTxn, ApiKey.TxnOffsetCommit,
     ];
 
-    /// <summary>Without these, a fault could lose or refuse records through no mistake of a service.</summary>
+    /// <summary>
+    /// Without these, a fault could lose or refuse records through no mistake of a service.
+    /// </summary>
     private static readonly KeyValuePair<string, string>[] Required =
     [
         new("log.durability", "fsync"),
@@ -50,7 +60,7 @@ internal static class ScenarioDraw
     public static Plan Of(ulong seed, ScenarioPlan scenario, ScenarioSettings settings)
     {
         var random = Prng.ForUse(seed, NodeId.None, "scenario");
-        var (drawnBrokers, isLong) = (random.Chance(1, 2) ? 1 : 3, random.Chance(1, 4));
+        var (drawnBrokers, isLong) = (random.Chance(1, 2) ? 1 : 3, random.Chance(1, 5));
         var brokers = settings.Brokers > 0 ? settings.Brokers : drawnBrokers;
         var plan = new Plan
         {
@@ -58,9 +68,9 @@ internal static class ScenarioDraw
             Scenario = scenario,
 
             // A long run has outages that exceed librdkafka's session timeout of 45 s.
-            DurationMs = isLong ? random.Between(80_000, 150_000) : random.Between(8_000, 25_000),
+            DurationMs = isLong ? random.Between(120_000, 200_000) : random.Between(15_000, 35_000),
             Order = random.Chance(1, 4) ? OrderPlan.Of(random.Next() >> 32) : null,
-            Nodes = Nodes(random, brokers),
+            Nodes = Nodes(random, brokers, settings.BrokerSettings),
         };
         var count = random.Between(1, FaultsMax);
         var faults = Enumerable.Range(1, (int)count).Select(id => Draw(plan, settings.Faults, id));
@@ -70,10 +80,11 @@ internal static class ScenarioDraw
     /// <summary>Adds the settings that every run needs, because shrinking removes all it can.</summary>
     public static Plan Complete(Plan plan) => plan with
     {
-        Nodes = [.. plan.Nodes.Select(static node => node with { Settings = node.Settings.SetItems(Required) })],
+        Nodes =
+            [.. plan.Nodes.Select(static node => node with { Settings = node.Settings.SetItems(Required) })],
     };
 
-    private static List<NodePlan> Nodes(Prng random, int count)
+    private static List<NodePlan> Nodes(Prng random, int count, IReadOnlyDictionary<string, string> given)
     {
         var replicas = Math.Min(count, 3);
         var settings = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal)
@@ -82,7 +93,8 @@ internal static class ScenarioDraw
             .Add("offsets.topic.num.partitions", "1")
             .Add("transaction.state.log.num.partitions", "1")
             .Add("group.initial.rebalance.delay.ms", $"{random.Between(0, 1_000)}")
-            .Add("replica.lag.time.max.ms", $"{random.Between(3_000, 30_000)}");
+            .Add("replica.lag.time.max.ms", $"{random.Between(3_000, 30_000)}")
+            .SetItems(given);
         return
         [
             .. Enumerable.Range(1, count).Select(id => new NodePlan
@@ -113,6 +125,13 @@ internal static class ScenarioDraw
         {
             return null;
         }
+        if (kind == Outage)
+        {
+            return LongOutage(random, group, services[random.Below(services.Count)], plan.DurationMs) with
+            {
+                Id = id,
+            };
+        }
         var draw = new FaultDraw(
             random,
             group is ClusterFaults.Services or ClusterFaults.Clocks ? services : brokers,
@@ -125,7 +144,21 @@ internal static class ScenarioDraw
         return fault with { Id = id, AtMs = atMs };
     }
 
-    /// <summary>A fault just after a service has sent a request, where random times would rarely fall.</summary>
+    /// <summary>
+    /// An early outage that can outlast the service's session, with inputs before and after it.
+    /// </summary>
+    private static Fault LongOutage(Prng random, ClusterFaults group, int service, long durationMs)
+    {
+        var forMs = random.Between(durationMs / 4, durationMs / 2);
+        Fault fault = group == ClusterFaults.Services
+            ? new Pause(service, forMs)
+            : new NetworkPartition([service], forMs);
+        return fault with { AtMs = FirstFaultMs + random.Between(0, durationMs / 4) };
+    }
+
+    /// <summary>
+    /// A fault just after a service has sent a request, where random times would rarely fall.
+    /// </summary>
     private static LateRequest AroundRequest(FaultDraw draw, ClusterFaults group, int service)
     {
         var random = draw.Random;
@@ -137,6 +170,7 @@ internal static class ScenarioDraw
             _ => new Stall(draw.Broker(), service, draw.LastingMs()),
         };
         var api = Requests[random.Below(Requests.Length)];
-        return new LateRequest(service, api, random.Below(SkipMax), random.Between(1, 5), then, random.Between(0, 15));
+        return new LateRequest(
+            service, api, random.Below(SkipMax), random.Between(1, 5), then, random.Between(0, 15));
     }
 }

@@ -45,16 +45,19 @@ internal sealed class ScenarioInputs
             var values = _arbitraries.Select((arbitrary, index) => arbitrary is null
                 ? cluster
                 : arbitrary.Generator.Sample(1, new Rnd(SeedOf(seed, index), Gamma), size)[0]).ToArray();
-            foreach (var step in parts.Skip(1).Select(static part => Array.ConvertAll(part.Split('.'), int.Parse)))
+            foreach (var part in parts.Skip(1))
             {
+                var step = Array.ConvertAll(part.Split('.'), int.Parse);
                 values[step[0]] = Simpler(step[0], values).ElementAt(step[1]);
             }
             return values;
         }
         catch (Exception error) when (error
-            is FormatException or OverflowException or ArgumentOutOfRangeException or IndexOutOfRangeException)
+            is FormatException or OverflowException
+            or ArgumentOutOfRangeException or IndexOutOfRangeException)
         {
-            throw new PlanException($"The inputs '{recipe}' do not fit the test; its parameters have changed.");
+            throw new PlanException(
+                $"The inputs '{recipe}' do not fit the test; its parameters have changed.");
         }
     }
 
@@ -67,10 +70,13 @@ internal sealed class ScenarioInputs
     }
 
     public IEnumerable<string> Describe(ulong seed, string recipe) => Generate(seed, recipe)
-        .Select((value, index) => _arbitraries[index] is null ? null : $"{_parameters[index].Name} = {Show(value)}")
+        .Select(
+            (value, index) =>
+                _arbitraries[index] is null ? null : $"{_parameters[index].Name} = {Show(value)}")
         .OfType<string>();
 
-    private static ulong SeedOf(ulong seed, int index) => Prng.ForUse(seed, new NodeId(index), "input").Next();
+    private static ulong SeedOf(ulong seed, int index) =>
+        Prng.ForUse(seed, new NodeId(index), "input").Next();
 
     private static string Show(object? value)
     {
@@ -78,13 +84,38 @@ internal sealed class ScenarioInputs
         {
             null => "null",
             string words => JsonSerializer.Serialize(words),
-            System.Collections.IEnumerable items => $"[{string.Join(", ", items.Cast<object?>().Select(Show))}]",
+            System.Collections.IEnumerable items =>
+                $"[{string.Join(", ", items.Cast<object?>().Select(Show))}]",
             _ when value.ToString() == value.GetType().ToString() => Formats.ToJson(value),
-            _ => string.Concat($"{value}".Select(static one => char.IsControl(one) ? $"\\u{(int)one:x4}" : $"{one}")),
+            _ => string.Concat(
+                $"{value}".Select(static one => char.IsControl(one) ? $"\\u{(int)one:x4}" : $"{one}")),
         };
         return text.Length > ShownMax ? $"{text[..ShownMax]}..." : text;
     }
 
     private IEnumerable<object> Simpler(int index, object?[] values) =>
-        _arbitraries[index]?.Shrinker(values[index]!) ?? [];
+        _arbitraries[index] is { } arbitrary
+            ? Shorter(values[index]).Concat(arbitrary.Shrinker(values[index]!))
+            : [];
+
+    /// <summary>
+    /// Cuts off the end of an array or list in large steps. FsCheck removes one element at a time.
+    /// </summary>
+    private static IEnumerable<object> Shorter(object? value)
+    {
+        var isList = value?.GetType() is { IsGenericType: true } type
+            && type.GetGenericTypeDefinition() == typeof(List<>);
+        if (value is not System.Collections.IList items || !(isList || value.GetType().IsSZArray))
+        {
+            yield break;
+        }
+        for (var removed = items.Count; removed > 1; removed /= 2)
+        {
+            var kept = Array.CreateInstance(
+                value.GetType().GetElementType() ?? value.GetType().GenericTypeArguments[0],
+                items.Count - removed);
+            Array.Copy(items.Cast<object?>().ToArray(), kept, kept.Length);
+            yield return isList ? Activator.CreateInstance(value.GetType(), kept)! : kept;
+        }
+    }
 }

@@ -16,6 +16,7 @@ namespace Testbed.Testing.Simulation;
 internal sealed class ScenarioRun : IPlanRun
 {
     private const long CheckMs = 250;
+    private const long BootCheckMs = 20;
     private const long PatienceMs = 600_000;
     private const int LinesKept = 25;
 
@@ -60,13 +61,18 @@ internal sealed class ScenarioRun : IPlanRun
 
     /// <summary>The partitions of all topics, including the internal ones.</summary>
     public IEnumerable<EnginePartition> Partitions => _stage.Oracles.NewestMetadata.Topics.SelectMany(
-        static topic => topic.Partitions.Select(partition => new EnginePartition(topic.Name, partition.Index)));
+        static topic =>
+            topic.Partitions.Select(partition => new EnginePartition(topic.Name, partition.Index)));
+
+    private bool AreBrokersUp =>
+        World.Nodes.All(static node => node.Id.Value >= ScenarioPlan.FirstMachine || node.View is not null);
 
     public SimulationReport RunUntil(Instant until)
     {
         (_until, _scheduler) = (until, new FiberScheduler(World));
         try
         {
+            RunWhile(() => AreBrokersUp ? null : "the brokers have not started", BootCheckMs);
             _test(new SimulatedCluster(this));
         }
         catch (Exception error)
@@ -111,7 +117,9 @@ internal sealed class ScenarioRun : IPlanRun
         ThrowIfEnded();
     }
 
-    /// <summary>Runs until there is no reason to wait. The run fails with the reason if that is too late.</summary>
+    /// <summary>
+    /// Runs until there is no reason to wait. The run fails with the reason if that is too late.
+    /// </summary>
     /// <param name="reason">Returns why the test still waits, or null.</param>
     /// <param name="checkMs">The interval between checks; 0 to check after each event.</param>
     public void RunWhile(Func<string?> reason, long checkMs = CheckMs)
@@ -129,7 +137,7 @@ internal sealed class ScenarioRun : IPlanRun
                 var late = $"{PatienceMs / 60_000} minutes after the last fault, {words}";
                 World.Fail(new BrokenPromise(ScenarioPromises.Finishes, late), NodeId.None);
             }
-            Advance(World.Now.PlusMs(CheckMs));
+            Advance(World.Now.PlusMs(checkMs > 0 ? checkMs : CheckMs));
         }
         ThrowIfEnded();
     }
@@ -137,7 +145,8 @@ internal sealed class ScenarioRun : IPlanRun
     public void Fail(string promise, string culprit, Exception error, NodeId node)
     {
         Error = World.Violation is null ? error : Error;
-        World.Fail(new BrokenPromise(promise, $"{culprit} threw {error.GetType().Name}: {error.Message}"), node);
+        World.Fail(
+            new BrokenPromise(promise, $"{culprit} threw {error.GetType().Name}: {error.Message}"), node);
     }
 
     public void Log(ServiceProcess process, string line)
@@ -155,12 +164,17 @@ internal sealed class ScenarioRun : IPlanRun
     /// <summary>The oracles of transactions cannot follow a topic's deletion.</summary>
     public void OnDeletingTopic() => _stage.Oracles.SkipTransactionChecks();
 
+    /// <summary>The promise G8 lets only expiry remove a committed offset.</summary>
+    public void OnDeletingOffsets() => World.Waived.Add("G8");
+
     public bool HasTopic(string name) => PartitionCount(name) > 0;
 
     public int PartitionCount(string topic) =>
         _stage.Oracles.NewestMetadata.Topic(topic)?.Partitions.Count ?? 0;
 
-    /// <summary>Whether all running brokers know the topic, so that no client is told it is missing.</summary>
+    /// <summary>
+    /// Whether all running brokers know the topic, so that no client is told it is missing.
+    /// </summary>
     public bool IsKnownEverywhere(string topic) => _stage.Oracles.NewestMetadata.Topic(topic) is { } known
         && World.Nodes.All(node => node.View?.Knows(known.Id) != false);
 
@@ -195,7 +209,9 @@ internal sealed class ScenarioRun : IPlanRun
     }
 }
 
-/// <summary>The ids of the promises that a test with services can break, besides those of the cluster.</summary>
+/// <summary>
+/// The ids of the promises that a test with services can break, besides those of the cluster.
+/// </summary>
 public static class ScenarioPromises
 {
     /// <summary>The test's own code throws no exception.</summary>

@@ -8,11 +8,11 @@ using Testbed.Sim.Plans;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Runs the seeds of a test. Shrinks the first failure, saves its plan and throws the report.</summary>
+/// <summary>
+/// Runs the seeds of a test. Shrinks the first failure, saves its plan and throws the report.
+/// </summary>
 internal sealed class ScenarioSearch(ClusterScenario scenario)
 {
-    private const int ShrinkRunsMax = 300;
-
     private readonly ScenarioSettings _settings = scenario.Settings;
     private int _shrinkRuns;
 
@@ -66,14 +66,16 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
         return new Trial(one, plan, run);
     }
 
-    /// <summary>Removes the event order, then faults, and then inputs, as long as the failure stays.</summary>
+    /// <summary>
+    /// Removes the event order, then faults, and then inputs, as long as the failure stays.
+    /// </summary>
     private Trial Shrink(Trial failed)
     {
         if (failed.Run.World.Violation!.Promise.Id == ScenarioPromises.Controlled)
         {
             return failed;
         }
-        var smallest = failed;
+        var smallest = failed with { Case = failed.Case with { Faults = IdsOf(failed.Plan) } };
         for (Trial? before = null; before != smallest;)
         {
             before = smallest;
@@ -85,7 +87,7 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
     private Trial Simplify(Trial failed, Func<Trial, IEnumerable<ScenarioCase>> simpler)
     {
         var key = failed.Key;
-        while (simpler(failed).TakeWhile(_ => _shrinkRuns < ShrinkRunsMax)
+        while (simpler(failed).TakeWhile(_ => _shrinkRuns < _settings.ShrinkRunsMax)
             .Select(TryShrunk)
             .FirstOrDefault(tried => tried.Key == key) is { } smaller)
         {
@@ -100,9 +102,11 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
         return Try(one);
     }
 
+    private static List<int> IdsOf(Plan plan) => [.. plan.Faults.Select(static fault => fault.Id)];
+
     private static IEnumerable<ScenarioCase> FewerFaults(Trial failed)
     {
-        var ids = failed.Plan.Faults.Select(static fault => fault.Id).ToList();
+        var ids = IdsOf(failed.Plan);
         if (failed.Plan.Order is not null)
         {
             yield return failed.Case with { MayReorder = false };
@@ -126,7 +130,8 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
         var (world, one) = (failed.Run.World, failed.Case);
         var path = Path.GetFullPath(Path.Combine("failures", $"{scenario.Name}-{one.Seed}.json"));
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, PlanText.Write(failed.Plan with { Outcome = PlanOutcome.Of(world, "the test") }));
+        File.WriteAllText(
+            path, PlanText.Write(failed.Plan with { Outcome = PlanOutcome.Of(world, "the test") }));
         var report = new FailureReport(failed.Plan, failed.Run)
         {
             Headline = headline,
@@ -139,19 +144,25 @@ internal sealed class ScenarioSearch(ClusterScenario scenario)
         return new ClusterPropertyException(report.ToString(), failed.Run.Error);
     }
 
-    /// <summary>The settings on which a seed's plan and inputs depend, as arguments of the attribute.</summary>
+    /// <summary>
+    /// The settings on which a seed's plan and inputs depend, as arguments of the attribute.
+    /// </summary>
     private string KeptSettings()
     {
-        var faults = $"{_settings.Faults}".Split(", ").Select(static name => $"{nameof(ClusterFaults)}.{name}");
+        var faults =
+            $"{_settings.Faults}".Split(", ").Select(static name => $"{nameof(ClusterFaults)}.{name}");
         var types = _settings.Arbitrary.Select(static type => $"typeof({type.Name})");
+        var entries = _settings.BrokerSettings.Select(static one => $"\"{one.Key}={one.Value}\"").ToList();
         return (_settings.Brokers > 0 ? $"Brokers = {_settings.Brokers}, " : "")
             + (_settings.Faults != ClusterFaults.All ? $"Faults = {string.Join(" | ", faults)}, " : "")
+            + (entries.Count > 0 ? $"BrokerSettings = [{string.Join(", ", entries)}], " : "")
             + (_settings.Arbitrary.Count > 0 ? $"Arbitrary = [{string.Join(", ", types)}], " : "");
     }
 
     private sealed record Trial(ScenarioCase Case, Plan Plan, ScenarioRun Run)
     {
         /// <summary>Tells kinds of failures apart; null if the run has passed.</summary>
-        public string? Key => Run.World.Violation is { } found ? $"{found.Promise.Id} {Run.Error?.GetType()}" : null;
+        public string? Key =>
+            Run.World.Violation is { } found ? $"{found.Promise.Id} {Run.Error?.GetType()}" : null;
     }
 }

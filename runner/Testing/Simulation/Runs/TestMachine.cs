@@ -55,7 +55,9 @@ internal sealed class TestMachine
             {
                 try
                 {
-                    await (_run.HasTopic(name) ? Task.Delay(RetryPause, host.Time) : admin.CreateTopicsAsync([topic]));
+                    await (_run.HasTopic(name)
+                        ? Task.Delay(RetryPause, host.Time)
+                        : admin.CreateTopicsAsync([topic]));
                 }
                 catch (KafkaException error) when (IsPassing(error))
                 {
@@ -85,7 +87,8 @@ internal sealed class TestMachine
     public List<ConsumeResult<TKey, TValue>> Read<TKey, TValue>(string topic) => Call(host =>
     {
         var records = new List<ConsumeResult<TKey, TValue>>();
-        var config = new ConsumerConfig { GroupId = "test", EnableAutoCommit = false, EnablePartitionEof = true };
+        var config =
+            new ConsumerConfig { GroupId = "test", EnableAutoCommit = false, EnablePartitionEof = true };
         using var consumer = host.Consumer<TKey, TValue>(config);
         for (var index = 0; index < _run.PartitionCount(topic); index++)
         {
@@ -110,12 +113,16 @@ internal sealed class TestMachine
         var config = new ProducerConfig { EnableIdempotence = true, MessageTimeoutMs = 0 };
         config.Set("queue.buffering.max.messages", Forever);
         using var producer = _host.Producer<TKey, TValue>(config);
-        var start = _host.Time.GetTimestamp();
-        var spanMs = (int)Math.Max((_run.HealsAt.Ticks - _run.World.Now.Ticks) / Instant.TicksPerMs, LateInputsMs);
-        var bursts = Enumerable.Range(0, 1 + _host.Random.Next(messages.Count + 1))
-            .Select(_ => _host.Random.Next(spanMs))
-            .ToList();
-        var times = messages.Select(_ => bursts[_host.Random.Next(bursts.Count)]).Order().ToList();
+        var (start, random) = (_host.Time.GetTimestamp(), _host.Process.Shard.Random($"inputs of {topic}"));
+        var spanMs =
+            (int)Math.Max((_run.HealsAt.Ticks - _run.World.Now.Ticks) / Instant.TicksPerMs, LateInputsMs);
+
+        // Rounding keeps the times of the first inputs the same while shrinking removes others.
+        var slots = (int)System.Numerics.BitOperations.RoundUpToPowerOf2((uint)messages.Count);
+        var bursts =
+            Enumerable.Range(0, 1 + random.Below(slots + 1)).Select(_ => random.Below(spanMs)).ToList();
+        var times =
+            Enumerable.Range(0, slots).Select(_ => bursts[random.Below(bursts.Count)]).Order().ToList();
         foreach (var (message, atMs) in messages.Zip(times))
         {
             var left = TimeSpan.FromMilliseconds(atMs) - _host.Time.GetElapsedTime(start);

@@ -14,11 +14,14 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class FiberScheduler
 {
+    private const int PlaceWaitMs = 1_000;
+
     private readonly World _world;
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly List<(Fiber Fiber, Func<bool> Condition)> _waiting = [];
     private readonly List<ServiceProcess> _processes = [];
     private string? _escape;
+    private string? _place;    // lines of a stack trace
     private volatile bool _isOver;
 
     public FiberScheduler(World world)
@@ -42,7 +45,11 @@ internal sealed class FiberScheduler
     public void Add(ServiceProcess process) => _processes.Add(process);
 
     /// <summary>Thread-safe. The run fails at its next step.</summary>
-    public void OnEscape(string words) => Interlocked.CompareExchange(ref _escape, words, null);
+    public void OnEscape(string words, string place = "")
+    {
+        Interlocked.CompareExchange(ref _escape, words, null);
+        Interlocked.CompareExchange(ref _place, place.Length > 0 ? place : null, null);
+    }
 
     /// <summary>Called on the fiber's thread. Returns when the condition holds or the run is over.</summary>
     public void Park(Fiber fiber, Func<bool> condition)
@@ -68,9 +75,11 @@ internal sealed class FiberScheduler
     /// <summary>Fails the run if a service has escaped. Returns false if the run has failed.</summary>
     public bool CanContinue()
     {
-        if (Escape is { } words)
+        if (Escape is { } words && _world.Violation is null)
         {
-            _world.Fail(new BrokenPromise(ScenarioPromises.Controlled, words), NodeId.None);
+            // A new thread is noticed before it runs, and shows its place only when it calls the host.
+            SpinWait.SpinUntil(() => Volatile.Read(ref _place) is not null, PlaceWaitMs);
+            _world.Fail(new BrokenPromise(ScenarioPromises.Controlled, words + _place), NodeId.None);
         }
         return _world.Violation is null;
     }

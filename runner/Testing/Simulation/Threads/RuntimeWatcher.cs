@@ -70,9 +70,11 @@ internal sealed class RuntimeWatcher : EventListener
         ThreadPool.SetMinThreads(Math.Max(workers, PoolThreadsMin), completionPorts);
         AppDomain.CurrentDomain.FirstChanceException += static (_, thrown) =>
         {
-            if (thrown.Exception is ThreadInterruptedException && Fiber.Current is { IsInterrupted: true } one)
+            if (thrown.Exception is ThreadInterruptedException
+                && Fiber.Current is { IsInterrupted: true } one)
             {
-                one.Process.OnEscape("slept in real time. Await Task.Delay with host.Time, or call host.Sleep.");
+                one.Process.OnEscape(
+                    "slept in real time. Await Task.Delay with host.Time, or call host.Sleep.");
             }
         };
 

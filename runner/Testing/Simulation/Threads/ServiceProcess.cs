@@ -22,6 +22,10 @@ internal sealed class ServiceProcess : IWork
     private const int FibersPerInstantMax = 200_000;
     private const int ThrowsAtEndMax = 100;
 
+    private const string OwnThread =
+        "runs code on a thread of its own, at the same time as other code. Use Task.Run instead of "
+        + "new Thread or TaskCreationOptions.LongRunning, and host.Stopping to end the service.";
+
     // Flows into all code that a service starts, so that code on a foreign thread is noticed.
     private static readonly AsyncLocal<ServiceProcess?> Owner = new(OnOwnerChanged);
 
@@ -36,7 +40,8 @@ internal sealed class ServiceProcess : IWork
     /// <param name="shard">The machine's current incarnation.</param>
     /// <param name="scheduler">The scheduler of the run.</param>
     /// <param name="onException">Called on a fiber with an exception that the service did not handle.</param>
-    public ServiceProcess(string name, SimShard shard, FiberScheduler scheduler, Action<Exception> onException)
+    public ServiceProcess(
+        string name, SimShard shard, FiberScheduler scheduler, Action<Exception> onException)
     {
         (Name, Shard, Scheduler, _onException) = (name, shard, scheduler, onException);
         Context = new ServiceContext(this);
@@ -95,10 +100,17 @@ internal sealed class ServiceProcess : IWork
     /// <summary>Ends loops that catch all exceptions until the service is told to stop.</summary>
     public void CancelAtEnd() => _ = _stopping.CancelAsync();
 
-    /// <summary>Call first in each method of a client. Returns only if the caller may use the shard.</summary>
+    /// <summary>
+    /// Call first in each method of a client. Returns only if the caller may use the shard.
+    /// </summary>
     public void Enter()
     {
         var fiber = Fiber.Current;
+        if (!IsOver && Owner.Value is not null && !Scheduler.IsUnderControl)
+        {
+            OnEscape(OwnThread);
+            Block();
+        }
         if (!IsOver && fiber?.Process.Scheduler != Scheduler)
         {
             throw new InvalidOperationException(
@@ -163,7 +175,9 @@ internal sealed class ServiceProcess : IWork
         return done.Task;
     }
 
-    /// <summary>Starts a call, passes on its result on the shard, and then wakes the waiting fibers.</summary>
+    /// <summary>
+    /// Starts a call, passes on its result on the shard, and then wakes the waiting fibers.
+    /// </summary>
     public async EngineTask Follow<T>(Func<EngineTask<T>> call, Action<T> onResult)
     {
         onResult(await call());
@@ -198,9 +212,9 @@ internal sealed class ServiceProcess : IWork
     /// <summary>Reports an action that the simulator cannot control, with its place in the code.</summary>
     public void OnEscape(string words)
     {
-        if (!IsOver && Scheduler.Escape is null)
+        if (!IsOver)
         {
-            Scheduler.OnEscape($"{Name} {words}{CodePlace.Of(new StackTrace(fNeedFileInfo: true))}");
+            Scheduler.OnEscape($"{Name} {words}", CodePlace.Of(new StackTrace(fNeedFileInfo: true)));
         }
     }
 
@@ -213,7 +227,7 @@ internal sealed class ServiceProcess : IWork
         {
             var problem = fiber.Run() ?? (count < FibersPerInstantMax
                 ? null
-                : "never waits, so virtual time cannot advance. Await Task.Delay with host.Time in the loop.");
+                : "never waits, so virtual time cannot advance. Await Task.Delay with host.Time.");
             if (problem is not null)
             {
                 Scheduler.OnEscape($"{Name} {problem}");
@@ -228,9 +242,7 @@ internal sealed class ServiceProcess : IWork
     {
         if (change.CurrentValue is { Scheduler.IsUnderControl: false } process)
         {
-            process.OnEscape(
-                "runs code on a thread of its own, at the same time as other code. Use Task.Run instead of "
-                    + "new Thread or TaskCreationOptions.LongRunning, and host.Stopping to end the service.");
+            process.OnEscape(OwnThread);
         }
     }
 
@@ -250,8 +262,13 @@ internal sealed class ServiceProcess : IWork
         {
             throw new OperationCanceledException("The simulated run is over.", Stopping);
         }
-        Thread.CurrentThread.IsBackground = true;
         fiber?.Yield();
+        Block();
+    }
+
+    private static void Block()
+    {
+        Thread.CurrentThread.IsBackground = true;
         Thread.Sleep(Timeout.Infinite);
     }
 }

@@ -12,16 +12,19 @@ internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
-    public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeMilliseconds(process.Shard.WallMs);
+    public override DateTimeOffset GetUtcNow() =>
+        DateTimeOffset.FromUnixTimeMilliseconds(process.Shard.WallMs);
 
     public override long GetTimestamp() => process.Shard.Now.Ticks;
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+    public override ITimer CreateTimer(
+        TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
         var context = ExecutionContext.Capture();
         var timer = new VirtualTimer(
             process,
-            context is null ? () => callback(state) : () => ExecutionContext.Run(context, callback.Invoke, state));
+            context is null ? () =>
+                callback(state) : () => ExecutionContext.Run(context, callback.Invoke, state));
         timer.Change(dueTime, period);
         return timer;
     }

@@ -7,30 +7,37 @@ using EngineProtocol = Testbed.Client.GroupProtocol;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>A consumer's settings with the defaults of librdkafka.</summary>
-internal sealed class ConsumerSettings
+internal sealed class RdKafkaConsumerSettings
 {
     private static readonly IAssignor[] Assignors =
         [new ClientRangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor()];
 
-    public ConsumerSettings(RdKafkaSettings given)
+    public RdKafkaConsumerSettings(RdKafkaSettings given)
     {
+        var strategies = given.Text("partition.assignment.strategy") ?? "range,roundrobin";
         Group = new GroupOptions
         {
             GroupId = given.Text("group.id") is { Length: > 0 } id
                 ? id
-                : throw new ArgumentException("'group.id' configuration parameter is required.", nameof(given)),
+                : throw new ArgumentException(
+                    "'group.id' configuration parameter is required.", nameof(given)),
             InstanceId = given.Text("group.instance.id"),
             Protocol = given.Choice(
-                "group.protocol", EngineProtocol.Classic, ("classic", EngineProtocol.Classic), ("consumer", EngineProtocol.Consumer)),
+                "group.protocol",
+                EngineProtocol.Classic,
+                ("classic", EngineProtocol.Classic),
+                ("consumer", EngineProtocol.Consumer)),
             RemoteAssignor = given.Text("group.remote.assignor"),
             SessionTimeoutMs = given.Number("session.timeout.ms", 45_000, 1, 3_600_000),
             HeartbeatIntervalMs = given.Number("heartbeat.interval.ms", 3_000, 1, 3_600_000),
             PollIntervalMaxMs = given.Number("max.poll.interval.ms", 300_000, 1, 86_400_000),
-            Assignors = [.. (given.Text("partition.assignment.strategy") ?? "range,roundrobin").Split(',').Select(Assignor)],
+            Assignors = [.. strategies.Split(',').Select(Assignor)],
             OffsetReset = given.Choice(
                 "auto.offset.reset",
                 OffsetReset.Latest,
-                ("earliest", OffsetReset.Earliest), ("smallest", OffsetReset.Earliest), ("beginning", OffsetReset.Earliest),
+                ("earliest", OffsetReset.Earliest),
+                ("smallest", OffsetReset.Earliest),
+                ("beginning", OffsetReset.Earliest),
                 ("latest", OffsetReset.Latest), ("largest", OffsetReset.Latest), ("end", OffsetReset.Latest),
                 ("error", OffsetReset.None)),
             AutoCommit = false,    // librdkafka commits stored offsets and not positions
@@ -44,7 +51,8 @@ internal sealed class ConsumerSettings
             Isolation = given.Choice(
                 "isolation.level",
                 EngineIsolation.ReadCommitted,
-                ("read_committed", EngineIsolation.ReadCommitted), ("read_uncommitted", EngineIsolation.ReadUncommitted)),
+                ("read_committed", EngineIsolation.ReadCommitted),
+                ("read_uncommitted", EngineIsolation.ReadUncommitted)),
             FetchBytesMin = given.Number("fetch.min.bytes", 1, 1),
             FetchWaitMs = given.Number("fetch.wait.max.ms", 500, 0, 300_000),
             FetchBytesMax = given.Number("fetch.max.bytes", 52_428_800),

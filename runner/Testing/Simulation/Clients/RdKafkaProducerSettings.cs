@@ -7,15 +7,17 @@ using EngineAcks = Testbed.Client.Acks;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>A producer's settings with the defaults of librdkafka.</summary>
-internal sealed class ProducerSettings
+internal sealed class RdKafkaProducerSettings
 {
     private const int IdempotentInFlightMax = 5;
 
     private readonly string _partitioner;
 
-    public ProducerSettings(RdKafkaSettings given)
+    public RdKafkaProducerSettings(RdKafkaSettings given)
     {
-        Transactions = given.Text("transactional.id") is not { Length: > 0 } id ? null : new TransactionalOptions
+        Transactions = given.Text("transactional.id") is not { Length: > 0 } id
+            ? null
+            : new TransactionalOptions
         {
             TransactionalId = id,
             TransactionTimeoutMs = given.Number("transaction.timeout.ms", 60_000, 1_000),
@@ -27,13 +29,20 @@ internal sealed class ProducerSettings
         {
             IsIdempotent = isIdempotent,
             Acks = given.Choice(
-                "acks", EngineAcks.All, ("all", EngineAcks.All), ("-1", EngineAcks.All), ("0", EngineAcks.None), ("1", EngineAcks.Leader)),
+                "acks",
+                EngineAcks.All,
+                ("all", EngineAcks.All),
+                ("-1", EngineAcks.All),
+                ("0", EngineAcks.None),
+                ("1", EngineAcks.Leader)),
             Codec = given.Choice(
                 "compression.type",
                 CompressionCodec.None,
                 [.. Enum.GetValues<CompressionCodec>().Select(static codec => ($"{codec}", codec))]),
             LingerMs = given.Number("linger.ms", 5, 0, 900_000),
-            BatchSizeBytes = given.Number("batch.num.messages", 10_000, 1) == 1 ? 1 : given.Number("batch.size", 1_000_000, 1),
+            BatchSizeBytes = given.Number("batch.num.messages", 10_000, 1) == 1
+                ? 1
+                : given.Number("batch.size", 1_000_000, 1),
             RequestBytesMax = given.Number("message.max.bytes", 1_000_000, 1_000, 1_000_000_000),
             BufferBytesMax = long.MaxValue,
             InFlightMax = given.Number("max.in.flight", isIdempotent ? IdempotentInFlightMax : 1_000_000, 1),
@@ -41,11 +50,16 @@ internal sealed class ProducerSettings
             DeliveryTimeoutMs = timeoutMs == 0 ? Timeouts.ForeverMs : timeoutMs,
             RetriesMax = given.Number("message.send.max.retries", int.MaxValue),
         };
-        QueueLengthMax = given.Number("queue.buffering.max.messages", 100_000) is > 0 and var max ? max : int.MaxValue;
+        QueueLengthMax = given.Number("queue.buffering.max.messages", 100_000) is > 0 and var max
+            ? max
+            : int.MaxValue;
         TopicWaitMs = given.Number("topic.metadata.propagation.max.ms", 30_000);
         string[] names =
-            ["random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random"];
-        _partitioner = given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
+        [
+            "random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random",
+        ];
+        _partitioner =
+            given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
         if (Conflict() is { } conflict)
         {
             throw new InvalidOperationException(conflict);
@@ -65,23 +79,29 @@ internal sealed class ProducerSettings
     /// <summary>Returns the partition that librdkafka chooses for a key; null for a random one.</summary>
     public int? PartitionOf(byte[]? key, int count) => (_partitioner, key) switch
     {
-        ("random", _) or ("consistent_random", null or []) or ("murmur2_random" or "fnv1a_random", null) => null,
+        ("random", _) or ("consistent_random", null or []) or ("murmur2_random" or "fnv1a_random", null) =>
+            null,
         ("murmur2" or "murmur2_random", _) => (Murmur2.Hash(key) & int.MaxValue) % count,
         ("fnv1a" or "fnv1a_random", _) => (int)(Math.Abs((long)Fnv1a(key)) % count),
         _ => (int)(System.IO.Hashing.Crc32.HashToUInt32(key.AsSpan()) % count),
     };
 
     private static int Fnv1a(byte[]? key) =>
-        (key ?? []).Aggregate(unchecked((int)0x811c9dc5), static (hash, next) => unchecked((hash ^ next) * 0x01000193));
+        (key ?? []).Aggregate(
+            unchecked((int)0x811c9dc5), static (hash, next) => unchecked((hash ^ next) * 0x01000193));
 
     private string? Conflict() => Sending switch
     {
-        { IsIdempotent: false } when Transactions is not null => "`transactional.id` requires `enable.idempotence=true`",
-        { IsIdempotent: true, Acks: not EngineAcks.All } => "`acks` must be set to `all` when `enable.idempotence` is true",
+        { IsIdempotent: false } when Transactions is not null =>
+            "`transactional.id` requires `enable.idempotence=true`",
+        { IsIdempotent: true, Acks: not EngineAcks.All } =>
+            "`acks` must be set to `all` when `enable.idempotence` is true",
         { IsIdempotent: true, InFlightMax: > IdempotentInFlightMax } =>
             "`max.in.flight` must be set <= 5 when `enable.idempotence` is true",
-        { IsIdempotent: true, RetriesMax: 0 } => "`retries` must be set >= 1 when `enable.idempotence` is true",
-        _ when Sending.DeliveryTimeoutMs <= Sending.LingerMs => "`message.timeout.ms` must be greater than `linger.ms`",
+        { IsIdempotent: true, RetriesMax: 0 } =>
+            "`retries` must be set >= 1 when `enable.idempotence` is true",
+        _ when Sending.DeliveryTimeoutMs <= Sending.LingerMs =>
+            "`message.timeout.ms` must be greater than `linger.ms`",
         _ when Sending.DeliveryTimeoutMs > Transactions?.TransactionTimeoutMs =>
             "`message.timeout.ms` must be set <= `transaction.timeout.ms`",
         _ => null,

@@ -1,0 +1,138 @@
+using System;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Net;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Tests.Benchmarks;
+
+/// <summary>
+/// Measures the cost of requests, of idle partitions and of a failover, on any local cluster.
+/// </summary>
+/// <param name="cluster">A client of the cluster.</param>
+/// <param name="brokers">The processes of the brokers 1, 2 and so on.</param>
+internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers)
+{
+    private const int PatienceMs = 120_000;
+    private const int LoadMs = 4_000;
+    private const int IdleMs = 20_000;
+    private const int IdlePartitions = 1_000;
+    private const int RecordBytes = 1024;
+
+    private readonly TopicPartition _partition = new($"measured-{Guid.NewGuid():N}", 0);
+
+    private double ProcessorMs => brokers.Sum(static broker => broker.TotalProcessorTime.TotalMilliseconds);
+
+    public static async Task Run(string what, NetworkAddress bootstrap, Process[] brokers)
+    {
+        var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
+        host.Start(
+            shard => _ = Measure(new ClusterClient(shard, new ClusterOptions { Bootstrap = [bootstrap] })));
+        if (await host.Completion is { } error)
+        {
+            throw new InvalidOperationException("the measurement failed", error);
+        }
+
+        async EngineTask Measure(ClusterClient client)
+        {
+            var measurement = new BrokerMeasurement(client, brokers);
+            await (what == "requests" ? measurement.Requests()
+                : what == "idle" ? measurement.Idle()
+                : measurement.Failover());
+            host.Stop();
+        }
+    }
+
+    /// <summary>
+    /// One request at a time on one connection. The first round of each load only warms up.
+    /// </summary>
+    private async EngineTask Requests()
+    {
+        await CreateTopic(1);
+        var producer = new Producer(cluster, new ProducerOptions { LingerMs = 0, IsIdempotent = false });
+        foreach (var kiB in new[] { 1, 16 })
+        {
+            var record =
+                new ProducerRecord(_partition.Topic, null, new byte[kiB * RecordBytes]) { Partition = 0 };
+            await Load(
+                $"produce {kiB} KiB",
+                async () => (await producer.Send(record)).IsStored ? kiB * RecordBytes : 0);
+        }
+        var leader = (await cluster.FindLeader(_partition, cluster.Shard.Now.PlusMs(PatienceMs))).Leader.Node;
+        foreach (var kiB in new[] { 64, 1024 })
+        {
+            var part = new FetchRequestPartition { PartitionMaxBytes = kiB * 1024 };
+            var request =
+                new FetchRequest { Topics = [new() { Topic = _partition.Topic, Partitions = [part] }] };
+            await Load($"fetch {kiB} KiB", async () =>
+            {
+                var outcome = await cluster.Send<FetchResponse>(
+                    leader, request, new RequestOptions(PatienceMs, 12, 12));
+                return outcome.Response?.Responses[0].Partitions[0].ErrorCode == ErrorCode.None
+                    ? kiB * 1024
+                    : 0;
+            });
+        }
+    }
+
+    private async EngineTask Load(string name, Func<EngineTask<int>> request)
+    {
+        for (var round = 0; round < 2; round++)
+        {
+            var (usedMs, end) = (ProcessorMs, cluster.Shard.Now.PlusMs(LoadMs));
+            var (count, bytes) = (0, 0L);
+            for (; cluster.Shard.Now < end; count++)
+            {
+                var moved = await request();
+                Invariant.Assert(moved > 0);
+                bytes += moved;
+            }
+            if (round == 1)
+            {
+                var eachUs = (ProcessorMs - usedMs) * 1_000 / count;
+                Console.WriteLine(
+                    $"{name}: {eachUs:F0} us of processor time each, {bytes / 1_000 / LoadMs} MB/s");
+            }
+        }
+    }
+
+    private async EngineTask Idle()
+    {
+        await CreateTopic(IdlePartitions);
+        await cluster.Shard.Delay(IdleMs);
+        var usedMs = ProcessorMs;
+        await cluster.Shard.Delay(IdleMs);
+        var percent = (ProcessorMs - usedMs) * 100 / IdleMs / brokers.Length;
+        Array.ForEach(brokers, static broker => broker.Refresh());
+        var memory = string.Join(", ", brokers.Select(static broker => broker.WorkingSet64 / 1_000_000));
+        Console.WriteLine(
+            $"{IdlePartitions} idle partitions: {percent:F1} % of a core per node; {memory} MB");
+    }
+
+    /// <summary>Kills the partition's leader, and measures the time to the next acknowledgement.</summary>
+    private async EngineTask Failover()
+    {
+        await CreateTopic(1);
+        var producer = new Producer(cluster, new ProducerOptions { LingerMs = 0 });
+        var record = new ProducerRecord(_partition.Topic, null, new byte[RecordBytes]) { Partition = 0 };
+        Invariant.Assert((await producer.Send(record)).IsStored);
+        var leader = cluster.KnownLeader(_partition).Leader.Node;
+        brokers[leader.Value - 1].Kill();
+        brokers[leader.Value - 1].WaitForExit(10);
+        var watch = Stopwatch.StartNew();
+        Invariant.Assert((await producer.Send(record)).IsStored);
+        Console.WriteLine(
+            $"killed broker {leader}; next acknowledgement after {watch.ElapsedMilliseconds} ms");
+    }
+
+    private async EngineTask CreateTopic(int partitions)
+    {
+        var topic = new NewTopic(_partition.Topic, partitions, (short)brokers.Length);
+        var created = await new Admin(cluster).CreateTopics([topic], PatienceMs);
+        Invariant.Assert(created is { IsOk: true, Value: [{ Error: ErrorCode.None }] });
+    }
+}

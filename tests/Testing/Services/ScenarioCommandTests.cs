@@ -1,0 +1,113 @@
+using System;
+using System.Diagnostics;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+using Testbed.Testing.Coyote;
+using Testbed.Testing.Simulation;
+using Testbed.Tests.Shared;
+using Testbed.Tests.Testing.Examples;
+using Xunit;
+
+namespace Testbed.Tests.Testing.Services;
+
+/// <summary>A test's saved failure under the `testbed` program and under Coyote.</summary>
+public sealed class ScenarioCommandTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("testbed-scenario-");
+
+    private static string Tests => typeof(Billing).Assembly.Location;
+
+    [Fact]
+    public async Task The_program_replays_shows_and_shrinks_a_failure()
+    {
+        var scenario = new ClusterScenario(typeof(BuggyServices), nameof(BuggyServices.Null_value));
+        var plan = Save(
+            scenario.PlanOf(seed: 1, services: 1) with
+            {
+                DurationMs = 4_000, Faults = [new Stall(1, 101, 10) { Id = 1 }],
+            });
+        var own =
+            scenario.Prepare(PlanText.Read(await File.ReadAllTextAsync(plan)), null).RunUntil(Instant.Never);
+
+        Assert.Contains("--assembly FILE.dll", await Testbed(2, "sim", "replay", plan));
+        Assert.Contains($"hash={own.Hash:x16}", await Testbed(1, "sim", "replay", plan, "--assembly", Tests));
+        await Testbed(0, "sim", "show", plan, "--assembly", Tests, "-o", "run.html");
+        Assert.Contains("threw NullReferenceException", await File.ReadAllTextAsync(In("run.html")));
+        await Testbed(0, "sim", "shrink", plan, "--assembly", Tests, "-o", "small.json", "--runs-max", "15");
+        var small = PlanText.Read(await File.ReadAllTextAsync(In("small.json")));
+        Assert.Empty(small.Faults);
+        Assert.Contains('/', small.Scenario!.Inputs);
+    }
+
+    [Fact]
+    public async Task The_explorer_runs_a_test_in_different_orders() => Assert.Contains(
+        "runs=3 orders=3 broken=0",
+        await Testbed(0, "explore", Save(SmallBilling(1)), "--assembly", Tests, "--runs", "3"));
+
+    [Fact]
+    public void Coyote_chooses_the_order_of_a_test()
+    {
+        var run = new CoyoteRun(SmallBilling, BillingScenario().Prepare);
+        Assert.Null(run.Explore(CoyoteRun.Configure(iterations: 2).WithRandomStrategy()));
+        Assert.Null(run.Problem);
+        Assert.NotEmpty(run.Plan!.Order!.Picks);
+        Assert.Equal(run.Report, BillingScenario().Prepare(run.Plan, null).RunUntil(Instant.Never));
+    }
+
+    /// <summary>Prints one line per run. Two processes must print the same.</summary>
+    [LongTheory]
+    [InlineData(10_000)]
+    public void Runs_have_the_same_hashes_in_each_process(int count)
+    {
+        var scenario = BillingScenario();
+        scenario.Settings = new ScenarioSettings { Brokers = 1, EndSize = 10 };
+        var lines = Enumerable.Range(1, count)
+            .Select(
+                seed => $"{scenario.Prepare(scenario.PlanOf((ulong)seed, 1), null).RunUntil(Instant.Never)}")
+            .ToList();
+        File.WriteAllLines(
+            Path.Combine(Path.GetTempPath(), $"testbed-hashes-{Environment.ProcessId}.txt"), lines);
+        Assert.All(lines, static line => Assert.EndsWith(" ok", line));
+    }
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    private static ClusterScenario BillingScenario() =>
+        new(typeof(Billing), nameof(Billing.Every_order_is_billed_once))
+    {
+        Settings = new ScenarioSettings { Brokers = 1, EndSize = 5, Faults = ClusterFaults.None },
+    };
+
+    private static Plan SmallBilling(ulong seed) =>
+        BillingScenario().PlanOf(seed, services: 1) with { DurationMs = 2_000 };
+
+    private string In(string name) => Path.Combine(_folder.FullName, name);
+
+    private string Save(Plan plan)
+    {
+        File.WriteAllText(In("plan.json"), PlanText.Write(plan));
+        return In("plan.json");
+    }
+
+    private async Task<string> Testbed(int exitCode, params string[] arguments)
+    {
+        var start = new ProcessStartInfo(
+            "dotnet", [Path.Combine(AppContext.BaseDirectory, "testbed.dll"), .. arguments])
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            UseShellExecute = false,
+            WorkingDirectory = _folder.FullName,
+        };
+        using var process = Process.Start(start)!;
+        var errors = process.StandardError.ReadToEndAsync();
+        var text = await process.StandardOutput.ReadToEndAsync() + await errors;
+        await process.WaitForExitAsync();
+        Assert.True(exitCode == process.ExitCode, text);
+        return text;
+    }
+}
