@@ -133,7 +133,7 @@ internal sealed class PipeConnection : IConnection, IWork
     {
         if (_read is null && !_isClosed && !_hasPeerEnded)
         {
-            _read = _pipe.Input.ReadAsync().AsTask();
+            _read = Read(_pipe.Input);
             _read.GetAwaiter().UnsafeOnCompleted(() => _shard.Post(this, ReadToken));
         }
     }
@@ -258,6 +258,9 @@ internal sealed class PipeConnection : IConnection, IWork
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _pipe.Dispose();
     }
+
+    /// <summary>Puts a failure into the task, because ReadAsync may also throw at once.</summary>
+    private static async Task<ReadResult> Read(PipeReader input) => await input.ReadAsync();
 
     private static async Task<bool> TryFlush(PipeWriter output)
     {

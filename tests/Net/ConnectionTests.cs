@@ -1,3 +1,4 @@
+using System;
 using System.Net.Sockets;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -20,7 +21,7 @@ public sealed class ConnectionTests
         await using var shard = new TestShard(transport);
         var echo = await shard.Run(s => new EchoHost(s, bufferBytes: 8192, unsentMax: 64 * 1024));
         using var peer = new Peer(await shard.Listen(echo), receiveBufferBytes: 16 * 1024);
-        var stream = new byte[24 * Megabyte];
+        var stream = new byte[56 * Megabyte];    // the kernel may grow a receive buffer to 32 MB
         new Prng(3).Fill(stream);
         var sending = Task.Run(() => peer.Send(stream));
 
@@ -31,7 +32,7 @@ public sealed class ConnectionTests
         Assert.Equal(stream[..(8 * Megabyte)], peer.Receive(8 * Megabyte));
         await shard.Until(() => echo.Sinks[0].Pauses > held);
         Assert.False(sending.IsCompleted);
-        Assert.Equal(stream[(8 * Megabyte)..], peer.Receive(16 * Megabyte));
+        Assert.True(stream.AsSpan(8 * Megabyte).SequenceEqual(peer.Receive(48 * Megabyte)));
         await Deadline.Of(sending);
         Assert.InRange(await shard.Run(_ => echo.Sinks[0].UnsentPeak), 1, 64 * 1024 + 8192);
     }

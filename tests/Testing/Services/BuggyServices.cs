@@ -94,7 +94,7 @@ internal sealed class BuggyServices(bool hasBug = true)
                 var key = record.Message.Key;
                 if (record.Offset < _ends.GetValueOrDefault(record.Partition))
                 {
-                    cache.Clear();
+                    cache = hasBug ? cache : [];    // the other instance has this partition already
                     continue;
                 }
                 _table[key] = cache[key] = cache.GetValueOrDefault(key, _table.GetValueOrDefault(key)) + 1;

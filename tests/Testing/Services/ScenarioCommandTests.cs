@@ -34,9 +34,11 @@ public sealed class ScenarioCommandTests : IDisposable
             scenario.Prepare(PlanText.Read(await File.ReadAllTextAsync(plan)), null).RunUntil(Instant.Never);
 
         Assert.Contains("--assembly FILE.dll", await Testbed(2, "sim", "replay", plan));
-        Assert.Contains($"hash={own.Hash:x16}", await Testbed(1, "sim", "replay", plan, "--assembly", Tests));
-        await Testbed(0, "sim", "show", plan, "--assembly", Tests, "-o", "run.html");
-        Assert.Contains("threw NullReferenceException", await File.ReadAllTextAsync(In("run.html")));
+        var trace = await Testbed(1, "sim", "replay", plan, "--assembly", Tests, "--trace");
+        Assert.Contains($"hash={own.Hash:x16}", trace);
+        Assert.Contains("service=reader line=threw NullReferenceException", trace);
+        var shown = await Testbed(0, "sim", "show", plan, "--assembly", Tests);
+        Assert.StartsWith($"broken promise {ScenarioPromises.ServiceRuns}", shown);
         await Testbed(0, "sim", "shrink", plan, "--assembly", Tests, "-o", "small.json", "--runs-max", "15");
         var small = PlanText.Read(await File.ReadAllTextAsync(In("small.json")));
         Assert.Empty(small.Faults);
