@@ -25,9 +25,10 @@ internal sealed class PipeConnection : IConnection, IWork
 
     // A flush completes only when the socket has taken all bytes.
     private static readonly PipeOptions Sending = new(
+        pool: new UnsharedMemory(),
         pauseWriterThreshold: 1,
         resumeWriterThreshold: 1,
-        minimumSegmentSize: NetLimits.PipeSegmentBytes,
+        minimumSegmentSize: 256,
         useSynchronizationContext: false);
 
     private static readonly PipeOptions Receiving = new(
@@ -44,6 +45,7 @@ internal sealed class PipeConnection : IConnection, IWork
     private IConnectionSink? _sink;
     private Task<ReadResult>? _read;    // the read that has not been handled yet
     private Task<bool>? _flush;         // the flush that has not been handled yet; false if it failed
+    private long _examinedBytes;        // bytes in the input pipe that no longer count toward its limit
     private bool _isFlushPosted;
     private bool _isPaused;
     private bool _hasPeerEnded;
@@ -157,7 +159,11 @@ internal sealed class PipeConnection : IConnection, IWork
         // A paused connection keeps reading to notice a reset, but only until the pipe is full.
         var isFull = left.Length >= NetLimits.PipeBytesMax || (result.IsCompleted && !left.IsEmpty);
         var hasEnded = result.IsCompleted && left.IsEmpty;
-        _pipe.Input.AdvanceTo(left.Start, isFull ? left.Start : left.End);
+
+        // The examined position must never move back, or the pipe stops holding its writer back.
+        var deliveredBytes = result.Buffer.Length - left.Length;
+        _examinedBytes = isFull ? Math.Max(0, _examinedBytes - deliveredBytes) : left.Length;
+        _pipe.Input.AdvanceTo(left.Start, left.GetPosition(_examinedBytes));
         if (hasEnded)
         {
             _hasPeerEnded = true;
@@ -205,10 +211,19 @@ internal sealed class PipeConnection : IConnection, IWork
 
     private void Flush()
     {
-        if (!_unsent.TryCopyTo(_pipe.Output, NetLimits.PipeBytesMax))
+        try
         {
-            _shard.Trace.Mark("net.file-unreadable");
-            End(CloseReason.Reset);
+            if (!_unsent.TryCopyTo(_pipe.Output, NetLimits.PipeBytesMax))
+            {
+                _shard.Trace.Mark("net.file-unreadable");
+                End(CloseReason.Reset);
+                return;
+            }
+        }
+        catch (Exception error) when (error is InvalidOperationException or ArgumentOutOfRangeException)
+        {
+            // The library has completed both ends of the output pipe after a socket error.
+            End(_hasPeerEnded ? CloseReason.Remote : CloseReason.Reset);
             return;
         }
         _flush = TryFlush(_pipe.Output);
@@ -272,6 +287,31 @@ internal sealed class PipeConnection : IConnection, IWork
             is IOException or SocketException or InvalidOperationException or OperationCanceledException)
         {
             return false;
+        }
+    }
+
+    /// <summary>
+    /// Never reuses a buffer. After a socket error the library frees the output pipe's buffers on its own
+    /// thread, while the shard may still write to one. A pool could pass that buffer to another connection.
+    /// </summary>
+    private sealed class UnsharedMemory : MemoryPool<byte>
+    {
+        public override int MaxBufferSize => int.MaxValue;
+
+        public override IMemoryOwner<byte> Rent(int minBufferSize = -1) =>
+            new Owner(GC.AllocateUninitializedArray<byte>(Math.Max(minBufferSize, 1)));
+
+        protected override void Dispose(bool disposing)
+        {
+        }
+
+        private sealed class Owner(byte[] bytes) : IMemoryOwner<byte>
+        {
+            public Memory<byte> Memory => bytes;
+
+            public void Dispose()
+            {
+            }
         }
     }
 }

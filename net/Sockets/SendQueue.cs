@@ -53,7 +53,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
     {
         while (bytesMax > 0 && _pieces.TryPeek(out var head))
         {
-            var into = output.GetSpan();
+            var into = output.GetSpan((int)Math.Min(UnsentBytes, NetLimits.PipeSegmentBytes));
             into = into[..Math.Min(into.Length, Math.Min(bytesMax, head.Count - _headSent))];
             var count = head.Read(_headSent, into);
             if (count == 0)
