@@ -32,8 +32,8 @@ public sealed record ReplicationState(
 /// <param name="Leader">The leader, or None if no replica can be elected.</param>
 /// <param name="LeaderEpoch">Increases with each leader change, including a change to no leader.</param>
 /// <param name="Decision">
-/// The partition epoch, which increases with each change. The model needs no limit for it, because an encoded
-/// state only records whether a leader knows the latest value.
+/// The partition epoch, which increases with each change. The model needs no limit for it, because the
+/// checker compares states only by whether a leader knows the latest value.
 /// </param>
 /// <param name="Isr">The in-sync replicas, including the leader.</param>
 /// <param name="Eligible">

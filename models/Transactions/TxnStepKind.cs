@@ -19,7 +19,7 @@ public enum TxnStepKind
     Commit,
     Failover,
 
-    // Steps of a partition's leader
+    // Steps that change the state of a partition's leader
     Confirm,
     ConfirmStale,
     Append,

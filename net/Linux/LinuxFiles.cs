@@ -7,6 +7,7 @@ namespace Testbed.Net;
 
 /// <summary>
 /// Wraps the Linux file calls that .NET does not expose. Failures are IOExceptions with errno as HResult.
+/// ENOENT is a DirectoryNotFoundException instead.
 /// </summary>
 internal static class LinuxFiles
 {

@@ -12,7 +12,7 @@ namespace Testbed.Sim.Exploring;
 /// <param name="bounds">Limits when and how far events are reordered.</param>
 public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IEventQueue, ITouchWatcher
 {
-    private const int ReadyMax = 64;    // only this many of the earliest events are candidates
+    private const int ReadyMax = 64;    // without HasOwnTimes, only this many earliest events are candidates
     private const int Undecided = -1;
 
     private readonly IOrderSearch? _search = choice as IOrderSearch;
@@ -198,13 +198,15 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
 /// The time at which reordering ends. No node is slowed down afterwards, so a run that still does not finish
 /// really hangs.
 /// </param>
-/// <param name="HasOwnTimes">Whether each node and each connection advances its time separately.</param>
+/// <param name="HasOwnTimes">
+/// Whether a delayed event makes only the later events of its own node or connection late.
+/// </param>
 public readonly record struct OrderBounds(
     long LateTicksMax, Instant From, Instant End, bool HasOwnTimes = false);
 
 /// <summary>A recorded choice of an event other than the earliest.</summary>
 /// <param name="At">The number of the choice, from 0. Only choices with several candidates count.</param>
-/// <param name="Take">The index of the chosen event; 1 is the second earliest.</param>
+/// <param name="Take">The index among the candidates; 1 is the second earliest candidate.</param>
 public readonly record struct OrderPick(long At, int Take);
 
 /// <summary>Defines the pairs of events that no exploration strategy may reorder.</summary>

@@ -22,14 +22,15 @@ public sealed record TopicPlan
         ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// How many crashes that lose unsynced data a partition tolerates until its replicas have caught up. Null
+    /// How many replicas of a partition may lose unsynced data in crashes until they have caught up. Null
     /// means unlimited with durability=fsync or flush.messages=1, and 0 otherwise. In further crashes the
     /// simulator preserves unsynced data, because losing acknowledged records would then be legal.
     /// </summary>
     public int? LossyCrashesMax { get; init; }
 
     /// <summary>
-    /// Whether cleanup.policy includes compact. Such a topic needs one partition and keyed producers.
+    /// Whether cleanup.policy includes compact. Such a topic needs one partition. Only keyed producers and
+    /// transactional clients may write to it.
     /// </summary>
     [JsonIgnore]
     public bool IsCompacted => CleansBy("compact");

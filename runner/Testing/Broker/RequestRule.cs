@@ -113,7 +113,7 @@ public sealed class RequestRule
     }
 }
 
-/// <summary>What a rule does to a request.</summary>
+/// <summary>The effect of a rule on a request.</summary>
 internal sealed record RuleEffect
 {
     public TimeSpan Delay { get; init; }

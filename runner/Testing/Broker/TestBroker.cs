@@ -51,7 +51,8 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
         else if (!stop.IsCancellationRequested)
         {
             problem ??= $"it found no active controller in {StartSecondsMax} s. "
-                + "Restart or resume most of the brokers 1 to 3 at the same time.";
+                + "The first three brokers are controllers, and a majority of the controllers must run. "
+                + "Restart or resume the missing ones together, with Task.WhenAll.";
             throw new TestClusterException($"Broker {id} did not start: {problem}");
         }
     }
