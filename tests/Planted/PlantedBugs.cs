@@ -41,7 +41,7 @@ internal static class PlantedBugs
 
         // The write that reaches flush.messages is acknowledged before it is synced.
         new("flush-limit-passed", ["S10"], [
-            new(LogWriter, ">= _settings.FlushMessages", "> _settings.FlushMessages"),
+            new(LogWriter, ">= store.Settings.FlushMessages", "> store.Settings.FlushMessages"),
         ]),
 
         // The flush.ms timer fires, but the log is not synced until the next segment roll.

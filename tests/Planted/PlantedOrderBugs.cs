@@ -57,9 +57,9 @@ internal static class PlantedOrderBugs
                     return true;
                 }
 
-                private sealed class BodyRelease(RequestServer server) : IWork
+                private sealed class BodyRelease(RequestScheduler scheduler) : IWork
                 {
-                    public void Run(long token) => server._isBodyInUse = false;
+                    public void Run(long token) => scheduler._isBodyInUse = false;
                 }
 
                 public WireWriter RentWriter()

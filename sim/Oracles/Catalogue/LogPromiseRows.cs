@@ -90,7 +90,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "S2",
             "Recovery truncates an incomplete last write, but never synced batches after a corrupt batch.",
-            "DamageIsNotCut"),
+            "DamageIsNotTruncated"),
         PromiseRow.Oracle(
             "S3",
             "The clean shutdown marker exists only for cleanly closed logs, and is removed before "
@@ -116,7 +116,7 @@ internal static class LogPromiseRows
         PromiseRow.Oracle(
             "S8",
             "Truncated or lost records do not reappear.",
-            "CutStaysCut, StoredIsAppended"),
+            "TruncatedStaysTruncated, StoredIsAppended"),
         PromiseRow.Oracle(
             "deleted-topic",
             "A deleted topic stays deleted, and a new topic with its name is a different topic.",
