@@ -23,7 +23,7 @@ internal static class EffectiveSettings
         "unclean.leader.election.enable", "auto.leader.rebalance.enable",
         "leader.imbalance.check.interval.seconds",
         "metadata.log.max.record.bytes.between.snapshots", "metadata.log.max.snapshot.interval.ms",
-        BrokerSettingTable.ClusterId, BrokerSettingTable.LogDurability,
+        BrokerSettingTable.ClusterId, BrokerSettingTable.LogDurability, BrokerSettingTable.SocketTransport,
         "compression.type", "compression.gzip.level", "compression.lz4.level", "compression.zstd.level",
         "log.index.interval.bytes", "message.max.bytes", "min.insync.replicas",
         "log.message.timestamp.after.max.ms", "log.message.timestamp.before.max.ms",

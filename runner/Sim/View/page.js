@@ -112,7 +112,8 @@ function habits(recording) {
     }
     return nodes.map((node, index) => {
         const does = asked[index];
-        const client = does.has('Produce') ? 'producer' : does.has('Fetch') ? 'consumer' : 'client';
+        const [writes, reads] = [does.has('Produce'), does.has('Fetch')];
+        const client = writes === reads ? 'client' : writes ? 'producer' : 'consumer';
         return node.isBroker ? node.role : node.id === world ? '' : client;
     });
 }

@@ -57,6 +57,10 @@ public sealed class NodeSettingsReaderTests
     }
 
     [Fact]
+    public void The_choice_of_a_transport_is_no_warning() =>
+        Assert.Empty(Read(Listener, "log.dirs=d", "socket.transport=pipelines").Warnings);
+
+    [Fact]
     public void Settings_of_Kafkas_that_do_nothing_here_share_a_warning()
     {
         var reading = Read(

@@ -186,6 +186,7 @@ public sealed class TestClusterTests(ITestOutputHelper output)
         var all = await Task.WhenAll(Enumerable.Range(0, 50).Select(static _ => TestCluster.Start()));
         var addedMiB = (Environment.WorkingSet - before) >> 20;
         output.WriteLine($"50 clusters: {watch.ElapsedMilliseconds} ms, {addedMiB} MiB more");
+        output.WriteLine($"the whole process: {Environment.WorkingSet >> 20} MiB");
         await Task.WhenAll(all.Select(static kafka => kafka.CreateTopic("t")));
         Assert.Equal(50, all.DistinctBy(static kafka => kafka.BootstrapServers).Count());
         await Task.WhenAll(all.Select(static kafka => kafka.DisposeAsync().AsTask()));
