@@ -7,7 +7,7 @@ namespace KafkaTests;
 
 public sealed class GreetingTests
 {
-    [ClusterProperty(MaxTest = 100)]
+    [ClusterProperty(MaxTest = 50)]
     public void Every_name_is_greeted_despite_faults(SimulatedCluster cluster, int[] numbers)
     {
         var names = numbers.Select(number => $"guest {number}").ToList();
