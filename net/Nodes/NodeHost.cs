@@ -41,8 +41,8 @@ public sealed class NodeHost : IAsyncDisposable
     public IReadOnlyList<int> Ports => _node!.Ports;
 
     /// <summary>
-    /// Completes with the reason when the node cannot continue, because it failed or is cut off from its
-    /// cluster. The caller must then dispose the host. Never completes after a normal stop.
+    /// Completes with the reason when the node cannot continue, for example because another process has
+    /// taken its id. The caller must then dispose the host. Never completes after a normal stop.
     /// </summary>
     public Task<string> Failure => _mustEnd.Task;
 

@@ -77,7 +77,7 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
 
     /// <summary>
     /// Returns a partition whose end is reached and not yet reported. An empty fetch does not tell the end,
-    /// so the end of a partition without a record so far is looked up.
+    /// so the consumer looks it up if it has received no record since the assignment or the last seek.
     /// </summary>
     public HeldPartition? FindUnreportedEnd()
     {

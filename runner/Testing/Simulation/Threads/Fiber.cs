@@ -44,7 +44,7 @@ internal sealed class Fiber
 
     public ServiceProcess Process { get; set; }
 
-    /// <summary>True while the thread blocks for a reason that is not the service's own.</summary>
+    /// <summary>True while this library blocks the thread, so that it is not reported as sleeping.</summary>
     public bool IsInRealWait { get; set; }
 
     /// <summary>True once the fiber was interrupted, to learn where it sleeps.</summary>
@@ -52,7 +52,7 @@ internal sealed class Fiber
 
     public bool IsPooled => _poolName is not null;
 
-    /// <summary>False for code that has no thread yet and can simply be dropped.</summary>
+    /// <summary>False once it has ended, and for a body that has not started and can be dropped.</summary>
     public bool HoldsThread => _body is null && !HasEnded;
 
     /// <summary>The thread pool resets a thread's name when a work item has ended.</summary>
