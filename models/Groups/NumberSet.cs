@@ -3,7 +3,7 @@ using System.Numerics;
 
 namespace Testbed.Models.Groups;
 
-/// <summary>A bit set of member or partition numbers from 0 to 31.</summary>
+/// <summary>A bit set of member or partition numbers from 0 to 30.</summary>
 public readonly record struct NumberSet(uint Bits)
 {
     public int Count => BitOperations.PopCount(Bits);

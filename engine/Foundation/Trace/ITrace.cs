@@ -1,7 +1,7 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Receives all events that the engine reports. The events feed logs, metrics and the simulator's oracles
+/// Receives all events that the engine reports. The events feed the node's log and the simulator's oracles
 /// (correctness checkers). The simulator also hashes them, to verify that a repeated run is identical. The
 /// engine's behavior must not depend on the listeners.
 /// </summary>

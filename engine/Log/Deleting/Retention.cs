@@ -4,7 +4,7 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Decides which segments of a log can be deleted. Segments below the log start offset always qualify
+/// Decides which segments of a log can be deleted. Closed segments below the log start offset qualify
 /// (KIP-107). If cleanup.policy includes "delete", a segment also qualifies if it is older than retention.ms,
 /// or if the log still has retention.bytes without it. The selection starts at the oldest segment and stops
 /// at the first that must stay. Records at or above the high watermark are never deleted (KAFKA-5634).

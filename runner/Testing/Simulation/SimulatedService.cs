@@ -115,7 +115,7 @@ public sealed class SimulatedService
     }
 
     /// <summary>
-    /// Leaves the machine running without a process, so that faults find it as they expect.
+    /// Ends the service's process but leaves its machine up, so that a later fault can still crash it.
     /// </summary>
     private void EndProcess()
     {
