@@ -72,7 +72,7 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// Fences the whole ISR at once. A new controller does this if some ISR members are down and it has not
+    /// Fences the whole ISR at once. The model does this for a new controller if some ISR members are down and it has not
     /// heard from the others. Those others are unfenced by their first heartbeat.
     /// </summary>
     private void FenceAll(ReplicationState state, NodeId id, Steps steps)

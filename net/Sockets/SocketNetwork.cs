@@ -6,7 +6,7 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The TCP network of one shard. Sockets are non-blocking, and the shard thread itself receives and sends
+/// The TCP network of one shard. By default, sockets are non-blocking, and the shard thread itself receives and sends
 /// when the poller reports them ready.
 /// </summary>
 internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOptions options) : INetwork

@@ -20,7 +20,7 @@ internal sealed class RequestRules
         return rule;
     }
 
-    /// <summary>Notes the names of topics, because newer requests have only the ids from here.</summary>
+    /// <summary>Notes each topic's name and id, because newer request versions have only the id.</summary>
     public void Learn(MetadataResponse metadata) =>
         metadata.Topics.ForEach(topic => _names[topic.TopicId] = topic.Name);
 

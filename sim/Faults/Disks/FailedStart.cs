@@ -60,7 +60,7 @@ public sealed record FailedStart(
             });
             var isHit = scene.Trouble(this, Node, Disk, DownMs + RepairMs, trouble, needsRestart: true);
             scene.Crash(this, Node, CrashKind.Process, DownMs);
-            if (isHit)    // if the disk fault was skipped, no reboot would restart the node
+            if (isHit)    // without an injected disk fault, no reboot would restart the node
             {
                 scene.Later(DownMs + (RepairMs / 2), machine.BeginStop);
             }

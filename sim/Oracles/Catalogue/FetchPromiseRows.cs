@@ -9,7 +9,7 @@ internal static class FetchPromiseRows
     [
         PromiseRow.Oracle(
             "F1",
-            "Consumers receive only committed records, below the response's high watermark or last stable offset.",
+            "Consumers receive only committed records, below the high watermark or last stable offset.",
             "ReadIsCommitted, ConsumerProgram"),
         PromiseRow.Oracle(
             "F2",
