@@ -36,7 +36,7 @@ public static class Codecs
     /// Compresses <paramref name="input"/> and appends the result to <paramref name="output"/>. The level
     /// must pass <see cref="CompressionLevels.IsValid"/>; null selects the codec's default.
     /// </summary>
-    public static void Compress(
+    public static CompressStatus Compress(
         CompressionCodec codec, int? level, ReadOnlySpan<byte> input, ByteBuffer output)
     {
         switch (codec)
@@ -59,6 +59,7 @@ public static class Codecs
             default:
                 throw new InvariantException($"codec {(int)codec} does not exist");
         }
+        return CompressStatus.Ok;
     }
 
     private static DecompressStatus Unpack(
@@ -95,5 +96,14 @@ public enum DecompressStatus
     TooLarge,
 
     /// <summary>The codec id is unknown.</summary>
+    Unavailable,
+}
+
+/// <summary>The result of <see cref="Codecs.Compress"/>.</summary>
+public enum CompressStatus
+{
+    Ok = 0,
+
+    [Obsolete("Never returned, because no codec needs a system library.")]
     Unavailable,
 }

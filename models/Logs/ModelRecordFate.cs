@@ -72,7 +72,7 @@ public enum ModelFate
     Goes,
 
     /// <summary>
-    /// Both results are valid. For example, an earlier pass may or may not have kept the record.
+    /// The model allows both keeping and removing the record.
     /// </summary>
     Either,
 }

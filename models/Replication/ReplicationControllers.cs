@@ -72,8 +72,8 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
     }
 
     /// <summary>
-    /// Fences the whole ISR at once. The model does this for a new controller if some ISR members are down and it has not
-    /// heard from the others. Those others are unfenced by their first heartbeat.
+    /// Fences the whole ISR at once. This stands for a new controller that finds some ISR members down and
+    /// has not heard from the others. In the model, their first heartbeat unfences those others.
     /// </summary>
     private void FenceAll(ReplicationState state, NodeId id, Steps steps)
     {

@@ -113,7 +113,7 @@ internal struct FileRangeLock
     public short Whence;
     public long Start;
     public long Length;       // 0 locks to the end of the file, even as it grows
-    public int ProcessId;     // the lock holder after F_OFD_GETLK; otherwise 0
+    public int ProcessId;     // after F_OFD_GETLK the holder or -1; otherwise 0
 }
 
 /// <summary>struct rlimit of getrlimit(2).</summary>

@@ -6,8 +6,8 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The TCP network of one shard. By default, sockets are non-blocking, and the shard thread itself receives and sends
-/// when the poller reports them ready.
+/// The TCP network of one shard. By default, sockets are non-blocking, and the shard thread itself
+/// receives and sends when the poller reports them ready.
 /// </summary>
 internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOptions options) : INetwork
 {

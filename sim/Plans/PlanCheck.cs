@@ -185,7 +185,7 @@ internal static class PlanCheck
             {
                 yield return $"faults: {fault.Id} ({fault.Kind}) {problem}.";
             }
-            foreach (var id in fault.Nodes.Where(id => !known.Contains(id)))
+            foreach (var id in fault.Nodes.Where(id => !known.Contains(id)).Distinct())
             {
                 yield return $"faults: {fault.Id} hits {id}, which is neither a node nor a client.";
             }

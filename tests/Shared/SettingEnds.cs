@@ -32,8 +32,7 @@ internal static class SettingEnds
     public static IReadOnlyList<string> Of(SettingTable table, bool isHighest, params string[] spared) =>
     [
         .. table.All
-            .Where(setting => setting.Default is not null
-                && !spared.Contains(setting.Name)
+            .Where(setting => !spared.Contains(setting.Name)
                 && !(isHighest ? Counts : Limits).Contains(setting.Name))
             .Select(setting => (setting.Name, End: End(setting, isHighest)))
             .Where(static setting => setting.End is not null)

@@ -61,4 +61,8 @@ public sealed class ControllerCore
 /// The result of a controller operation: a response, and the records to commit as one batch before sending
 /// it. Without records, the response waits only for earlier decisions to commit.
 /// </summary>
-public sealed record Decision<T>(T Response, IReadOnlyList<IMetadataRecord> Records);
+public sealed record Decision<T>(T Response, IReadOnlyList<IMetadataRecord> Records)
+{
+    [Obsolete("Use Response.")]
+    public T Answer => Response;
+}

@@ -8,7 +8,7 @@ namespace Testbed.Sim.Faults;
 /// </summary>
 /// <remarks>
 /// Only wall clocks advance, because retention uses them and simulating an idle hour would take seconds. A
-/// generated absence lasts at most four hours, because brokers expire producer ids after a day.
+/// generated absence lasts at most four hours.
 /// </remarks>
 /// <param name="Node">The affected node.</param>
 /// <param name="AwayMs">How far the wall clocks of all machines jump ahead.</param>

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -65,10 +66,15 @@ public sealed class LibraryWorkloadTests(BrokerClusters clusters) : IClassFixtur
             new Admin(cluster).AlterQuotas([new QuotaPart("client-id", "slow")], quotas, TimeoutMs));
         Assert.Equal(ErrorCode.None, changed.Error);
 
+        var watch = Stopwatch.StartNew();
         await client.Send("quota", 0, Count, new ProducerOptions { RequestTimeoutMs = 1_000 }, 10_000);
         var reading = new ConsumerOptions { PartitionBytesMax = 100_000, RequestTimeoutMs = 1_000 };
         Assert.Equal(
             Enumerable.Range(0, Count), await client.Read("quota", Count, GroupProtocol.Classic, reading));
+        if (kind == BrokerKind.Kafka)    // Testbed stores quotas, but does not enforce them
+        {
+            Assert.InRange(watch.Elapsed.TotalSeconds, 4, double.MaxValue);
+        }
         await client.Create("quota-a", 5);    // more partitions than may be created in a row
         await client.Create("quota-b", 1);
     }

@@ -1,6 +1,8 @@
+using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
 using Testbed.Node.Settings;
+using Testbed.Runner;
 using Testbed.Tests.Shared;
 using Xunit;
 
@@ -12,14 +14,20 @@ public sealed class SettingEndsOnFilesTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_broker_stores_records_with_all_numbers_at_one_end(bool isHighest)
+    public async Task A_broker_stores_records_with_all_numbers_at_one_end_and_restarts(bool isHighest)
     {
         var broker = new OwnBroker(SettingEnds.Of(BrokerSettingTable.Table, isHighest));
         await broker.InitializeAsync();
 
-        await Run("topics --create --topic t");
+        var configs =
+            SettingEnds.Of(TopicSettingTable.Table, isHighest).Select(static end => $" --config {end}");
+        Assert.Equal(ExitCode.Ok, (await Run($"topics --create --topic t{string.Concat(configs)}")).ExitCode);
         await Run("produce --topic t", "a\n");
         Assert.Equal("a\n", (await Run("consume --topic t --from-beginning --exit-at-end")).Text);
+
+        await broker.Restart();
+        await Run("produce --topic t", "b\n");
+        Assert.EndsWith("b\n", (await Run("consume --topic t --from-beginning --exit-at-end")).Text);
 
         await broker.DisposeAsync();
 

@@ -34,8 +34,10 @@ public sealed class SweepTests : IDisposable
         var run = await Run(Settings() with
         {
             Draw = seed => seed == 2 ? FailingPlan.Of(2) : FailingPlan.Sound(seed),
+            Required = [new("not-yet", 5)],
         });
         Assert.Equal(ExitCode.Failed, run.ExitCode);
+        Assert.DoesNotContain("  not-yet (5)", run.Lines);    // no list of marks hides the failure
         Assert.Matches("^seed 2 broke .+: .{10,}", run.Lines[0]);
         Assert.StartsWith("  again: testbed sim replay ", run.Lines[1]);
         Assert.Contains(" FAILED seeds=4 failed=1 ", run.Lines[^1]);

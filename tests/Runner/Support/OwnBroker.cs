@@ -46,6 +46,13 @@ public sealed class OwnBroker : IAsyncLifetime
         Address = $"127.0.0.1:{_node.Ports[0]}";
     }
 
+    /// <summary>Stops the broker and starts it with the same data. Its address changes.</summary>
+    public async Task Restart()
+    {
+        await _node!.DisposeAsync();
+        await InitializeAsync();
+    }
+
     public async Task DisposeAsync()
     {
         await _node!.DisposeAsync();

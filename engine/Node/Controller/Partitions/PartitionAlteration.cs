@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
@@ -14,6 +15,10 @@ namespace Testbed.Node.Controller;
 public static class PartitionAlteration
 {
     private const long AnyEpoch = -1;
+
+    [Obsolete("Use Respond.")]
+    public static AlterPartitionResponse Answer(MetadataDraft draft, AlterPartitionRequest request) =>
+        Respond(draft, request);
 
     public static AlterPartitionResponse Respond(MetadataDraft draft, AlterPartitionRequest request)
     {
