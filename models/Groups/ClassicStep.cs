@@ -24,6 +24,6 @@ public readonly record struct ClassicStep(ClassicStepKind Kind, int Member, int 
         ClassicStepKind.Expire => $"the offset of partition {Partition} expires",
         ClassicStepKind.Commit => "a record is committed",
         ClassicStepKind.Move => $"another node coordinates, with {Number} uncommitted records",
-        _ => $"the coordinator has read the log, of generation {Number}",
+        _ => $"the coordinator has read the log and found generation {Number}",
     };
 }

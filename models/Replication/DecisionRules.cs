@@ -40,7 +40,7 @@ internal static class DecisionRules
 
     private static BrokenPromise? JudgeEpochs(PartitionDecision before, PartitionDecision next) =>
         next.PartitionEpoch <= before.PartitionEpoch || next.LeaderEpoch < before.LeaderEpoch
-            ? Wrong("C2", next, $"epochs go back from {before.PartitionEpoch} and {before.LeaderEpoch}")
+            ? Wrong("C2", next, $"epochs do not follow {before.PartitionEpoch} and {before.LeaderEpoch}")
             : next.LeaderEpoch == before.LeaderEpoch && next.Leader != before.Leader
                 ? Wrong("C1", next, $"node {next.Leader} replaces leader {before.Leader} in the same epoch")
                 : null;

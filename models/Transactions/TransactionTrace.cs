@@ -20,7 +20,8 @@ namespace Testbed.Models.Transactions;
 /// </summary>
 /// <remarks>
 /// The following cases are legal. Data may be committed after the Prepare record, if it lies below the
-/// marker. Markers may be repeated, and may end no data. With versions 0 and 1, a delayed batch, EndTxn
+/// marker. Markers may be repeated. A marker may arrive while its producer has no open batches.
+/// With versions 0 and 1, a delayed batch, EndTxn
 /// request or marker may land in the producer's next transaction of the same epoch (KAFKA-17754).
 /// </remarks>
 public sealed class TransactionTrace

@@ -25,7 +25,7 @@ internal sealed class FormatFlags
 
     public Option<string?> InitialControllers { get; } = new("--initial-controllers", "-I")
     {
-        Description = "The initial voters, as 1@host:9093:DIRECTORY-ID,... Use the same list on each.",
+        Description = "The initial voters, as 1@host:9093:DIRECTORY-ID,... Give each voter the same list.",
         HelpName = "list",
     };
 

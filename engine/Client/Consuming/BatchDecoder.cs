@@ -17,7 +17,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
 
     /// <summary>
     /// Appends the records at or above <paramref name="from"/>. If the decompressed batch exceeds 64 MiB, may
-    /// append only the first of them and set <paramref name="isWhole"/> to false. Returns CORRUPT_MESSAGE for
+    /// append only a prefix of them and set <paramref name="isWhole"/> to false. Returns CORRUPT_MESSAGE for
     /// unreadable records and UNSUPPORTED_COMPRESSION_TYPE for an unknown codec, and then appends nothing.
     /// The caller must verify the CRC.
     /// </summary>

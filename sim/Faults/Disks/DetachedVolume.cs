@@ -4,7 +4,8 @@ namespace Testbed.Sim.Faults;
 
 /// <summary>
 /// A node is killed, and one volume loses its page cache without a reboot. Either the volume is detached by
-/// force and reattached, or a snapshot replaces the log directory.
+/// force and reattached, or the log directory is replaced by a device snapshot from the moment of the kill.
+/// In both cases only unsynced data is lost.
 /// </summary>
 /// <param name="Node">The affected node.</param>
 /// <param name="Disk">The log directory.</param>

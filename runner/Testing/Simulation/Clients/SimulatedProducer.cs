@@ -55,7 +55,7 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         Action<DeliveryReport<TKey, TValue>>? deliveryHandler = null) =>
         Send(topicPartition, message, deliveryHandler, mayWait: false).GetAwaiter().GetResult();
 
-    /// <summary>Reports run by themselves, so this only lets time pass.</summary>
+    /// <summary>Only lets time pass, because delivery handlers run without a Poll.</summary>
     public int Poll(TimeSpan timeout)
     {
         session.Link.Enter();

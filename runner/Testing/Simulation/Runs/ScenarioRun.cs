@@ -118,7 +118,7 @@ internal sealed class ScenarioRun : IPlanRun
     }
 
     /// <summary>
-    /// Runs until there is no reason to wait. The run fails with the reason if that is too late.
+    /// Runs until there is no reason to wait. After too long a wait, the run fails with the reason.
     /// </summary>
     /// <param name="reason">Returns why the test still waits, or null.</param>
     /// <param name="checkMs">The interval between checks; 0 to check after each event.</param>
