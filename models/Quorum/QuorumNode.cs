@@ -63,7 +63,8 @@ public sealed record QuorumNode
 }
 
 /// <summary>
-/// A voter's role in its current epoch. The table shows which steps change the role.
+/// A voter's role in its current epoch. The table shows which steps change the role. In the step Copy, the
+/// voter receives a fetch response.
 /// <code>
 ///   from                      step             to
 ///   Follower, Candidate       Ask              Prospective

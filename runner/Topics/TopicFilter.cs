@@ -85,7 +85,7 @@ public enum PartitionTrouble
     /// <summary>The partition has no leader.</summary>
     Unavailable = 2,
 
-    /// <summary>The ISR is smaller than min.insync.replicas, so writes with acks=all fail.</summary>
+    /// <summary>The ISR is smaller than min.insync.replicas.</summary>
     UnderMinIsr = 4,
 
     /// <summary>The ISR size equals min.insync.replicas. If it shrinks, writes with acks=all fail.</summary>

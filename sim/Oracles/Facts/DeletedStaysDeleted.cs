@@ -5,6 +5,7 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks that the log start offset never decreases, even across a crash, so deleted records do not reappear.
+/// It may fall only to the end offset of a reopened log.
 /// </summary>
 internal sealed class DeletedStaysDeleted : ILogPromise
 {

@@ -6,7 +6,8 @@ using System.Threading;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Listens to the events that the .NET runtime raises on the acting thread. It turns the thread pool items of
+/// Listens to events of the .NET runtime, which arrive on the thread that causes them.
+/// It turns the thread pool items of
 /// services into fibers, and reports their real timers and sockets. Other threads are not affected.
 /// </summary>
 internal sealed class RuntimeWatcher : EventListener
