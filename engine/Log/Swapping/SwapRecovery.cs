@@ -14,9 +14,9 @@ namespace Testbed.Log;
 /// <code>
 /// X.deleted                       delete it
 /// X.cleaned                       delete it; nothing depends on it yet
-/// X.swap at or above the lowest   delete it; the swap was not committed. From .cleaned to .swap, Kafka renames
-///   offset of a .cleaned file       the log before its indexes, and Testbed after them. A Kafka segment
-///                                   split swaps in several segments at once (KAFKA-6264)
+/// X.swap at or above the lowest   delete it; the swap was not committed. From .cleaned to .swap, Kafka
+///   offset of a .cleaned file       renames the log before its indexes, and Testbed after them. A Kafka
+///                                   segment split swaps in several segments at once (KAFKA-6264)
 /// any other BASE.log.swap         delete the live segments with a base offset in [BASE, its end offset),
 ///                                   then rename it, then its indexes
 /// any other X.swap                rename it; its .log file was already renamed

@@ -13,7 +13,9 @@ namespace Testbed.Sim.Faults;
 /// <param name="Api">The API of the message.</param>
 /// <param name="IsResponse">True to delay a response, false to delay a request.</param>
 /// <param name="Skip">The number of matching messages that pass first.</param>
-/// <param name="HoldMs">How long the message and all later traffic on its link are delayed.</param>
+/// <param name="HoldMs">
+/// How long the message and all later traffic from its sender to its receiver are delayed.
+/// </param>
 /// <param name="Then">The second fault.</param>
 /// <param name="ThenAfterMs">The time from sending the message to the second fault.</param>
 public sealed record HeldMessage(
