@@ -64,7 +64,7 @@ public sealed record QuorumNode
 
 /// <summary>
 /// A voter's role in its current epoch. The table shows which steps change the role. In the step Copy, the
-/// voter receives a fetch response.
+/// voter receives a fetch response. Without pre-votes, a Follower or Candidate takes the step Stand directly.
 /// <code>
 ///   from                      step             to
 ///   Follower, Candidate       Ask              Prospective

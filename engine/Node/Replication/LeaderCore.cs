@@ -66,7 +66,7 @@ public sealed class LeaderCore
         Assignment.Isr.Count >= Math.Min(terms.MinInSync, Assignment.Replicas.Count);
 
     /// <summary>
-    /// Applies a partition state of the same leader epoch. A newer state also ends the pending proposal.
+    /// Applies a newer partition state of the same leader epoch, which ends the pending proposal.
     /// </summary>
     public void OnAssigned(Assignment next, Instant now)
     {
