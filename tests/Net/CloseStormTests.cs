@@ -32,7 +32,7 @@ public sealed class CloseStormTests(ITestOutputHelper output)
 
         // One more, so that all before it have been accepted.
         using var last = new Peer(port);
-        last.Send([0]);
+        last.Send([1]);
         await shard.Until(() => host.Open == 0 || (host.Open == 1 && host.IsQuiet));
         last.Dispose();
         await shard.Until(() => host.Open == 0);

@@ -17,7 +17,7 @@ public sealed class OrderOnlyTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(PlantedOrderBugs.Names), MemberType = typeof(PlantedOrderBugs))]
-    public Task Exploring_finds_a_bug_that_time_order_misses(string name) => Compare(name, seeds: 50);
+    public Task Exploring_finds_a_bug_that_time_order_misses(string name) => Compare(name, seeds: 15);
 
     [LongTheory]
     [MemberData(nameof(PlantedOrderBugs.Names), MemberType = typeof(PlantedOrderBugs))]

@@ -14,7 +14,7 @@ internal sealed class StormSink(StormHost host, IConnection connection) : IConne
     public void OnReceived(int count)
     {
         Invariant.Assert(!_isClosed);
-        host.IsQuiet = count == 1 && _buffer[0] == 0;
+        host.IsQuiet |= _buffer[0] == 1;    // the other connections send zeros, and may do so later
         var size = (int)host.Chance.Between(1, 20_000);
         connection.Send(host.Shard.Buffers.Rent(size), 0, size);
         switch (host.Chance.Below(10))
