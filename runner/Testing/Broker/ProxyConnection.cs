@@ -24,7 +24,7 @@ internal sealed class ProxyConnection(Socket client, int broker, RequestRules ru
     /// <summary>The client.id of the latest request; null before the first.</summary>
     public string? ClientId { get; private set; }
 
-    /// <summary>Completes when either side has closed the connection.</summary>
+    /// <summary>Completes when the client closes, or a request finds the broker's side closed.</summary>
     public async Task Run(int brokerPort)
     {
         try
