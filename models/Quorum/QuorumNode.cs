@@ -71,6 +71,7 @@ public sealed record QuorumNode
 ///   Prospective               Stand            Candidate, in the next epoch
 ///   Candidate                 Lead             Leader
 ///   Leader                    Resign, Crash    Follower
+///   Prospective               Crash            Follower
 ///   Prospective, Candidate    Copy             Follower
 ///   any                       Vote, Copy       Follower, if the peer is in a later epoch
 /// </code>

@@ -4,7 +4,8 @@ using Testbed.Foundation;
 namespace Testbed.Wire.Records;
 
 /// <summary>
-/// The settings of a topic that decide what a producer may append to it. The defaults are Kafka's.
+/// The settings of a topic that decide what a producer may append to it.
+/// Kafka's settings have Kafka's defaults.
 /// </summary>
 public sealed record ProduceRules
 {

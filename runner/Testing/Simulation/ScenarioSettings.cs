@@ -77,7 +77,7 @@ public sealed record ScenarioSettings
                 $"Write the broker setting '{given.Value}' as name=value.", nameof(given));
 }
 
-/// <summary>The groups of faults that runs may contain. No fault loses an acknowledged record.</summary>
+/// <summary>The groups of faults that runs may contain. None loses a record stored with acks=all.</summary>
 [Flags]
 public enum ClusterFaults
 {
