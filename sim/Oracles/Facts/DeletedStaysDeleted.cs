@@ -4,8 +4,8 @@ using Testbed.Log;
 namespace Testbed.Sim.Oracles;
 
 /// <summary>
-/// Checks that the log start offset never decreases, even across a crash, so deleted records do not reappear.
-/// It may fall only to the end offset of a reopened log.
+/// Checks that the log start offset does not decrease, so deleted records do not reappear. After a crash it
+/// may fall only to the end offset of the reopened log.
 /// </summary>
 internal sealed class DeletedStaysDeleted : ILogPromise
 {
