@@ -15,7 +15,7 @@ internal sealed class ProducerTransaction(
     private readonly SortedSet<TopicPartition> _wanted = [];    // have a batch that waits for the addition
     private readonly HashSet<string> _addedGroups = [];
 
-    // Offsets whose TxnOffsetCommit timed out. The transaction cannot commit until they are sent again.
+    // Offsets that are not confirmed as stored. The transaction cannot commit until they are sent again.
     private readonly HashSet<(string GroupId, TopicPartition Partition, Offset Offset)> _unconfirmed = [];
     private readonly WaitList _addEnds = new(cluster.Shard);
     private bool _isAdding;
