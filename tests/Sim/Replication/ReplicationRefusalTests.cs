@@ -159,7 +159,7 @@ public sealed class ReplicationRefusalTests
     {
         Accept(Decide(Two, Second, [2, 3]), _trace.OnFollowed(One, Second));
         Refuse("C2", "goes back from epoch 1 to 0", _trace.OnFollowed(One, First));
-        Refuse("C2", "epochs go back", Decide(One, First, [1]));
+        Refuse("C2", "epochs do not follow", Decide(One, First, [1]));
     }
 
     /// <summary>Compaction leaves gaps, which leaders do not make.</summary>
