@@ -17,7 +17,7 @@ namespace Testbed.Tests.Orders.Coyote;
 public sealed class CoyoteTests(ITestOutputHelper output)
 {
     private static readonly uint Iterations = uint.Parse(
-        Environment.GetEnvironmentVariable("COYOTE_ITERATIONS") ?? "8", CultureInfo.InvariantCulture);
+        Environment.GetEnvironmentVariable("COYOTE_ITERATIONS") ?? "20", CultureInfo.InvariantCulture);
 
     [Theory]
     [InlineData("prioritization")]
