@@ -18,6 +18,9 @@ while IFS= read -r line; do
     fi
 done <"$log"
 
+# The log is long, so the failed tests are repeated at its end, each with the start of its message.
+grep -A 4 -E '^  Failed ' "$log" >&2 || true
+
 for assembly in "$@"; do
     if [[ $reported != *" $assembly "* ]]; then
         echo "$assembly reported no results" >&2

@@ -50,10 +50,18 @@ public class VerdictTests
     public void A_run_that_fails_without_a_failed_test_has_failed() =>
         AssertVerdict("136 passed, 1 failed, 3 skipped", 1, Engine + Sim, 124);
 
+    [Fact]
+    public void A_failed_test_is_named_beside_the_verdict()
+    {
+        const string failure = "  Failed Net.Sockets_close [2 ms]\n  Error Message:\n   Timed out.\n";
+        Assert.Contains(failure, AssertVerdict("5 passed, 2 failed", 1, failure + Net, 1, "Net.dll"));
+    }
+
     private static void AssertVerdict(string verdict, int exitCode, string log, int testCode) =>
         AssertVerdict(verdict, exitCode, log, testCode, "Engine.dll", "Sim.dll");
 
-    private static void AssertVerdict(
+    /// <summary>Returns the reasons, which the script prints on stderr.</summary>
+    private static string AssertVerdict(
         string verdict, int exitCode, string log, int testCode, params string[] assemblies)
     {
         var path = Path.GetTempFileName();
@@ -62,12 +70,15 @@ public class VerdictTests
         var start = new ProcessStartInfo("bash", arguments)
         {
             RedirectStandardOutput = true,
+            RedirectStandardError = true,
             UseShellExecute = false,
         };
         using var bash = Process.Start(start)!;
         var output = bash.StandardOutput.ReadToEnd();
+        var reasons = bash.StandardError.ReadToEnd();
         bash.WaitForExit();
         File.Delete(path);
         Assert.Equal((verdict + "\n", exitCode), (output, bash.ExitCode));
+        return reasons;
     }
 }
