@@ -27,7 +27,7 @@ public sealed record SweepSettings
     public bool IsFailFast { get; init; }
 
     /// <summary>
-    /// A worker counts as hung if a run takes this much longer than its simulated duration.
+    /// A worker counts as hung if a run computes or stands still for its simulated duration plus this time.
     /// </summary>
     public TimeSpan HangTimeout { get; init; } = TimeSpan.FromMinutes(2);
 

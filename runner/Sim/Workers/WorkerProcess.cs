@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -15,6 +16,8 @@ namespace Testbed.Runner.Sim.Workers;
 /// </summary>
 internal sealed class WorkerProcess : IDisposable
 {
+    private const double IdleShare = 0.001;    // a process that uses less of a processor stands still
+
     private readonly Process _process;
     private readonly Task<string> _errors;
 
@@ -36,13 +39,13 @@ internal sealed class WorkerProcess : IDisposable
     public static string LineOf(Plan plan) => PlanText.Write(plan).ReplaceLineEndings(" ");
 
     /// <param name="plan">The plan to run.</param>
-    /// <param name="limit">The wall-clock time after which the process counts as hung.</param>
+    /// <param name="limit">The time after which the process counts as hung; see <see cref="Watch"/>.</param>
     /// <param name="stop">Cancels the wait for the result.</param>
     public async Task<WorkerResponse> Run(Plan plan, TimeSpan limit, CancellationToken stop)
     {
         RunCount++;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        timeout.CancelAfter(limit);
+        var watching = Watch(limit, timeout);
         try
         {
             await _process.StandardInput.WriteLineAsync(LineOf(plan).AsMemory(), timeout.Token);
@@ -60,12 +63,46 @@ internal sealed class WorkerProcess : IDisposable
             var words = $"the run did not finish within {limit.TotalSeconds:F0} s";
             return Failed(ProcessPromises.Ends, words);
         }
+        finally
+        {
+            await timeout.CancelAsync();
+            await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     public void Dispose()
     {
         _process.Kill();
         _process.Dispose();
+    }
+
+    /// <summary>
+    /// Cancels the run when it has used the limit in processor time, or has stood still for as long. A
+    /// worker that is only slow because the machine is busy keeps running.
+    /// </summary>
+    private async Task Watch(TimeSpan limit, CancellationTokenSource run)
+    {
+        var start = ProcessorTime();
+        var (before, now) = (start, start);
+        do
+        {
+            await Task.Delay(limit, run.Token);
+            (before, now) = (now, ProcessorTime());
+        }
+        while (now - start < limit && now - before > limit * IdleShare);
+        await run.CancelAsync();
+    }
+
+    private TimeSpan ProcessorTime()
+    {
+        try
+        {
+            return _process.TotalProcessorTime;
+        }
+        catch (Exception ended) when (ended is InvalidOperationException or Win32Exception)
+        {
+            return TimeSpan.Zero;
+        }
     }
 
     private async Task<string> DescribeExit(CancellationToken timeout)

@@ -20,7 +20,7 @@ public static class StrangeWorker
     /// <summary>Plans of this seed bring the process down, or have it wait for ever.</summary>
     public const ulong DeadlySeed = 3;
 
-    /// <param name="wrong">hash-codes, death or waiting.</param>
+    /// <param name="wrong">hash-codes, death, starving, spinning or waiting.</param>
     internal static WorkerProgram With(string wrong) =>
         new("dotnet", [typeof(StrangeWorker).Assembly.Location, wrong]);
 
@@ -35,8 +35,29 @@ public static class StrangeWorker
     {
         "hash-codes" => WithHashCodes,
         "death" => static plan => AtDeadlySeed(plan, static () => Environment.FailFast("planted")),
+        "starving" => static plan => AtDeadlySeed(plan, Starve),
+        "spinning" => static plan => AtDeadlySeed(plan, static () => Spin(TimeSpan.MaxValue)),
         _ => static plan => AtDeadlySeed(plan, static () => Thread.CurrentThread.Join()),
     };
+
+    /// <summary>Gets a twentieth of a processor for four seconds, as on a busy machine.</summary>
+    private static void Starve()
+    {
+        for (var round = 0; round < 20; round++)
+        {
+            Spin(TimeSpan.FromMilliseconds(10));
+            Thread.CurrentThread.Join(TimeSpan.FromMilliseconds(190));
+        }
+    }
+
+    private static void Spin(TimeSpan length)
+    {
+        var start = Environment.CpuUsage.TotalTime;
+        while (Environment.CpuUsage.TotalTime - start < length)
+        {
+            Thread.SpinWait(1000);
+        }
+    }
 
     private static PlanRun AtDeadlySeed(Plan plan, Action happens)
     {

@@ -72,17 +72,21 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(4, JsonDocument.Parse(run.Lines[1]).RootElement.GetProperty("seeds").GetInt32());
     }
 
-    [Fact]
-    public async Task A_process_that_hangs_is_given_up()
+    [Theory]
+    [InlineData("waiting", ExitCode.Failed, "seed 3 broke run-ends: the run did not finish within 3 s")]
+    [InlineData("spinning", ExitCode.Failed, "seed 3 broke run-ends: the run did not finish within 3 s")]
+    [InlineData("starving", ExitCode.Ok, "sweep ok seeds=1 ")]
+    public async Task A_process_is_given_up_if_it_hangs_but_not_if_it_is_slow(
+        string wrong, int exitCode, string line)
     {
         var run = await Run(Settings() with
         {
             Seeds = new SeedRange(StrangeWorker.DeadlySeed, StrangeWorker.DeadlySeed),
-            Programs = [StrangeWorker.With("waiting")],
+            Programs = [StrangeWorker.With(wrong)],
             HangTimeout = TimeSpan.FromSeconds(1),
         });
-        Assert.Equal(ExitCode.Failed, run.ExitCode);
-        Assert.Equal("seed 3 broke run-ends: the run did not finish within 3 s", run.Lines[0]);
+        Assert.Equal(exitCode, run.ExitCode);
+        Assert.Contains(run.Lines, printed => printed.StartsWith(line, StringComparison.Ordinal));
     }
 
     [Fact]
