@@ -73,7 +73,7 @@ internal sealed class ReplicationControllers(ReplicationBounds bounds, Replicati
 
     /// <summary>
     /// Fences the whole ISR at once. This stands for a new controller that finds some ISR members down and
-    /// has not heard from the others. In the model, their first heartbeat unfences those others.
+    /// has not heard from the others. In the model, each of the others is unfenced by its first heartbeat.
     /// </summary>
     private void FenceAll(ReplicationState state, NodeId id, Steps steps)
     {

@@ -11,7 +11,9 @@ public sealed record ModelTxnRecord(ProducerId ProducerId, short ProducerEpoch, 
 {
     public ProducerId PreviousProducerId { get; init; } = ProducerId.None;
 
-    /// <summary>The id for the Complete record, in a Prepare record that exhausts the epochs.</summary>
+    /// <summary>
+    /// Set in a Prepare record that exhausts the epochs: the producer id of the next Complete record.
+    /// </summary>
     public ProducerId NextProducerId { get; init; } = ProducerId.None;
 
     /// <summary>The partitions of the transaction, in any order.</summary>

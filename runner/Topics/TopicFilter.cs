@@ -79,7 +79,9 @@ public enum PartitionTrouble
 {
     None = 0,
 
-    /// <summary>Not all replicas are in sync; those that a reassignment adds do not count.</summary>
+    /// <summary>
+    /// The ISR is smaller than the replication factor, which excludes the replicas that a reassignment adds.
+    /// </summary>
     UnderReplicated = 1,
 
     /// <summary>The partition has no leader.</summary>

@@ -36,7 +36,8 @@ internal sealed class ProducerTransaction(
 
     /// <summary>
     /// The producer id and epoch for the next transaction, valid after the end. None if the producer needs a
-    /// new epoch first. The old protocol keeps the epoch. A failed batch would therefore leave a sequence
+    /// new epoch first. The old protocol keeps the epoch. If that epoch were reused, a failed batch would
+    /// leave a sequence
     /// gap, and a delayed request would act on the next transaction (KAFKA-17754).
     /// </summary>
     public ProducerIdentity NextIdentity { get; private set; } = ProducerIdentity.None;

@@ -26,7 +26,8 @@ public sealed class LeaderCore
     /// <param name="writtenEnd">The offset below which the leader's log is written.</param>
     /// <param name="highWatermark">The high watermark that this replica knew before the epoch began.</param>
     /// <param name="isActive">
-    /// Tells whether a broker is registered with the given broker epoch, unfenced and not shutting down.
+    /// Tells whether a broker is registered with the given broker epoch, unfenced and not shutting down. The
+    /// epoch -1 matches any registration.
     /// </param>
     /// <param name="now">The current time.</param>
     public LeaderCore(

@@ -5,7 +5,7 @@ namespace Testbed.Wire.Records;
 
 /// <summary>
 /// The settings of a topic that decide what a producer may append to it.
-/// Kafka's settings have Kafka's defaults.
+/// A property that mirrors a Kafka setting has Kafka's default.
 /// </summary>
 public sealed record ProduceRules
 {

@@ -65,7 +65,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
         }
         if (Running.Any(one => one.Node == node))
         {
-            throw new CommandException($"node {node} is running.");
+            throw new CommandException($"node {node} is running already; stop it before you start it.");
         }
         var started = Start(node);
         return await started.Ready

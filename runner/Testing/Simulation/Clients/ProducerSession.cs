@@ -13,7 +13,7 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Sends the serialized records of a simulated producer. A record waits, in order, until the partitions of
-/// its topic are known. Its report runs as a fiber.
+/// its topic are known. Its delivery handler runs as a fiber.
 /// </summary>
 internal sealed class ProducerSession : IProduceListener, IBusyClient
 {

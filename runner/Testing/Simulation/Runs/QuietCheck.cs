@@ -27,7 +27,11 @@ internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan 
 
     private string? Work()
     {
-        if (run.World.Now < run.HealsAt || machine.UnstoredCount > 0)
+        if (run.World.Now < run.HealsAt)
+        {
+            return "the faults have not ended";
+        }
+        if (machine.UnstoredCount > 0)
         {
             return $"{machine.UnstoredCount} inputs are not stored";
         }

@@ -7,7 +7,8 @@ using Testbed.Sim.Plans;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Everything that selects one run of a test, short enough to paste. An example is "17:2:t:3,5:40/0.1": seed
+/// Selects one run of a test under given settings, and is short enough to paste. An example is
+/// "17:2:t:3,5:40/0.1": seed
 /// 17, two services, time order, the faults 3 and 5, and inputs of FsCheck's size 40 after one
 /// shrinking step.
 /// </summary>

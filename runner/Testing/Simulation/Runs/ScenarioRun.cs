@@ -89,10 +89,15 @@ internal sealed class ScenarioRun : IPlanRun
 
     public SimulatedService AddService(string name, Func<ServiceHost, Task> main)
     {
-        if (_services.Exists(other => other.Name == name) || _services.Count == ScenarioPlan.MachinesMax)
+        if (_services.Exists(other => other.Name == name))
         {
             throw new ArgumentException(
-                $"Give each of at most {ScenarioPlan.MachinesMax} services its own name.", nameof(name));
+                $"A service '{name}' exists already; use another name.", nameof(name));
+        }
+        if (_services.Count == ScenarioPlan.MachinesMax)
+        {
+            throw new ArgumentException(
+                $"A test can run at most {ScenarioPlan.MachinesMax} services.", nameof(name));
         }
         var machine = new NodeId(ScenarioPlan.FirstMachine + _services.Count);
         _services.Add(new SimulatedService(this, name, machine, main));
