@@ -36,9 +36,9 @@ internal sealed class ProducerTransaction(
 
     /// <summary>
     /// The producer id and epoch for the next transaction, valid after the end. None if the producer needs a
-    /// new epoch first. The old protocol keeps the epoch. If that epoch were reused, a failed batch would
-    /// leave a sequence
-    /// gap, and a delayed request would act on the next transaction (KAFKA-17754).
+    /// new epoch first. The old protocol reuses the epoch, except after a failure or a request with an
+    /// unknown outcome. With the same epoch, a failed batch would leave a sequence gap, and a delayed request
+    /// would act on the next transaction (KAFKA-17754).
     /// </summary>
     public ProducerIdentity NextIdentity { get; private set; } = ProducerIdentity.None;
 

@@ -253,5 +253,6 @@ public sealed record Assignment(
 
 /// <summary>The settings that control a leader's ISR and high watermark.</summary>
 /// <param name="LagMaxMs">replica.lag.time.max.ms: a follower that lags for longer leaves the ISR.</param>
-/// <param name="MinInSync">min.insync.replicas: no record is committed while the ISR is smaller.</param>
+/// <param name="MinInSync">min.insync.replicas, capped at the replica count: no record is committed while the
+/// ISR is smaller.</param>
 public readonly record struct LeaderSettings(long LagMaxMs, int MinInSync);
