@@ -4,7 +4,8 @@ namespace Testbed.Log;
 
 /// <summary>
 /// Collects findings, the problems and harmless notes from checking a log's files, in order. Keeps at most
-/// <see cref="MaxPerFile"/> per file, because one corruption often causes many similar findings.
+/// <see cref="MaxPerFile"/> per file, because one corruption often causes many similar findings. One more
+/// entry then says that findings were omitted.
 /// </summary>
 public sealed class FindingList
 {
