@@ -41,6 +41,9 @@ public sealed class GroupTable
 
     public Group? Find(string id) => _groups.GetValueOrDefault(id);
 
+    /// <summary>Also finds a group that has nothing but offsets of an open transaction.</summary>
+    public Group? FindToDelete(string id) => Pending.Of(id).Count > 0 ? FindOrAdd(id) : Find(id);
+
     public void ConsumerHeartbeat(string groupId, HeartbeatCommand request, Action<HeartbeatResult> reply)
     {
         var isJoining = request.MemberEpoch == HeartbeatCommand.Joins;

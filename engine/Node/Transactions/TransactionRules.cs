@@ -62,7 +62,8 @@ public static class TransactionRules
         TransactionInputs inputs)
     {
         var known = Verify(entry, sender, partitions);
-        if (known.Error != ErrorCode.TransactionAbortable)
+        var beginsEmpty = known.Error == ErrorCode.None && entry!.IsIdle;    // no partition was named
+        if (known.Error != ErrorCode.TransactionAbortable && !beginsEmpty)
         {
             return known with { MayBeStale = false };
         }

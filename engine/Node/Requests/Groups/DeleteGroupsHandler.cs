@@ -21,7 +21,7 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
             {
                 result.ErrorCode = error;
             }
-            else if (found.Groups.Find(id) is not { } group)
+            else if (found.Groups.FindToDelete(id) is not { } group)
             {
                 result.ErrorCode = ErrorCode.GroupIdNotFound;
             }

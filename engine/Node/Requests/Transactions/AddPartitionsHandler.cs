@@ -29,9 +29,9 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
         var partitions = asked.Topics
             .SelectMany(static topic => topic.Partitions.Select(i => new TopicPartition(topic.Name, i)))
             .ToList();
-        if (!partitions.TrueForAll(one => Refusal(one) == ErrorCode.OperationNotAttempted))
+        if (!partitions.TrueForAll(one => Refusal(one, isOfBroker) == ErrorCode.OperationNotAttempted))
         {
-            return Result(asked, Refusal);
+            return Result(asked, one => Refusal(one, isOfBroker));
         }
         var sender = new ProducerStamp(asked.ProducerId, asked.ProducerEpoch);
         var decision = await coordinator.Decide(asked.TransactionalId, (entry, inputs) => asked.VerifyOnly
@@ -74,8 +74,10 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
     }
 
     /// <summary>Returns a partition's error for a request that fails as a whole.</summary>
-    private ErrorCode Refusal(TopicPartition partition) =>
-        partition.Topic == TransactionCoordinator.Topic ? ErrorCode.InvalidTopicException
+    private ErrorCode Refusal(TopicPartition partition, bool isOfBroker) =>
+        !isOfBroker && partition.Topic is TransactionCoordinator.Topic or GroupCoordinator.Topic
+            ? ErrorCode.TopicAuthorizationFailed
+        : partition.Topic == TransactionCoordinator.Topic ? ErrorCode.InvalidTopicException
         : node.Image.Topic(partition.Topic)?.Has(partition.Partition) == true
             ? ErrorCode.OperationNotAttempted
         : ErrorCode.UnknownTopicOrPartition;

@@ -61,13 +61,13 @@ internal sealed class TxnOffsetCommitHandler(
         }
         var verification =
             new Verification(request.TransactionalId, producer, version >= FirstVersionThatAdds);
-        if (groups.FindToChange(request.GroupId, out _) is { } asked
+        if (groups.FindNamedToChange(request.GroupId, out _) is { } asked
             && verifier.IsNeeded(asked.Partition, producer, verification.IsVersion2))
         {
             verifier.Include(verification, asked.Partition, sequence: 0);
             await verifier.Run(verification);
         }
-        if (groups.FindToChange(request.GroupId, out var error) is not { } found)
+        if (groups.FindNamedToChange(request.GroupId, out var error) is not { } found)
         {
             return error;
         }
