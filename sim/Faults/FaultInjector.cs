@@ -29,6 +29,11 @@ public sealed class FaultInjector
             World.Trace.AddMessageWatcher(Holds);
             World.Trace.AddOracle(Holds);
         }
+        var all = cluster.Plan.Faults.Concat(cluster.Plan.Faults.Select(static fault => fault.Companion));
+        foreach (var refused in all.OfType<RefusedProduce>())
+        {
+            World.Network.Refusals.Watch(refused.Node);
+        }
     }
 
     internal Cluster Cluster { get; }

@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Sim.Faults;
@@ -52,7 +54,12 @@ public static class FaultKinds
         new(Suspension.Named, typeof(Suspension), 3, Suspension.Draw),
         new(RestoredPartition.Named, typeof(RestoredPartition), 2, RestoredPartition.Draw),
         new(LostJoiner.Named, typeof(LostJoiner), 0, LostJoiner.Draw),    // only as part of a LateRequest
+        new(RefusedProduce.Named, typeof(RefusedProduce), 0, RefusedProduce.Draw) { IsForServices = true },
     ];
+
+    /// <summary>Returns the kinds that the plans of a sweep can contain.</summary>
+    internal static IEnumerable<FaultKind> OfSweeps(bool isDamaging) =>
+        All.Where(kind => !kind.IsForServices && (isDamaging || !kind.IsDamage));
 
     public static FaultKind Of(Fault fault) =>
         Find(fault.Kind) ?? throw new InvariantException($"{fault.Kind} is missing from FaultKinds");
@@ -85,6 +92,9 @@ public sealed record FaultKind(string Name, Type Type, int Weight, Func<FaultDra
     /// allow data loss (PromiseScope.Safety).
     /// </summary>
     public bool IsDamage { get; init; }
+
+    /// <summary>True if only tests of services draw the fault. It tests a client, not the brokers.</summary>
+    public bool IsForServices { get; init; }
 
     /// <summary>The name of the coverage counter for faults of this kind.</summary>
     public string Mark => $"fault.{Name}";

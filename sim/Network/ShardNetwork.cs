@@ -41,6 +41,7 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
             return;
         }
         var target = network.TryResolve(to.Host, node, out var found) ? found : null;
+        host = network.Refusals.Intercept(shard, host);
         var handshake = new Handshake(this, host, to, token, network.LinkOf(node.Id, (target ?? node).Id),
             network.LinkOf((target ?? node).Id, node.Id));
         _handshakes.Add(handshake);

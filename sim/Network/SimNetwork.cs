@@ -23,6 +23,8 @@ public sealed class SimNetwork
 
     internal World World => _world;
 
+    internal ProduceRefusals Refusals { get; } = new();
+
     internal NetworkOptions Options => _world.Options.Network;
 
     /// <summary>

@@ -95,7 +95,7 @@ public static class RequiredMarks
     public static IReadOnlyList<RequiredMark> Of(
         SearchMode? mode, TransactionShare transactions = TransactionShare.Some) =>
     [
-        .. FaultKinds.All.Where(kind => mode == SearchMode.Damage || !kind.IsDamage)
+        .. FaultKinds.OfSweeps(isDamaging: mode == SearchMode.Damage)
             .Select(kind => new RequiredMark(kind.Mark, mode == SearchMode.Edge ? 1_000 : 500)),
         .. Always,
         .. transactions == TransactionShare.None ? [] : WithTransactions,

@@ -52,7 +52,7 @@ internal static class FaultSchedule
     {
         var isDamaging = plan.Promises == PromiseScope.Safety;
         var weighed = new List<(FaultKind Kind, int Weight)>();
-        foreach (var kind in FaultKinds.All.Where(kind => isDamaging || !kind.IsDamage))
+        foreach (var kind in FaultKinds.OfSweeps(isDamaging))
         {
             var isThere = random.Chance(1, 3) && kind.Weight > 0;
             var ownWeight = (int)random.Between(1, SwarmWeightMax);

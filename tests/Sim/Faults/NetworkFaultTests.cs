@@ -140,6 +140,18 @@ public sealed class NetworkFaultTests
                 && one.LeftAt.PlusMs(one.TookMs) < At(7_900));
     }
 
+    [Fact]
+    public void A_refused_produce_request_never_reaches_the_broker()
+    {
+        var bench = new FaultBench(new RefusedProduce(SmallPlan.Producer, Skip: 2) { Id = 1, AtMs = 1_000 });
+        bench.See(static () => 0);
+        var sent = bench.Messages.Where(one => one.Message.From == Producer && one.LeftAt >= At(1_000));
+        Assert.Equal(
+            [ApiKey.Produce, ApiKey.Produce, ApiKey.ApiVersions, ApiKey.Produce],
+            sent.Select(static one => one.Message.Api).Take(4));
+        Assert.Equal(1, bench.World.Trace.Marks["fault.refused-produce"]);
+    }
+
     private static List<long> Tooks(FaultBench bench, NodeId from, long sinceMs, long untilMs) =>
         [
             .. bench.Messages
