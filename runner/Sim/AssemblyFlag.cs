@@ -2,7 +2,6 @@ using System;
 using System.CommandLine;
 using System.IO;
 using System.Reflection;
-using System.Runtime.Loader;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 
@@ -45,7 +44,7 @@ internal sealed class AssemblyFlag
         }
         try
         {
-            var context = new TestFolder(folder);
+            var context = new TestLoadContext(path);
             var type = context.LoadFromAssemblyName(new AssemblyName(Package)).GetType(
                 $"{Package}.AssemblyScenarios");
             var source =
@@ -61,17 +60,6 @@ internal sealed class AssemblyFlag
         {
             throw CommandException.NothingRun(
                 $"{path}: {error.Message} Use the same version of this program and of {Package}.");
-        }
-    }
-
-    /// <summary>Loads the test's dependencies from its folder, except for this program's libraries.</summary>
-    private sealed class TestFolder(string folder) : AssemblyLoadContext
-    {
-        protected override Assembly? Load(AssemblyName assemblyName)
-        {
-            var path = Path.Combine(folder, $"{assemblyName.Name}.dll");
-            var isOwn = assemblyName.Name?.Split('.') is ["Testbed", not "Testing"];
-            return !isOwn && File.Exists(path) ? LoadFromAssemblyPath(path) : null;
         }
     }
 }

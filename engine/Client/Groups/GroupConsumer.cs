@@ -132,6 +132,12 @@ public sealed class GroupConsumer
         return poll;
     }
 
+    /// <summary>
+    /// Leaves the group now if max.poll.interval.ms has passed since the last poll. Without this call, the
+    /// consumer notices that only when its next heartbeat is due.
+    /// </summary>
+    public void LeaveIfPollIsLate() => _membership.LeaveIfPollIsLate();
+
     /// <summary>Sets the position of an assigned partition, and resumes fetching after an error.</summary>
     public void Seek(TopicPartition partition, Offset to) => _partitions.Seek(partition, to);
 

@@ -127,6 +127,14 @@ internal abstract class GroupMembership(
 
     public void OnPollEnded() => _pollBy = Shard.Now.PlusMs(options.PollIntervalMaxMs);
 
+    public void LeaveIfPollIsLate()
+    {
+        if (IsPollLate && Member.IsInGeneration)
+        {
+            OnPollTimeout();
+        }
+    }
+
     /// <summary>
     /// Handles the error code of a heartbeat or commit. Ignores it if the request was sent with an earlier
     /// member id or generation.

@@ -85,6 +85,7 @@ internal static class ErrorResponses
                 PartitionIndex = part.Partition,
                 ErrorCode = error,
                 HighWatermark = -1,
+                Records = RecordData.Empty,    // librdkafka cannot parse null here
             }),
         }),
     };

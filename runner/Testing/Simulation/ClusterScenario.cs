@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
+using System.Threading.Tasks;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
@@ -80,9 +81,28 @@ public sealed class ClusterScenario
     {
         var instance = _method.IsStatic ? null : NewInstance();
         using var disposable = instance as IDisposable;
-        if (_method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null) is false)
+        CallLifetime(instance, "IAsyncLifetime", "InitializeAsync");
+        try
         {
-            throw new ClusterPropertyException("The property returned false.", null);
+            if (_method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null) is false)
+            {
+                throw new ClusterPropertyException("The property returned false.", null);
+            }
+        }
+        finally
+        {
+            CallLifetime(instance, "IAsyncLifetime", nameof(IAsyncDisposable.DisposeAsync));
+            CallLifetime(instance, nameof(IAsyncDisposable), nameof(IAsyncDisposable.DisposeAsync));
+        }
+    }
+
+    /// <summary>Finds the method by name, because xunit 2 and 3 declare IAsyncLifetime differently.</summary>
+    private static void CallLifetime(object? instance, string contract, string name)
+    {
+        if (instance?.GetType().GetInterface(contract)?.GetMethod(name) is { } method)
+        {
+            var result = method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, null, null);
+            (result is ValueTask value ? value.AsTask() : (Task)result!).GetAwaiter().GetResult();
         }
     }
 

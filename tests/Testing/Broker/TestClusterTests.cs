@@ -82,6 +82,18 @@ public sealed class TestClusterTests(ITestOutputHelper output)
         Assert.Equal(["a", "c"], ReadAll(kafka));
     }
 
+    [Fact]
+    public async Task An_error_of_a_fetch_reaches_the_consumer()
+    {
+        await using var kafka = await TestCluster.Start();
+        await kafka.CreateTopic("t");
+        kafka.On(ApiKey.Fetch).Answer(ErrorCode.TopicAuthorizationFailed);
+        using var consumer = Consumer(kafka);
+        consumer.Assign(new TopicPartitionOffset("t", 0, 0));
+        var thrown = Assert.Throws<ConsumeException>(() => consumer.Consume(Long));
+        Assert.Equal(ErrorCode.TopicAuthorizationFailed, thrown.Error.Code);
+    }
+
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, 1)]

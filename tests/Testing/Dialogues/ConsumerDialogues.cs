@@ -281,5 +281,20 @@ internal static class ConsumerDialogues
             c.Assign(T0);
             t.Read(c);
         },
+        ["calls after Close"] = t =>
+        {
+            var c = t.Assigned(1);
+            c.Close();
+            t.ReadNothing(c);
+            t.Try(c.Commit);
+            t.Try(c.Close);
+        },
+        ["an offset relative to the end"] = t =>
+        {
+            t.Fill(5);
+            var c = t.Consumer();
+            c.Assign(At(-2_002));
+            t.Read(c);
+        },
     };
 }

@@ -14,6 +14,7 @@ public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialog
     private static readonly Dictionary<string, string> Differences = new()
     {
         ["a type without a serializer"] = "The simulated clients use JSON, where Confluent.Kafka throws.",
+        ["the revoked handler after Unsubscribe"] = "It runs in Unsubscribe, and not in the next Consume.",
     };
 
     public static TheoryData<string> Names => [.. All.Keys];

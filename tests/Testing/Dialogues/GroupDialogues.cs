@@ -183,6 +183,41 @@ internal static class GroupDialogues
             t.Try(c.Commit);
             t.SayCommitted();
         },
+        ["a poll that is late before the next heartbeat"] = t =>
+        {
+            t.Fill(2);
+            var c = t.Member("a", "t", Manual, "session.timeout.ms=4000", "max.poll.interval.ms=4000",
+                "heartbeat.interval.ms=3500");
+            t.Read(c);
+            t.Sleep(5_500);
+            t.Try(() => c.Commit([At(1)]));
+            t.Read(c, 2);
+        },
+        ["no records after a handler has thrown"] = t =>
+        {
+            t.Fill(1);
+            var c = t.Consumer<string, string>(b => b.SetPartitionsAssignedHandler((_, _) => Broken.Throw()));
+            c.Subscribe("t");
+            t.Read(c);
+            t.ReadNothing(c);
+        },
+        ["a handler that takes one partition"] = t =>
+        {
+            t.Fill(1, M[1]);
+            var c = t.Consumer<string, string>(
+                b => b.SetPartitionsAssignedHandler((_, _) => [new TopicPartitionOffset(M[1], 0)]));
+            c.Subscribe("m");
+            t.Read(c);
+            t.Say(c.Assignment);
+        },
+        ["the revoked handler after Unsubscribe"] = t =>
+        {
+            t.Fill(1);
+            var c = t.Member("a", "t");
+            t.Read(c);
+            t.Try(c.Unsubscribe);
+            t.Try(() => c.Consume(Short * 3));
+        },
         ["a static member returns"] = t =>
         {
             t.Fill(2);

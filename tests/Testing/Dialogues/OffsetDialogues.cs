@@ -196,5 +196,37 @@ internal static class OffsetDialogues
             t.Read(c);
             t.Try(c.Commit);
         },
+        ["a commit after a seek back"] = t =>
+        {
+            var c = t.Assigned(4, Manual);
+            t.Read(c, 3);
+            t.Try(c.Commit);
+            c.Seek(At(0));
+            t.Read(c);
+            t.Try(c.Commit);
+            t.SayCommitted();
+        },
+        ["a commit below the offset of the previous consumer"] = t =>
+        {
+            t.Fill(4);
+            t.Consumer(Manual).Commit([At(2)]);
+            var c = t.Assigned(0, Manual);
+            t.Read(c);
+            c.Seek(At(0));
+            t.Read(c);
+            t.Try(c.Commit);
+        },
+        ["an older offset is stored"] = t =>
+        {
+            var c = t.Assigned(4, NoStore, "auto.commit.interval.ms=100");
+            t.Read(c, 3);
+            c.StoreOffset(At(3));
+            c.Commit([At(3)]);
+            c.StoreOffset(At(1));
+            t.Sleep(500);
+            t.SayCommitted();
+            c.Close();
+            t.SayCommitted();
+        },
     };
 }

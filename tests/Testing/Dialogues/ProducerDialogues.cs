@@ -190,5 +190,27 @@ internal static class ProducerDialogues
         ["a type without a serializer"] = t => t.Try(() => t.Producer<Null, Uri>() is not null),
         ["the name of a client"] = t =>
             t.Say(t.Producer("client.id=me").Name.Split('-')[0], t.Consumer().Name.Split('-')[0]),
+        ["a delivery handler that throws"] = t =>
+        {
+            var told = new System.Threading.Tasks.TaskCompletionSource<Error>();
+            var p = t.Producer<string, string>(b => b.SetErrorHandler((_, error) => told.SetResult(error)));
+            p.Produce("t", Of("a"), static _ => Broken.Throw());
+            t.Say(told.Task.WaitAsync(Long, t.Time).Result);
+            t.Try(() => p.ProduceAsync("t", Of("b")));
+        },
+        ["delivery reports with some fields"] = t => t.Try(
+            () => t.Producer("dotnet.producer.delivery.report.fields=key").ProduceAsync("t", Of("a", "k"))),
+        ["no delivery reports"] = t =>
+        {
+            var p = t.Producer("dotnet.producer.enable.delivery.reports=false");
+            t.Try(() => p.ProduceAsync("t", Of("a")));
+            t.Try(() => p.Produce("t", Of("b"), static _ => { }));
+        },
+        ["a custom partitioner and no key"] = t =>
+        {
+            var calls = 0;
+            var p = t.Producer<string, string>(b => b.SetDefaultPartitioner((_, _, _, _) => calls++ * 0));
+            t.Say(p.ProduceAsync("m", Of("a")).Result.Status, calls);
+        },
     };
 }

@@ -23,7 +23,7 @@ internal static class SettingDialogues
     private static readonly string[] OfConsumers =
     [
         "group.id=", "auto.offset.reset=middle", "enable.auto.commit=perhaps", "max.poll.interval.ms=1000",
-        "partition.assignment.strategy=fair",
+        "partition.assignment.strategy=fair", "fetch.max.bytes=1000",
     ];
 
     public static IEnumerable<KeyValuePair<string, Action<Talk>>> All =>

@@ -169,5 +169,14 @@ internal static class TransactionDialogues
         ["init without an id"] = t => t.Try(() => t.Producer().InitTransactions(Long)),
         ["init with too long a timeout"] = t => t.Try(
             () => t.Producer("transactional.id=x", "transaction.timeout.ms=2000000").InitTransactions(Long)),
+        ["a record after a failed one"] = t =>
+        {
+            var p = t.Begun("message.max.bytes=5000000");
+            t.Try(() => p.ProduceAsync("t", Of(new string('x', 2_100_000))));
+            t.Try(() => p.Produce("t", Of("a")));
+            t.Try(p.AbortTransaction);
+            p.BeginTransaction();
+            t.Try(() => p.Produce("t", Of("b")));
+        },
     };
 }

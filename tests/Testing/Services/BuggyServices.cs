@@ -133,6 +133,24 @@ internal sealed class BuggyServices(bool hasBug = true)
         Assert.Equal(Numbers(inputs), cluster.ReadAll<Null, int>("out").Distinct());
     }
 
+    /// <summary>Without idempotence, a request that the producer retries lands behind later ones.</summary>
+    public void Producer_that_reorders(SimulatedCluster cluster, int[] inputs)
+    {
+        cluster.Run("sender", async host =>
+        {
+            using var producer = host.Producer<Null, int>(
+                new ProducerConfig { EnableIdempotence = !hasBug, BatchNumMessages = 1 });
+            foreach (var burst in Numbers(inputs).Chunk(3))
+            {
+                Array.ForEach(burst, number => producer.Produce("out", new() { Value = number }));
+                await Task.Delay(TimeSpan.FromSeconds(2), host.Time);
+            }
+            producer.Flush();
+        });
+        cluster.RunUntilQuiet();
+        Assert.Equal(Numbers(inputs), cluster.ReadAll<Null, int>("out").Distinct());
+    }
+
     /// <summary>Without idempotence, librdkafka's default, a retry can store a record again.</summary>
     public void Duplicate_after_a_timeout(SimulatedCluster cluster, int[] inputs)
     {

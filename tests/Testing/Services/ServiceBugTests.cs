@@ -14,6 +14,7 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
         { nameof(BuggyServices.Processing_after_a_rebalance), ClusterFaults.All },
         { nameof(BuggyServices.Cache_kept_after_a_loss), ClusterFaults.All },
         { nameof(BuggyServices.Retry_that_reorders), ClusterFaults.All },
+        { nameof(BuggyServices.Producer_that_reorders), ClusterFaults.All },
 
         // A crash of the service would repeat a record even with idempotence.
         { nameof(BuggyServices.Duplicate_after_a_timeout), ClusterFaults.Network | ClusterFaults.Brokers },

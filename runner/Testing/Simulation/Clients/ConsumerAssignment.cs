@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
@@ -16,6 +17,8 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSettings settings)
 {
+    private const long TailBase = -2_000;    // librdkafka's offset TailBase - n means n before the end
+
     private readonly SortedDictionary<EnginePartition, HeldPartition> _held = [];
     private readonly OffsetFinder _finder = new(link.Cluster);
 
@@ -31,7 +34,8 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
     {
         var partition = start.TopicPartition.ToEngine();
         var held = _held[partition] = new HeldPartition(partition);
-        if (start.Offset != Offset.Unset && start.Offset != Offset.Stored)
+        held.StartsAtCommitted = start.Offset == Offset.Unset || start.Offset == Offset.Stored;
+        if (!held.StartsAtCommitted)
         {
             Seek(held, start.Offset);
         }
@@ -128,7 +132,7 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
     {
         var timeoutMs = link.Cluster.Options.RequestTimeoutMs;
         var isEarliest = to == Offset.Beginning;
-        if (!isEarliest && to != Offset.End)
+        if (!isEarliest && to != Offset.End && to.Value > TailBase)
         {
             var committed = await Group.Committed([partition], timeoutMs);
             if (!committed.IsOk || committed.Offsets.ContainsKey(partition))
@@ -139,6 +143,9 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
         }
         var found =
             await Find(partition, isEarliest ? OffsetFinder.Earliest : OffsetFinder.Latest, timeoutMs);
-        return found.Error == EngineError.None ? found.Offset : EngineOffset.None;
+        var back = Math.Max(TailBase - to.Value, 0);
+        return found.Error == EngineError.None
+            ? new EngineOffset(Math.Max(found.Offset.Value - back, 0))
+            : EngineOffset.None;
     }
 }

@@ -40,6 +40,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         Offsets = new StoredOffsets(
             Link, Settings, Assignment, offsets => _handlerCalls.Enqueue(() => handlers.Committed(offsets)));
         _ = Offsets.CommitPeriodically();
+        _ = WatchPolls();
         host.Clients.Add(this);
     }
 
@@ -81,7 +82,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         (Subscription, _polledAt, _unreturned) = ([], null, null);
         Serve(async () =>
         {
-            await Offsets.AutoCommit(
+            await Offsets.CommitRemoved(
                 Settings.Group.InstanceId is null && Group.Generation >= 0 ? [] : Assignment.All);
             await Group.Close();
             return true;
@@ -101,7 +102,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         }
         var stays = kept?.Select(static held => held.Id).ToList() ?? [];
         var removed = Assignment.All.Where(held => !stays.Contains(held.Id)).ToList();
-        _ = Offsets.AutoCommit(removed);
+        _ = Offsets.CommitRemoved(removed);
         Assignment.Remove(removed.Select(static held => held.Id));
         Group.Assign(stays);
         Group.Assign([.. stays, .. added.Select(static one => one.TopicPartition.ToEngine())]);
@@ -117,6 +118,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         Link.Process.WaitUntil(() => !_isPolling);
         if (IsPollLate)
         {
+            Group.LeaveIfPollIsLate();
             Fail(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded");
         }
         var deadline = Link.Shard.Now.PlusMs(Math.Max(timeoutMs, 1));    // a busy loop lets time pass too
@@ -182,14 +184,15 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     {
         Link.Host.Log($"assigned [{string.Join(", ", partitions)}]");
         var names = partitions.Select(static one => one.ToConfluent()).ToList();
-        List<TopicPartitionOffset>? starts = null;
+        List<TopicPartitionOffset>? starts = [];    // stays empty if the handler throws
         await CallHandler(() => starts = _handlers.Assigned([.. names])?.ToList());
         foreach (var name in names)
         {
             var start = starts?.Find(one => one.TopicPartition == name);
             Assignment.Add(start ?? new TopicPartitionOffset(name, Offset.Unset));
-            Assignment.Pause(
-                Assignment.Find(name.ToEngine())!, isPaused: starts is not null && start is null);
+            var held = Assignment.Find(name.ToEngine())!;
+            held.IsDeclined = starts is not null && start is null;
+            Assignment.Pause(held, held.IsDeclined);
         }
     }
 
@@ -203,6 +206,20 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         ? Regex.IsMatch(topic, subscribed, RegexOptions.None, Regex.InfiniteMatchTimeout)
         : subscribed == topic;
 
+    /// <summary>Leaves the group as soon as a poll is overdue, as librdkafka does.</summary>
+    private async EngineTask WatchPolls()
+    {
+        while (!Link.Cluster.IsClosed)
+        {
+            var from = _isPolling || IsPollLate ? Link.Shard.Now : _polledAt ?? Link.Shard.Now;
+            await Link.Shard.Delay(Settings.Group.PollIntervalMaxMs - Link.Shard.Now.MsSince(from) + 1);
+            if (IsPollLate && !Link.Cluster.IsClosed)
+            {
+                Group.LeaveIfPollIsLate();
+            }
+        }
+    }
+
     private async EngineTask Revoke(IReadOnlyList<EnginePartition> partitions, bool isLost)
     {
         Link.Host.Log($"{(isLost ? "lost" : "revoked")} [{string.Join(", ", partitions)}]");
@@ -211,7 +228,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         _isInLostHandler = isLost;
         await CallHandler(() => (isLost ? _handlers.Lost : _handlers.Revoked)(positions));
         _isInLostHandler = false;
-        await Offsets.AutoCommit(isLost ? [] : held);
+        await Offsets.CommitRemoved(isLost ? [] : held);
         Assignment.Remove(partitions);
     }
 

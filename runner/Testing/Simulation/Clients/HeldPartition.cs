@@ -12,8 +12,17 @@ internal sealed class HeldPartition(EnginePartition id)
     /// <summary>The offset after the last record that Consume returned; null before the first.</summary>
     public OffsetAndMetadata? Position { get; set; }
 
-    /// <summary>The offset for the next commit; null if none was stored since the last commit.</summary>
+    /// <summary>The offset for the next commit; null if none was stored.</summary>
     public OffsetAndMetadata? Stored { get; set; }
+
+    /// <summary>The group's committed offset, as far as the consumer knows it.</summary>
+    public EngineOffset? Committed { get; set; }
+
+    /// <summary>True if the partition was assigned without a start offset.</summary>
+    public bool StartsAtCommitted { get; set; }
+
+    /// <summary>True if the assigned handler has left the partition out, or has thrown.</summary>
+    public bool IsDeclined { get; set; }
 
     /// <summary>The end of the readable records, as last seen.</summary>
     public EngineOffset? End { get; set; }

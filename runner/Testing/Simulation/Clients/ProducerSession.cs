@@ -39,7 +39,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 
     public required Func<string, PartitionerDelegate?> PartitionerOf { get; init; }
 
-    public required Action<Error> FatalErrorHandler { get; init; }
+    public required Action<Error> ErrorHandler { get; init; }
 
     public ClientLink Link { get; }
 
@@ -49,6 +49,9 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 
     /// <summary>The error that has stopped the transactional producer.</summary>
     public ErrorCode FatalError { get; set; } = ErrorCode.Local_Fatal;
+
+    /// <summary>True from a failed record until the next transaction begins.</summary>
+    public bool HasFailedRecord { get; set; }
 
     /// <summary>The number of records whose report has not begun to run.</summary>
     public int QueueLength { get; private set; }
@@ -70,6 +73,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         {
             TransactionalState.Stopped => FatalError,
             not (null or TransactionalState.Open) => ErrorCode.Local_State,
+            TransactionalState.Open when HasFailedRecord => ErrorCode.Local_State,
             _ when sizeBytes > Settings.Sending.RequestBytesMax => ErrorCode.MsgSizeTooLarge,
             _ when QueueLength >= Settings.QueueLengthMax => ErrorCode.Local_QueueFull,
             _ when record.Partition >= count => ErrorCode.Local_UnknownPartition,
@@ -123,6 +127,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     void IProduceListener.OnProduced(long token, in ProduceResult result)
     {
         _sent.Remove(token, out var outgoing);
+        HasFailedRecord |= !result.IsStored;
         Link.Host.Run.AcknowledgedCount += result.IsStored ? 1 : 0;
         Report(outgoing!, result, result.Status switch
         {
@@ -166,8 +171,9 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     {
         var record = outgoing.Record;
         var key = record.Key?.ToArray();
+        var custom = key is null && Settings.IsSticky ? null : PartitionerOf(record.Topic);
         var partition = record.Partition
-            ?? PartitionerOf(record.Topic)?.Invoke(record.Topic, count, key, key is null).Value
+            ?? custom?.Invoke(record.Topic, count, key, key is null).Value
             ?? Settings.PartitionOf(key, count)
             ?? (key is null ? null : Link.Host.Random.Next(count));
         if (partition < 0 || partition >= count)
@@ -194,7 +200,15 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
             Link.Process.Spawn(() =>
             {
                 QueueLength--;
-                outgoing.Report(result, error);
+                try
+                {
+                    outgoing.Report(result, error);
+                }
+                catch (Exception thrown) when (!Link.Process.IsOver)
+                {
+                    Link.Host.Log($"a delivery handler threw {thrown.GetType().Name}: {thrown.Message}");
+                    ErrorHandler(Errors.Of(ErrorCode.Local_Application, thrown.ToString()));
+                }
             });
         }
     }

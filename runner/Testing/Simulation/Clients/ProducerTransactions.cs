@@ -17,7 +17,11 @@ internal sealed class ProducerTransactions(ProducerSession session)
 
     public void Init(long timeoutMs) => Call(producer => producer.Init(Limit(timeoutMs, transactions: 2)));
 
-    public void Begin() => Call(static producer => producer.Begin(Timeouts.ForeverMs));
+    public void Begin()
+    {
+        Call(static producer => producer.Begin(Timeouts.ForeverMs));
+        session.HasFailedRecord = false;
+    }
 
     public void SendOffsets(
         SortedDictionary<EnginePartition, OffsetAndMetadata> offsets,
@@ -74,7 +78,7 @@ internal sealed class ProducerTransactions(ProducerSession session)
         if (!_hasReportedFatal)
         {
             (_hasReportedFatal, session.FatalError) = (true, code);
-            session.Link.Process.Spawn(() => session.FatalErrorHandler(error));
+            session.Link.Process.Spawn(() => session.ErrorHandler(error));
         }
         return new KafkaException(error);
     }

@@ -46,6 +46,10 @@ internal sealed class RdKafkaConsumerSettings
         {
             throw new InvalidOperationException("`max.poll.interval.ms`must be >= `session.timeout.ms`");
         }
+        if (given.Number("fetch.max.bytes", int.MaxValue) < given.Number("message.max.bytes", 1_000_000))
+        {
+            throw new InvalidOperationException("`fetch.max.bytes` must be >= `message.max.bytes`");
+        }
         Reading = new ConsumerOptions
         {
             Isolation = given.Choice(

@@ -12,6 +12,7 @@ internal sealed class RdKafkaProducerSettings
     private const int IdempotentInFlightMax = 5;
 
     private readonly string _partitioner;
+    private readonly string[] _reportFields;
 
     public RdKafkaProducerSettings(RdKafkaSettings given)
     {
@@ -60,6 +61,10 @@ internal sealed class RdKafkaProducerSettings
         ];
         _partitioner =
             given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
+        IsSticky = given.Number("sticky.partitioning.linger.ms", 10) > 0 && PartitionOf(null, 1) is null;
+        HasReports = given.Flag("dotnet.producer.enable.delivery.reports", true);
+        _reportFields = (given.Text("dotnet.producer.delivery.report.fields") ?? "all")
+            .Split(',', StringSplitOptions.TrimEntries);
         if (Conflict() is { } conflict)
         {
             throw new InvalidOperationException(conflict);
@@ -75,6 +80,14 @@ internal sealed class RdKafkaProducerSettings
 
     /// <summary>How long records wait for a topic that does not exist.</summary>
     public int TopicWaitMs { get; }
+
+    /// <summary>True if records without a key bypass a custom partitioner.</summary>
+    public bool IsSticky { get; }
+
+    public bool HasReports { get; }
+
+    /// <summary>Returns whether delivery reports contain a field, such as "key" or "status".</summary>
+    public bool Reports(string field) => _reportFields is ["all"] || _reportFields.Contains(field);
 
     /// <summary>Returns the partition that librdkafka chooses for a key; null for a random one.</summary>
     public int? PartitionOf(byte[]? key, int count) => (_partitioner, key) switch

@@ -19,7 +19,8 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     public string MemberId => Held.Group.MemberId;
 
-    public List<TopicPartition> Assignment => [.. Held.All.Select(static held => held.Id.ToConfluent())];
+    public List<TopicPartition> Assignment =>
+        [.. Held.All.Where(static held => !held.IsDeclined).Select(static held => held.Id.ToConfluent())];
 
     public List<string> Subscription => [.. Entered.Subscription];
 
@@ -116,7 +117,11 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     public List<TopicPartitionOffset> Commit()
     {
-        var offsets = StoredOffsets.Of(Held.All);
+        var offsets = StoredOffsets.Advanced(Held.All);
+        if (session.IsLost)
+        {
+            throw Errors.Exception(ErrorCode.Local_AssignmentLost);
+        }
         Commit(offsets);
         return [.. Held.All.Select(held => held.Id.ToConfluent(offsets))];
     }
@@ -141,6 +146,7 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
             ?? throw Errors.Exception(
                 ErrorCode.Local_UnknownPartition, $"{tpo.TopicPartition} is not assigned.");
         held.Position = null;
+        _ = session.Offsets.LearnCommitted(held);
         Held.Seek(held, tpo.Offset);
     }
 
@@ -186,6 +192,7 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         if (!session.Link.Process.IsOver)
         {
             Entered.Leave();
+            session.Dispose();
             session.ThrowFailure();
         }
     }
@@ -206,10 +213,9 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     private void Commit(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
     {
-        if (Entered.IsLost || offsets.Count == 0)
+        if (offsets.Count == 0)
         {
-            throw Errors.Exception(
-                session.IsLost ? ErrorCode.Local_AssignmentLost : ErrorCode.Local_NoOffset);
+            throw Errors.Exception(ErrorCode.Local_NoOffset);
         }
         var result = Process.Call(() => session.Offsets.Commit(offsets));
         if (result.Error.IsError)
@@ -228,7 +234,7 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
             var held = Held.Find(partition.ToEngine());
             results.Add(
                 new(partition, held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
-            if (held is not null)
+            if (held is { IsDeclined: false })
             {
                 Held.Pause(held, isPaused);
             }

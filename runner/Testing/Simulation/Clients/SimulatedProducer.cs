@@ -29,6 +29,11 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         Message<TKey, TValue> message,
         CancellationToken cancellationToken = default)
     {
+        if (!session.Settings.HasReports)
+        {
+            await Send(topicPartition, message, report: null, mayWait: true);
+            return new() { TopicPartitionOffset = new(topicPartition, Offset.Unset), Message = message };
+        }
         var done = new TaskCompletionSource<DeliveryReport<TKey, TValue>>();
         await Send(topicPartition, message, done.SetResult, mayWait: true);
         var delivered = await done.Task.WaitAsync(cancellationToken);
@@ -119,6 +124,10 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         bool mayWait)
     {
         session.Link.Enter();
+        if (report is not null && !session.Settings.HasReports)
+        {
+            throw new InvalidOperationException("A delivery handler needs delivery reports to be enabled.");
+        }
         if (message.Timestamp is { Type: not TimestampType.CreateTime } given && given != Timestamp.Default)
         {
             throw new ArgumentException("The timestamp must be of the type CreateTime.", nameof(message));
@@ -136,7 +145,12 @@ internal sealed class SimulatedProducer<TKey, TValue>(
             Headers =
                 headers.Select(static one => new RecordHeader(one.Key, Bytes(one.GetValueBytes()))).ToArray(),
         };
-        var copy = new Message<TKey, TValue> { Key = message.Key, Value = message.Value, Headers = headers };
+        var copy = new Message<TKey, TValue>
+        {
+            Key = session.Settings.Reports("key") ? message.Key : default!,
+            Value = session.Settings.Reports("value") ? message.Value : default!,
+            Headers = session.Settings.Reports("headers") ? headers : null,
+        };
         var outgoing = new OutgoingRecord(
             record,
             session.Link.Shard.Now,
@@ -176,8 +190,9 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         Message<TKey, TValue> message, in ProducerRecord record, in ProduceResult result, Error error)
     {
         var isSure = result.IsStored && session.Settings.Sending.Acks != EngineAcks.None;
-        message.Timestamp = result.LogAppendTimeMs >= 0
-            ? new Timestamp(result.LogAppendTimeMs, TimestampType.LogAppendTime)
+        var hasStatus = session.Settings.Reports("status");
+        message.Timestamp = !session.Settings.Reports("timestamp") ? Timestamp.Default
+            : result.LogAppendTimeMs >= 0 ? new Timestamp(result.LogAppendTimeMs, TimestampType.LogAppendTime)
             : new Timestamp(record.TimestampMs!.Value, TimestampType.CreateTime);
         return new DeliveryReport<TKey, TValue>
         {
@@ -186,8 +201,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
             Offset = result.Offset.Value >= 0 ? result.Offset.Value : Offset.Unset,
             Error = error,
             Message = message,
-            Status = isSure ? PersistenceStatus.Persisted
-                : result.IsStored || result.MayBeStored ? PersistenceStatus.PossiblyPersisted
+            Status = isSure && hasStatus ? PersistenceStatus.Persisted
+                : result.IsStored || result.MayBeStored || !hasStatus ? PersistenceStatus.PossiblyPersisted
                 : PersistenceStatus.NotPersisted,
         };
     }

@@ -21,7 +21,7 @@ internal sealed class SimulatedProducerBuilder<TKey, TValue>(
         var session = new ProducerSession(host, settings)
         {
             PartitionerOf = topic => byTopic.GetValueOrDefault(topic) ?? other,
-            FatalErrorHandler = error => onError?.Invoke(producer, error),
+            ErrorHandler = error => onError?.Invoke(producer, error),
         };
         producer = new SimulatedProducer<TKey, TValue>(
             session,

@@ -24,24 +24,28 @@ internal sealed class StoredOffsets(
         while (settings is { AutoCommits: true, AutoCommitIntervalMs: > 0 } && !link.Cluster.IsClosed)
         {
             await link.Shard.Delay(settings.AutoCommitIntervalMs);
-            await AutoCommit(assignment.All);
+            await AutoCommit(Advanced(assignment.All));
         }
     }
 
-    public async EngineTask AutoCommit(IEnumerable<HeldPartition> partitions)
-    {
-        var offsets = Of(partitions);
-        if (settings.AutoCommits && offsets.Count > 0 && !link.Cluster.IsClosed)
-        {
-            onAutoCommit(await Commit(offsets));
-        }
-    }
+    /// <summary>Commits every stored offset of removed partitions, even one below the committed.</summary>
+    public EngineTask CommitRemoved(IEnumerable<HeldPartition> partitions) => AutoCommit(Of(partitions));
 
-    /// <summary>Returns the offsets that were stored since their last commit.</summary>
-    public static SortedDictionary<EnginePartition, OffsetAndMetadata> Of(
+    /// <summary>Returns the stored offsets above the committed ones; librdkafka commits no others.</summary>
+    public static SortedDictionary<EnginePartition, OffsetAndMetadata> Advanced(
         IEnumerable<HeldPartition> partitions) =>
-        new(partitions.Where(static held => held.Stored is not null)
-            .ToDictionary(static held => held.Id, static held => held.Stored!.Value));
+        Of(partitions.Where(static held => held.Committed is null || held.Stored?.Offset > held.Committed));
+
+    /// <summary>Looks up the committed offset before a seek, which may move the position below it.</summary>
+    public async EngineTask LearnCommitted(HeldPartition held)
+    {
+        if (held is { StartsAtCommitted: true, Committed: null })
+        {
+            var found = await assignment.Group.Committed([held.Id], link.Cluster.Options.RequestTimeoutMs);
+            held.Committed ??=
+                found.IsOk && found.Offsets.TryGetValue(held.Id, out var one) ? one.Offset : null;
+        }
+    }
 
     public async EngineTask<CommittedOffsets> Commit(
         SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
@@ -50,9 +54,9 @@ internal sealed class StoredOffsets(
         var refused = result.Refused.ToDictionary();
         foreach (var (partition, offset) in offsets)
         {
-            if (result.IsOk && assignment.Find(partition) is { } held && held.Stored == offset)
+            if (result.IsOk && assignment.Find(partition) is { } held)
             {
-                held.Stored = null;
+                held.Committed = offset.Offset;
             }
         }
         return new CommittedOffsets(
@@ -62,5 +66,18 @@ internal sealed class StoredOffsets(
                     (refused.Count > 0 ? refused.GetValueOrDefault(one.Key) : result.Error).ToConfluent())),
             ],
             result.Error.ToConfluent());
+    }
+
+    private static SortedDictionary<EnginePartition, OffsetAndMetadata> Of(
+        IEnumerable<HeldPartition> partitions) =>
+        new(partitions.Where(static held => held.Stored is not null)
+            .ToDictionary(static held => held.Id, static held => held.Stored!.Value));
+
+    private async EngineTask AutoCommit(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
+    {
+        if (settings.AutoCommits && offsets.Count > 0 && !link.Cluster.IsClosed)
+        {
+            onAutoCommit(await Commit(offsets));
+        }
     }
 }

@@ -74,6 +74,7 @@ internal static class ScenarioDraw
         };
         var count = random.Between(1, FaultsMax);
         var faults = Enumerable.Range(1, (int)count).Select(id => Draw(plan, settings.Faults, id));
+        faults = faults.Append(settings.Faults.HasFlag(ClusterFaults.Brokers) ? Refusal(plan) : null);
         return plan with { Faults = [.. faults.OfType<Fault>().OrderBy(static fault => fault.AtMs)] };
     }
 
@@ -142,6 +143,21 @@ internal static class ScenarioDraw
             ? AroundRequest(draw, group, services[random.Below(services.Count)])
             : FaultKinds.Find(kind)!.Draw(draw);
         return fault with { Id = id, AtMs = atMs };
+    }
+
+    /// <summary>Returns an early refusal of a service's Produce request for a quarter of the seeds.</summary>
+    private static Fault? Refusal(Plan plan)
+    {
+        var random = Prng.ForUse(plan.Seed, NodeId.None, "scenario-refusal");
+        var services = Enumerable.Range(ScenarioPlan.FirstMachine, plan.Scenario!.Machines).ToList();
+        if (services.Count == 0 || !random.Chance(1, 4))
+        {
+            return null;
+        }
+        return new RefusedProduce(services[random.Below(services.Count)], random.Below(SkipMax))
+        {
+            Id = FaultsMax + 1, AtMs = random.Between(0, plan.DurationMs / 2),
+        };
     }
 
     /// <summary>
