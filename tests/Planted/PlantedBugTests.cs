@@ -14,6 +14,9 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     private const string Seeds = "1..10000";
     private const int FaultsLeftMax = 5;
 
+    public static TheoryData<string> OfTransactions =>
+        [.. PlantedTransactionBugs.All.Select(static bug => bug.Name), "producer-state-before-append"];
+
     [Theory]
     [InlineData("sync-removed")]
     public Task A_bug_that_shows_often_is_found_replayed_and_shrunk(string name) => Find(name);
@@ -40,6 +43,18 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     {
         using var program = MutatedProgram.Build(PlantedBugs.Find(name));
         var sweep = await program.Run("sim", "sweep", "--seeds", "1..500", "--fail-fast", "--jobs", "1");
+        output.WriteLine(sweep.Output);
+        Assert.Matches(@"seed \d+ broke", sweep.Output);
+    }
+
+    /// <summary>Prints the first failing seeds that docs/planted-bugs.md lists.</summary>
+    [LongTheory]
+    [MemberData(nameof(OfTransactions))]
+    public async Task A_sweep_with_transactions_finds_the_bug(string name)
+    {
+        using var program = MutatedProgram.Build(PlantedBugs.Find(name));
+        var sweep = await program.Run(
+            "sim", "sweep", "--seeds", Seeds, "--transactions", "all", "--fail-fast", "--jobs", "1");
         output.WriteLine(sweep.Output);
         Assert.Matches(@"seed \d+ broke", sweep.Output);
     }
