@@ -95,7 +95,7 @@ public sealed class SimulatedCluster
     /// Lets time pass until all faults have ended, all inputs are stored and all consumers have read
     /// everything. Fails the test if that has not happened ten minutes after the last fault.
     /// </summary>
-    /// <param name="quietFor">How long no service must have read or written a record. Default: 6 s.</param>
+    /// <param name="quietFor">How long no service must have shown a sign of work. Default: 6 s.</param>
     public void RunUntilQuiet(TimeSpan? quietFor = null)
     {
         _run.LaunchServices();

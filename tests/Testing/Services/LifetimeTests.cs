@@ -1,10 +1,13 @@
+using System;
 using System.Collections.Generic;
 using System.Threading.Tasks;
+using Confluent.Kafka;
 using Testbed.Testing.Simulation;
 using Xunit;
 
 namespace Testbed.Tests.Testing.Services;
 
+/// <summary>When a run of a test begins and ends.</summary>
 public sealed class LifetimeTests
 {
     [Fact]
@@ -18,6 +21,26 @@ public sealed class LifetimeTests
         }.Check();
         Assert.Equal(["begin", "test 1", "end", "begin", "test 1", "end"], calls);
     }
+
+    [Fact]
+    public void A_run_is_not_quiet_while_a_slow_service_processes_a_record() => OneRun.Passes(cluster =>
+    {
+        List<int> done = [];
+        cluster.Run("slow", host =>
+        {
+            using var consumer = host.Consumer<Ignore, int>(
+                new ConsumerConfig { GroupId = "g", AutoOffsetReset = AutoOffsetReset.Earliest });
+            consumer.Subscribe("in");
+            while (consumer.Consume() is { } record)
+            {
+                host.Sleep(TimeSpan.FromSeconds(20));
+                done.Add(record.Message.Value);
+            }
+        });
+        cluster.Produce("in", [1, 2]);
+        cluster.RunUntilQuiet();
+        Assert.Equal([1, 2], done);
+    });
 
     private sealed class Prepared(List<string> calls) : IAsyncLifetime
     {

@@ -22,11 +22,13 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
 {
     private const long SliceMs = 100;       // how soon a waiting poll notices a cancellation or an event
     private const long EndSliceMs = 5;
+    private const long ProcessingMsMax = 60_000;    // after this, a service counts as done with a record
 
     private readonly ConsumerHandlers _handlers;
     private readonly Queue<Action> _handlerCalls = new();
     private readonly Queue<Exception> _failures = new();    // thrown by the next calls of Consume
     private Instant? _polledAt;    // the end of the last poll as a member of the group
+    private Instant? _returnedAt;    // when the last poll returned a record; null once the next has begun
     private ConsumerPoll? _unreturned;
     private bool _isPolling;
     private bool _isInLostHandler;
@@ -122,7 +124,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
             Fail(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded");
         }
         var deadline = Link.Shard.Now.PlusMs(Math.Max(timeoutMs, 1));    // a busy loop lets time pass too
-        _isPolling = true;
+        (_isPolling, _returnedAt) = (true, null);
         try
         {
             while (_unreturned is null && _failures.Count == 0 && Link.Shard.Now < deadline
@@ -140,6 +142,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
             : null;
         ThrowFailure();
         (var poll, _unreturned) = (_unreturned, null);
+        _returnedAt = poll is { Records.Count: > 0 } ? Link.Shard.Now : null;
         return poll;
     }
 
@@ -162,6 +165,10 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
 
     public string? Unfinished(IReadOnlyList<IBusyClient> all)
     {
+        if (_returnedAt?.PlusMs(ProcessingMsMax) > Link.Shard.Now)
+        {
+            return "has not called Consume again since its last record";
+        }
         var run = Link.Host.Run;
         var shared = all.OfType<ConsumerSession>()
             .Where(other => other.Settings.Group.GroupId == Settings.Group.GroupId)

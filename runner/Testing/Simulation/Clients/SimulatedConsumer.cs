@@ -112,7 +112,12 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         var held = Held.Find(offset.TopicPartition.ToEngine())
             ?? throw Errors.Exception(
                 ErrorCode.Local_UnknownPartition, $"{offset.TopicPartition} is not assigned.");
+        var before = held.Stored;
         held.Stored = offset.Offset.IsSpecial ? null : new[] { offset }.ToEngine()[held.Id];
+        if (held.Stored != before)
+        {
+            session.Link.Host.Run.OnActivity();
+        }
     }
 
     public List<TopicPartitionOffset> Commit()

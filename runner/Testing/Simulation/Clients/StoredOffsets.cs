@@ -54,8 +54,9 @@ internal sealed class StoredOffsets(
         var refused = result.Refused.ToDictionary();
         foreach (var (partition, offset) in offsets)
         {
-            if (result.IsOk && assignment.Find(partition) is { } held)
+            if (result.IsOk && assignment.Find(partition) is { } held && held.Committed != offset.Offset)
             {
+                link.Host.Run.OnActivity();
                 held.Committed = offset.Offset;
             }
         }
