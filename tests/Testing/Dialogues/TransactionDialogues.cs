@@ -178,5 +178,15 @@ internal static class TransactionDialogues
             p.BeginTransaction();
             t.Try(() => p.Produce("t", Of("b")));
         },
+        ["commit after a record without a partition"] = t =>
+        {
+            var p = t.Begun();
+            t.Try(() => p.ProduceAsync(new Confluent.Kafka.TopicPartition("m", 7), Of("a")));
+            t.Try(p.CommitTransaction);
+            t.Try(p.AbortTransaction);
+            p.BeginTransaction();
+            p.Produce("t", Of("b"));
+            t.Try(p.CommitTransaction);
+        },
     };
 }

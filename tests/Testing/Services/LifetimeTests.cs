@@ -42,6 +42,17 @@ public sealed class LifetimeTests
         Assert.Equal([1, 2], done);
     });
 
+    /// <summary>
+    /// With this seed, the restarted service waits in InitTransactions when the faults end.
+    /// </summary>
+    [Fact]
+    public void A_run_is_not_quiet_while_a_service_waits_for_a_call() => Assert.StartsWith(
+        "The replayed run passed",
+        new ClusterScenario(typeof(Examples.Billing), nameof(Examples.Billing.Every_order_is_billed_once))
+        {
+            Settings = new ScenarioSettings { Brokers = 1, Replay = "512:1:o:*:10" },
+        }.Check());
+
     private sealed class Prepared(List<string> calls) : IAsyncLifetime
     {
         public async Task InitializeAsync()

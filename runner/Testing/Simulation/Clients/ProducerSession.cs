@@ -53,6 +53,9 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     /// <summary>True from a failed record until the next transaction begins.</summary>
     public bool HasFailedRecord { get; set; }
 
+    /// <summary>True if a record of this transaction has failed before it got a partition.</summary>
+    public bool HasUnroutedFailure { get; set; }
+
     /// <summary>The number of records whose report has not begun to run.</summary>
     public int QueueLength { get; private set; }
 
@@ -189,6 +192,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     private void Fail(OutgoingRecord outgoing, Error error)
     {
         var partition = new EnginePartition(outgoing.Record.Topic, outgoing.Record.Partition ?? -1);
+        HasUnroutedFailure = true;
         Report(outgoing, new ProduceResult(ProduceStatus.Refused, partition), error);
     }
 

@@ -20,7 +20,7 @@ internal sealed class ProducerTransactions(ProducerSession session)
     public void Begin()
     {
         Call(static producer => producer.Begin(Timeouts.ForeverMs));
-        session.HasFailedRecord = false;
+        (session.HasFailedRecord, session.HasUnroutedFailure) = (false, false);
     }
 
     public void SendOffsets(
@@ -35,6 +35,11 @@ internal sealed class ProducerTransactions(ProducerSession session)
         if (!session.Link.Process.WaitUntil(() => !session.HasUnrouted, timeoutMs))
         {
             throw new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut));
+        }
+        if (isCommit && session is { HasUnroutedFailure: true, Transactional.State: TransactionalState.Open })
+        {
+            throw new KafkaTxnRequiresAbortException(
+                Errors.Of(ErrorCode.Local_Inconsistent, "A record of the transaction was not delivered."));
         }
         Call(producer => isCommit ? producer.Commit(timeoutMs) : producer.Abort(timeoutMs));
     }

@@ -8,6 +8,8 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Decides whether the cluster and the services have finished all their work.</summary>
 internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan quietFor)
 {
+    private const long ShortCallMs = 1_000;    // shorter calls, such as regular lookups, are no sign of work
+
     private Instant _busyAt = run.World.Now;
     private string _reason = "";
 
@@ -51,6 +53,10 @@ internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan 
             }
         }
         var running = run.Services.Where(static service => service.IsRunning).ToList();
+        if (running.Find(static service => service.Host!.Process.LongestCallMs > ShortCallMs) is { } waiting)
+        {
+            return $"{waiting.Name} waits for the result of a client call";
+        }
         var clients = running.SelectMany(static service => service.Host!.Clients).ToList();
         return running
             .SelectMany(service => service.Host!.Clients.Select(client =>

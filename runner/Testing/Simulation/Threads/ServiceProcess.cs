@@ -29,6 +29,7 @@ internal sealed class ServiceProcess : IWork
     // Flows into all code that a service starts, so that code on a foreign thread is noticed.
     private static readonly AsyncLocal<ServiceProcess?> Owner = new(OnOwnerChanged);
 
+    private readonly List<Instant> _callStarts = [];    // of the client calls that have no result yet
     private readonly Queue<Fiber> _ready = new();
     private readonly CancellationTokenSource _stopping = new();
     private readonly ExecutionContext _cleanContext = ExecutionContext.Capture()!;
@@ -55,6 +56,9 @@ internal sealed class ServiceProcess : IWork
     public FiberScheduler Scheduler { get; }
 
     public ServiceContext Context { get; }
+
+    /// <summary>How long the oldest unfinished client call has waited; 0 if there is none.</summary>
+    public long LongestCallMs => _callStarts is [var oldest, ..] ? Shard.Now.MsSince(oldest) : 0;
 
     public bool IsAlive => Shard.IsAlive;
 
@@ -151,7 +155,7 @@ internal sealed class ServiceProcess : IWork
     {
         Enter();
         var (isDone, result) = (false, default(T));
-        _ = Follow(call, value => (isDone, result) = (true, value));
+        _ = Follow(() => Counted(call), value => (isDone, result) = (true, value));
         WaitUntil(() => isDone);
         return result!;
     }
@@ -161,7 +165,7 @@ internal sealed class ServiceProcess : IWork
     {
         Enter();
         var done = new TaskCompletionSource<TResult>();
-        _ = Follow(call, value => Spawn(() =>
+        _ = Follow(() => Counted(call), value => Spawn(() =>
         {
             try
             {
@@ -270,5 +274,19 @@ internal sealed class ServiceProcess : IWork
     {
         Thread.CurrentThread.IsBackground = true;
         Thread.Sleep(Timeout.Infinite);
+    }
+
+    private async EngineTask<T> Counted<T>(Func<EngineTask<T>> call)
+    {
+        var start = Shard.Now;
+        _callStarts.Add(start);
+        try
+        {
+            return await call();
+        }
+        finally
+        {
+            _callStarts.Remove(start);
+        }
     }
 }
