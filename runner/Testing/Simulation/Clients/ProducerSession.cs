@@ -50,7 +50,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     /// <summary>The error that has stopped the transactional producer.</summary>
     public ErrorCode FatalError { get; set; } = ErrorCode.Local_Fatal;
 
-    /// <summary>True from a failed record until the next transaction begins.</summary>
+    /// <summary>True if a record of this transaction has failed after it got a partition.</summary>
     public bool HasFailedRecord { get; set; }
 
     /// <summary>True if a record of this transaction has failed before it got a partition.</summary>

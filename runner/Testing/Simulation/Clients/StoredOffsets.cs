@@ -31,7 +31,9 @@ internal sealed class StoredOffsets(
     /// <summary>Commits every stored offset of removed partitions, even one below the committed.</summary>
     public EngineTask CommitRemoved(IEnumerable<HeldPartition> partitions) => AutoCommit(Of(partitions));
 
-    /// <summary>Returns the stored offsets above the committed ones; librdkafka commits no others.</summary>
+    /// <summary>
+    /// Returns the stored offsets above the committed ones, for Commit and for periodic commits.
+    /// </summary>
     public static SortedDictionary<EnginePartition, OffsetAndMetadata> Advanced(
         IEnumerable<HeldPartition> partitions) =>
         Of(partitions.Where(static held => held.Committed is null || held.Stored?.Offset > held.Committed));
