@@ -103,7 +103,7 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         return null;
     }
 
-    /// <summary>Sends without lingering, and blocks until all reports have run or the time is up.</summary>
+    /// <summary>Sends without lingering, and blocks until all reports have begun or time is up.</summary>
     public void Flush(long timeoutMs, CancellationToken cancel)
     {
         var deadline = Link.Shard.Now.PlusMs(timeoutMs);

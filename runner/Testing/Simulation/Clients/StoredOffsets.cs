@@ -28,7 +28,7 @@ internal sealed class StoredOffsets(
         }
     }
 
-    /// <summary>Commits every stored offset of removed partitions, even one below the committed.</summary>
+    /// <summary>Auto-commits the stored offsets of removed partitions, even below the committed.</summary>
     public EngineTask CommitRemoved(IEnumerable<HeldPartition> partitions) => AutoCommit(Of(partitions));
 
     /// <summary>
