@@ -66,10 +66,15 @@ public static class PartitionTransition
         PartitionImage before, PartitionImage next, PartitionRules rules)
     {
         var isNews = before.Leader != NodeId.None && next.LastKnownElr.Count == 0;
+        var last = rules.HasElr && isNews ? [before.Leader.Value] : next.LastKnownElr;
+
+        // A reassignment has removed the last leader. Without a successor, no replica could be elected once
+        // the ELR is empty.
+        var isRemoved = last is [var leader] && !next.Replicas.Contains(leader) && next.Elr.Count > 0;
         return next with
         {
             Leader = NodeId.None,
-            LastKnownElr = rules.HasElr && isNews ? [before.Leader.Value] : next.LastKnownElr,
+            LastKnownElr = isRemoved ? [next.Elr[0]] : last,
             Isr = rules.HasElr || next.Isr.Count > 0
                 ? next.Isr
                 : [.. before.Isr.Concat(before.Elr).Where(next.Replicas.Contains)],

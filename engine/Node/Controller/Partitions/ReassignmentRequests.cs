@@ -55,7 +55,7 @@ public static class ReassignmentRequests
         var wanted = ReplicaHosts.WithDirectories(
             draft.Image, topic.Id, Reassignment.Begin(partition, entry.Replicas ?? original));
         var rules = PartitionChanges.Rules(draft, topic, wanted);
-        if (LosesRecords(partition, PartitionTransition.Next(partition, wanted, rules), rules.Election))
+        if (LosesRecords(partition, PartitionTransition.Next(partition, wanted, rules), rules))
         {
             return new AdminError(
                 ErrorCode.InvalidReplicaAssignment,
@@ -93,17 +93,18 @@ public static class ReassignmentRequests
     /// <summary>
     /// True if the change removes every replica known to have all committed records, unless a permitted
     /// unclean election finds a leader. If ISR and ELR are empty, the last known leader counts as such a
-    /// replica.
+    /// replica. An unconfirmed broker cannot stand in for a removed replica: it may have lost records.
     /// </summary>
-    private static bool LosesRecords(PartitionImage before, PartitionImage after, ElectionKind election)
+    private static bool LosesRecords(PartitionImage before, PartitionImage after, PartitionRules rules)
     {
         var complete = before.Isr.Concat(before.Elr).ToList();
         if (complete.Count == 0)
         {
             complete = [.. before.LastKnownElr.Where(before.Replicas.Contains)];
         }
-        var isLost = complete.Count > 0 && !complete.Any(after.Replicas.Contains);
-        return isLost && (election != ElectionKind.Unclean || after.Leader == NodeId.None);
+        var isLost = !complete.TrueForAll(after.Replicas.Contains)
+            && !complete.Except(rules.Unheard).Any(after.Replicas.Contains);
+        return isLost && (rules.Election != ElectionKind.Unclean || after.Leader == NodeId.None);
     }
 
     private static AlterPartitionReassignmentsResponseReassignablePartitionResponse Result(

@@ -90,6 +90,29 @@ public sealed class ReassignmentRequestsTests
         Assert.Equal("replicas 3,4,1,2 adding 3,4 removing 1,2", Assignment());
     }
 
+    [Fact]
+    public void It_is_not_cancelled_until_a_remaining_replica_has_contacted_the_new_controller()
+    {
+        Reassign(3, 4);
+        _bench.AlterIsr([1, 2, 3]);
+        _bench.ChangeController();
+        Assert.Equal(ErrorCode.InvalidReplicaAssignment, Reassign(null));
+
+        _bench.Beat(2);
+        Assert.Equal(ErrorCode.None, Reassign(null));
+    }
+
+    [Fact]
+    public void An_eligible_replica_succeeds_a_removed_last_leader()
+    {
+        var offline = _bench.Partition() with
+        {
+            Leader = Testbed.Foundation.NodeId.None, Isr = [], Elr = [2], LastKnownElr = [3],
+        };
+        var rules = new PartitionRules(Able: [], MinInSyncReplicas: 2, HasElr: true, ElectionKind.Clean);
+        Assert.Equal([2], PartitionTransition.Next(offline, offline, rules).LastKnownElr);
+    }
+
     [Theory]
     [InlineData(1, 9)]
     [InlineData(1, 1)]
