@@ -73,20 +73,21 @@ public sealed class SweepTests : IDisposable
     }
 
     [Theory]
-    [InlineData("waiting", ExitCode.Failed, "seed 3 broke run-ends: the run did not finish within 3 s")]
-    [InlineData("spinning", ExitCode.Failed, "seed 3 broke run-ends: the run did not finish within 3 s")]
-    [InlineData("starving", ExitCode.Ok, "sweep ok seeds=1 ")]
-    public async Task A_process_is_given_up_if_it_hangs_but_not_if_it_is_slow(
-        string wrong, int exitCode, string line)
+    [InlineData("waiting")]
+    [InlineData("spinning")]
+    public async Task A_process_that_hangs_is_given_up(string wrong)
     {
-        var run = await Run(Settings() with
-        {
-            Seeds = new SeedRange(StrangeWorker.DeadlySeed, StrangeWorker.DeadlySeed),
-            Programs = [StrangeWorker.With(wrong)],
-            HangTimeout = TimeSpan.FromSeconds(1),
-        });
-        Assert.Equal(exitCode, run.ExitCode);
-        Assert.Contains(run.Lines, printed => printed.StartsWith(line, StringComparison.Ordinal));
+        var run = await Run(WithShortLimit(wrong));
+        Assert.Equal(ExitCode.Failed, run.ExitCode);
+        Assert.Equal("seed 3 broke run-ends: the run did not finish within 3 s", run.Lines[0]);
+    }
+
+    [Fact]
+    public async Task A_process_that_is_only_slow_is_not_given_up()
+    {
+        var run = await Run(WithShortLimit("starving"));
+        Assert.Equal(ExitCode.Ok, run.ExitCode);
+        Assert.Contains(run.Lines, line => line.StartsWith("sweep ok seeds=1 ", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -138,6 +139,13 @@ public sealed class SweepTests : IDisposable
     }
 
     public void Dispose() => _folder.Dispose();
+
+    private SweepSettings WithShortLimit(string wrong) => Settings() with
+    {
+        Seeds = new SeedRange(StrangeWorker.DeadlySeed, StrangeWorker.DeadlySeed),
+        Programs = [StrangeWorker.With(wrong)],
+        HangTimeout = TimeSpan.FromSeconds(1),
+    };
 
     private SweepSettings Settings() => new()
     {
