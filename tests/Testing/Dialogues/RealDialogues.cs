@@ -24,6 +24,14 @@ public sealed class RealDialogues : IDisposable
         _places.Dispose();
     }
 
+    /// <summary>Waits for a limited time, because librdkafka sometimes never ends a consumer.</summary>
+    private static void DisposeOrGiveUp(Talk talk)
+    {
+        var disposing = new Thread(talk.Dispose) { IsBackground = true };
+        disposing.Start();
+        disposing.Join(TimeSpan.FromSeconds(10));
+    }
+
     private async Task<List<string>> Run(Action<Talk> dialogue)
     {
         await _places.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -35,9 +43,16 @@ public sealed class RealDialogues : IDisposable
             return await Task.Factory.StartNew(
                 () =>
                 {
-                    using var talk = new Talk(null, kafka.BootstrapServers);
-                    dialogue(talk);
-                    return talk.Lines;
+                    var talk = new Talk(null, kafka.BootstrapServers);
+                    try
+                    {
+                        dialogue(talk);
+                        return talk.Lines;
+                    }
+                    finally
+                    {
+                        DisposeOrGiveUp(talk);
+                    }
                 },
                 TaskCreationOptions.LongRunning);
         }

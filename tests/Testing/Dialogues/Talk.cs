@@ -175,25 +175,12 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
         }
     }
 
-    /// <summary>Gives up on real clients, because librdkafka sometimes never ends a consumer.</summary>
-    public void Dispose()
-    {
-        if (host is not null)
-        {
-            DisposeClients();
-            return;
-        }
-        var disposing = new System.Threading.Thread(DisposeClients) { IsBackground = true };
-        disposing.Start();
-        disposing.Join(TimeSpan.FromSeconds(10));
-    }
+    public void Dispose() => _clients.ForEach(static client => client.Dispose());
 
     private static object? ResultOf(Task task) =>
         task.GetType().GetProperty("Result")?.GetValue(task) is { } result && Shown.IsKnown(result)
             ? result
             : "done";
-
-    private void DisposeClients() => _clients.ForEach(static client => client.Dispose());
 
     private T Own<T>(T client)
         where T : IDisposable
