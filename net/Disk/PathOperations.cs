@@ -9,10 +9,9 @@ namespace Testbed.Net;
 
 /// <summary>
 /// The path operations of a log directory, such as rename, delete and list. They are stateless and, except
-/// for path validation and IgnoreCase, run on the disk thread.
-/// The engine builds all paths itself, so a path outside the
-/// directory or to the lock file violates an invariant. If no file descriptor is free, an operation throws
-/// before it changes anything.
+/// for path validation and IgnoreCase, run on the disk thread. The engine builds all paths itself, so a path
+/// outside the directory or to the lock file violates an invariant. If no file descriptor is free, an
+/// operation throws before it changes anything.
 /// </summary>
 internal sealed class PathOperations(FileDisk disk, string root, bool portable)
 {

@@ -8,9 +8,8 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Selects one run of a test under given settings, and is short enough to paste. An example is
-/// "17:2:t:3,5:40/0.1": seed
-/// 17, two services, time order, the faults 3 and 5, and inputs of FsCheck's size 40 after one
-/// shrinking step.
+/// "17:2:t:3,5:40/0.1": seed 17, two services, time order, the faults 3 and 5, and inputs of FsCheck's size
+/// 40 after one shrinking step.
 /// </summary>
 /// <param name="Seed">Generates the cluster, the faults and the inputs.</param>
 /// <param name="Machines">The number of services that faults may hit.</param>

@@ -107,6 +107,9 @@ internal static class ScenarioDraw
         ];
     }
 
+    private static List<int> Services(Plan plan) =>
+        [.. Enumerable.Range(ScenarioPlan.FirstMachine, plan.Scenario!.Machines)];
+
     /// <summary>Returns null if the settings allow no fault, or if the fault needs a service.</summary>
     private static Fault? Draw(Plan plan, ClusterFaults allowed, int id)
     {
@@ -121,7 +124,7 @@ internal static class ScenarioDraw
         var (group, kind) = kinds[random.Below(kinds.Count)];
         var atMs = random.Between(FirstFaultMs, plan.DurationMs * 3 / 4);
         var brokers = plan.Nodes.Select(static node => node.Id).ToList();
-        var services = Enumerable.Range(ScenarioPlan.FirstMachine, plan.Scenario!.Machines).ToList();
+        var services = Services(plan);
         if (services.Count == 0 && group is not (ClusterFaults.Brokers or ClusterFaults.Disks))
         {
             return null;
@@ -149,7 +152,7 @@ internal static class ScenarioDraw
     private static Fault? Refusal(Plan plan)
     {
         var random = Prng.ForUse(plan.Seed, NodeId.None, "scenario-refusal");
-        var services = Enumerable.Range(ScenarioPlan.FirstMachine, plan.Scenario!.Machines).ToList();
+        var services = Services(plan);
         if (services.Count == 0 || !random.Chance(1, 4))
         {
             return null;
