@@ -170,6 +170,8 @@ public sealed class FileDisk : IDisk, IWork
 
     public EngineOp<DiskSpace> Space() => EnqueueName(_names.Space, null);
 
+    internal void StoreNumbers() => _kept?.Store();
+
     /// <summary>Whether an inline operation was slow recently, so that a write is likely to block.</summary>
     internal bool IsBusy => Environment.TickCount64 < _busyUntilMs;
 

@@ -15,6 +15,11 @@ namespace Testbed.Net;
 /// synced. Nothing is stored while the disk is slow or if the file is unusable. A file that another program
 /// has overwritten is replaced with a new, empty file.
 /// </summary>
+/// <remarks>
+/// A number that grows waits for <see cref="Store"/>, so that the appends of one loop iteration share a
+/// system call. The shard calls it before it sends anything, so no peer learns of an end that is not stored.
+/// A number that shrinks is stored at once, because the log is truncated next.
+/// </remarks>
 internal sealed class KeptNumbers : IDisposable
 {
     /// <summary><see cref="FileDisk"/> omits this file from directory listings.</summary>
@@ -22,11 +27,14 @@ internal sealed class KeptNumbers : IDisposable
 
     private const int NumberBytes = 8;
     private const int RowBytes = 512;
+    private const int GapRowsMax = 8;    // rewriting this many rows costs less than a second system call
     private const FileShare Anyone = FileShare.ReadWrite | FileShare.Delete;
 
     private readonly FileDisk _disk;
     private readonly Dictionary<string, (int Row, long Number)> _before = new(StringComparer.Ordinal);
     private readonly Stack<int> _free = new();
+    private readonly List<int> _changed = [];    // the rows of _contents that the file lacks
+    private byte[] _contents = [];
     private SafeFileHandle? _file;
     private int _rows;
 
@@ -55,29 +63,53 @@ internal sealed class KeptNumbers : IDisposable
 
     public IKeptNumber Keep(string name)
     {
-        Span<byte> row = stackalloc byte[RowBytes];
-        row.Clear();
-        var isNew = !_before.Remove(name, out var before);
-        if (isNew)
+        if (!_before.Remove(name, out var before))
         {
-            before = (_free.TryPop(out var free) ? free : _rows++, -1);
+            before = (_free.TryPop(out var free) ? free : AddRow(), -1);
+            var row = Change(before.Row);
+            row.Clear();
             BinaryPrimitives.WriteInt64LittleEndian(row, -1);
             Encoding.UTF8.GetBytes(name, row[NumberBytes..]);
-            Write(before.Row, row);
+            Store();
         }
         return new Number(this, before.Row, before.Number);
     }
 
-    public void Dispose() => _file?.Dispose();
+    /// <summary>Writes the changed rows. Rows that lie close together share one write.</summary>
+    public void Store()
+    {
+        if (_changed.Count == 0)
+        {
+            return;
+        }
+        _changed.Sort();
+        var first = _changed[0];
+        for (var i = 1; i < _changed.Count; i++)
+        {
+            if (_changed[i] - _changed[i - 1] > GapRowsMax)
+            {
+                Write(first, _changed[i - 1]);
+                first = _changed[i];
+            }
+        }
+        Write(first, _changed[^1]);
+        _changed.Clear();
+    }
+
+    public void Dispose()
+    {
+        Store();
+        _file?.Dispose();
+    }
 
     private void Read(SafeFileHandle file)
     {
-        var rows = new byte[RandomAccess.GetLength(file)];
-        RandomAccess.Read(file, rows, 0);
-        _rows = rows.Length / RowBytes;
+        _contents = new byte[RandomAccess.GetLength(file)];
+        RandomAccess.Read(file, _contents, 0);
+        _rows = _contents.Length / RowBytes;
         for (var row = 0; row < _rows; row++)
         {
-            var bytes = rows.AsSpan(row * RowBytes, RowBytes);
+            var bytes = _contents.AsSpan(row * RowBytes, RowBytes);
             var name = Encoding.UTF8.GetString(bytes[NumberBytes..].TrimEnd((byte)0));
             var number = BinaryPrimitives.ReadInt64LittleEndian(bytes);
             if (name.Length == 0 || !_before.TryAdd(name, (row, number)))
@@ -87,7 +119,24 @@ internal sealed class KeptNumbers : IDisposable
         }
     }
 
-    private void Write(int row, ReadOnlySpan<byte> bytes)
+    private int AddRow()
+    {
+        var neededBytes = (_rows + 1) * RowBytes;
+        if (_contents.Length < neededBytes)
+        {
+            Array.Resize(ref _contents, 2 * neededBytes);
+        }
+        return _rows++;
+    }
+
+    /// <summary>Returns a row for the caller to change. The next <see cref="Store"/> writes it.</summary>
+    private Span<byte> Change(int row)
+    {
+        _changed.Add(row);
+        return _contents.AsSpan(row * RowBytes, RowBytes);
+    }
+
+    private void Write(int firstRow, int lastRow)
     {
         if (_file is null || _disk.IsBusy)
         {
@@ -95,7 +144,8 @@ internal sealed class KeptNumbers : IDisposable
         }
         try
         {
-            RandomAccess.Write(_file, bytes, (long)row * RowBytes);
+            var (start, end) = (firstRow * RowBytes, (lastRow + 1) * RowBytes);
+            RandomAccess.Write(_file, _contents.AsSpan(start..end), start);
         }
         catch (Exception error) when (DiskFailures.IsFailure(error))
         {
@@ -115,16 +165,19 @@ internal sealed class KeptNumbers : IDisposable
 
         public void Set(long number)
         {
-            Span<byte> bytes = stackalloc byte[NumberBytes];
+            var bytes = all.Change(row);
+            var shrinks = number < BinaryPrimitives.ReadInt64LittleEndian(bytes);
             BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
-            all.Write(row, bytes);
+            if (shrinks)
+            {
+                all.Store();
+            }
         }
 
         public void Forget()
         {
-            Span<byte> bytes = stackalloc byte[RowBytes];
-            bytes.Clear();
-            all.Write(row, bytes);
+            all.Change(row).Clear();
+            all.Store();
             all._free.Push(row);
         }
     }

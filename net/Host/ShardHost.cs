@@ -161,6 +161,15 @@ public sealed class ShardHost : IShard
     /// <summary>Clears the cached <see cref="Now"/>. Call this before every call into the engine.</summary>
     internal void BeginUnit() => _isNowRead = false;
 
+    /// <summary>Writes the <see cref="KeptNumbers"/> that have grown. Call this before every send.</summary>
+    internal void StoreNumbers()
+    {
+        foreach (var disk in _disks)
+        {
+            disk.StoreNumbers();
+        }
+    }
+
     /// <summary>
     /// Called when the node begins to shut down. Limits how long the disks may still wait for file
     /// descriptors.
@@ -240,6 +249,7 @@ public sealed class ShardHost : IShard
         RunQueue();
         FireTimers();
         _network.FlushDirty();
+        StoreNumbers();
         var ready = _poller.Wait(WaitMs());
         _inbox.BeAwake();
         for (var i = 0; i < ready && !_isStopping; i++)

@@ -211,6 +211,7 @@ internal sealed class PipeConnection : IConnection, IWork
 
     private void Flush()
     {
+        _shard.StoreNumbers();
         try
         {
             if (!_unsent.TryCopyTo(_pipe.Output, NetLimits.PipeBytesMax))

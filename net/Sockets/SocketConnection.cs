@@ -92,7 +92,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
         if (reason != CloseReason.Reset && !_isBlocked && !_unsent.IsEmpty)
         {
-            _ = _unsent.SendTo(_socket);
+            _ = SendQueued();
         }
         End(reason);
     }
@@ -133,7 +133,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         {
             return;
         }
-        switch (_unsent.SendTo(_socket))
+        switch (SendQueued())
         {
             case SendProgress.Sent when !_unsent.IsEmpty:
                 FlushLater();
@@ -190,6 +190,12 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         }
         _unsent.Add(piece);
         FlushLater();
+    }
+
+    private SendProgress SendQueued()
+    {
+        _shard.StoreNumbers();
+        return _unsent.SendTo(_socket);
     }
 
     private void Receive()

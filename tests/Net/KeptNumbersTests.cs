@@ -1,6 +1,8 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Threading.Tasks;
+using Testbed.Foundation;
 using Xunit;
 
 namespace Testbed.Tests.Net;
@@ -9,6 +11,8 @@ namespace Testbed.Tests.Net;
 public sealed class KeptNumbersTests : IDisposable
 {
     private readonly TempDirectory _directory = new();
+
+    public static TheoryData<Transport> Transports => Worlds.Transports;
 
     [Fact]
     public async Task Numbers_are_there_for_the_next_process_until_they_are_forgotten()
@@ -28,7 +32,51 @@ public sealed class KeptNumbersTests : IDisposable
         Assert.Equal((-1, -1), await Replace(first: 5, second: 7));
     }
 
+    [Theory]
+    [MemberData(nameof(Transports))]
+    public async Task Numbers_are_stored_before_any_bytes_are_sent(Transport transport)
+    {
+        await using var shard = new TestShard(transport, _directory.Path);
+        var host = new PlainHost();
+        using var peer = new Peer(await shard.Listen(host));
+        var connection = await Deadline.Of(host.Opened);
+        var stored = await shard.Run(s =>
+        {
+            var numbers = Enumerable.Range(0, 40).Select(row => s.Disks[0].Keep($"orders-{row}")).ToList();
+            foreach (var row in (int[])[39, 2, 0, 20, 2])    // neighbours, distant rows and a repeat
+            {
+                numbers[row].Set(100 + row);
+            }
+            connection.Send(s.Buffers.Rent(1), 0, 1);
+            connection.Close(CloseReason.Local);    // sends at once, within this unit of work
+            return Stored();
+        });
+        Assert.Equal([100, 102, 120, 139], stored.Where(static number => number != -1));
+    }
+
+    [Fact]
+    public async Task A_larger_number_waits_for_the_end_of_the_iteration_and_a_smaller_one_does_not()
+    {
+        await using var shard = new TestShard(portable: false, _directory.Path);
+        var number = await shard.Run(static s => s.Disks[0].Keep("orders-0"));
+        Task<long> StoredRightAfter(long value) => shard.Run(_ =>
+        {
+            number.Set(value);
+            return Stored()[0];
+        });
+        Assert.Equal(-1, await StoredRightAfter(9));
+        await shard.Until(() => Stored()[0] == 9);
+        Assert.Equal(4, await StoredRightAfter(4));
+    }
+
     public void Dispose() => _directory.Dispose();
+
+    /// <summary>The numbers that a kill at this moment would leave in the file.</summary>
+    private long[] Stored() =>
+    [
+        .. File.ReadAllBytes(_directory.In(".kept-numbers")).Chunk(512)
+            .Select(static row => BitConverter.ToInt64(row)),
+    ];
 
     /// <summary>Null forgets. Returns what was there.</summary>
     private async Task<(long First, long Second)> Replace(long first, long? second)

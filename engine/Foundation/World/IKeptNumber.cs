@@ -2,7 +2,8 @@ namespace Testbed.Foundation;
 
 /// <summary>
 /// A number that survives a process restart, such as a log end offset. Updates are not synced. A busy or
-/// failing disk may miss updates, and after a power loss the number may have any earlier value.
+/// failing disk may miss updates, and after a power loss the number may have any earlier value. A process
+/// that is killed may lose an increase if it has sent nothing since.
 /// </summary>
 public interface IKeptNumber
 {
