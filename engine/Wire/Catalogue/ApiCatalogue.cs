@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Immutable;
 using Testbed.Foundation;
 
 namespace Testbed.Wire;
@@ -6,15 +7,23 @@ namespace Testbed.Wire;
 /// <summary>Looks up Kafka APIs by key. The data is generated from the headers of the schema files.</summary>
 public static class ApiCatalogue
 {
+    // Every request needs several lookups, and the generated switch builds its entry anew each time.
+    private static readonly ImmutableArray<ApiEntry?> ByKey = Tabulate();
+
     /// <summary>All keys, ascending.</summary>
     public static ReadOnlySpan<ApiKey> Keys => Schemas.Keys;
 
     /// <summary>Looks up a key received from the network. Returns false if it is unknown.</summary>
-    public static bool TryFind(short key, out ApiEntry entry) => Schemas.TryFind(key, out entry);
+    public static bool TryFind(short key, out ApiEntry entry)
+    {
+        var found = key >= 0 && key < ByKey.Length ? ByKey[key] : null;
+        entry = found.GetValueOrDefault();
+        return found is not null;
+    }
 
     public static ApiEntry Of(ApiKey key)
     {
-        var isKnown = Schemas.TryFind((short)key, out var entry);
+        var isKnown = TryFind((short)key, out var entry);
         Invariant.Assert(isKnown);
         return entry;
     }
@@ -32,4 +41,14 @@ public static class ApiCatalogue
 
     /// <summary>Creates a response body with default values.</summary>
     public static IResponse NewResponse(ApiKey key) => Schemas.NewResponse(key);
+
+    private static ImmutableArray<ApiEntry?> Tabulate()
+    {
+        var entries = new ApiEntry?[(int)Keys[^1] + 1];
+        foreach (var key in Keys)
+        {
+            entries[(int)key] = Schemas.TryFind((short)key, out var entry) ? entry : null;
+        }
+        return [.. entries];
+    }
 }
