@@ -28,9 +28,9 @@ internal sealed class PendingProduce(
 
     private readonly ProduceResponse _response = new();
 
-    // The response entry of each accepted batch. OnWritten and OnCommitted get the index as their tag.
-    private readonly List<ProduceResponsePartitionProduceResponse> _replies = [];
-    private readonly List<bool> _isWaiting = [];    // by tag: the append has no result yet
+    // The response entry of each accepted batch, or null once its append has a result. OnWritten and
+    // OnCommitted get the index as their tag.
+    private readonly List<ProduceResponsePartitionProduceResponse?> _waiting = [];
     private int _missing;                 // the number of appends without a result
     private int _unwritten;
     private bool _isComplete;             // all partitions of the request have been added
@@ -57,9 +57,8 @@ internal sealed class PendingProduce(
         _response.Responses[^1].PartitionResponses.Add(reply);
         if (outcome.Error == ErrorCode.None)
         {
-            _replies.Add(reply);
-            _isWaiting.Add(true);
-            WaitFor(partition!, outcome.EndOffset, _replies.Count - 1);
+            _waiting.Add(reply);
+            WaitFor(partition!, outcome.EndOffset, _waiting.Count - 1);
             return;
         }
         Fail(reply, outcome.Error, outcome.Message);
@@ -112,13 +111,13 @@ internal sealed class PendingProduce(
     /// </summary>
     public void OnDeadline()
     {
-        for (var tag = 0; tag < _replies.Count; tag++)
+        foreach (var reply in _waiting)
         {
-            if (_isWaiting[tag])
+            if (reply is not null)
             {
-                var offset = _replies[tag].BaseOffset;
-                Fail(_replies[tag], ErrorCode.RequestTimedOut, null);
-                _replies[tag].BaseOffset = offset;
+                var offset = reply.BaseOffset;
+                Fail(reply, ErrorCode.RequestTimedOut, null);
+                reply.BaseOffset = offset;
             }
         }
         Respond();
@@ -160,11 +159,12 @@ internal sealed class PendingProduce(
         {
             return;
         }
-        _isWaiting[tag] = false;
+        var reply = _waiting[tag]!;
+        _waiting[tag] = null;
         if (error != ErrorCode.None)
         {
-            Fail(_replies[tag], error, null);
-            _replies[tag].LogStartOffset = -1;
+            Fail(reply, error, null);
+            reply.LogStartOffset = -1;
         }
         RespondIfDone();
     }
