@@ -174,7 +174,7 @@ public sealed class PartitionLog
             checkpoint,
             ended is { IsAborted: true } ? ended.Value.ToAborted() : null));
 
-        _shard.Trace.EmitIfListening(
+        _shard.Trace.EmitForAppend(
             new BatchAppended(Partition, stored.BaseOffset, stored.EndOffset, stored.Epoch, stored.Crc));
         if (stored.Attributes.IsTransactional && _shard.Trace.IsListening)
         {
@@ -325,7 +325,7 @@ public sealed class PartitionLog
         {
             _flushTimer.Begin(Settings.FlushMs);
         }
-        _shard.Trace.EmitIfListening(new LogWritten(Partition, end, isSynced));
+        _shard.Trace.EmitForAppend(new LogWritten(Partition, end, isSynced));
         _listener?.OnWritten(this, sizeBytes);
     }
 

@@ -12,6 +12,8 @@ public sealed class RealTrace : ITrace
 
     public bool IsListening => Listener is not null;
 
+    public bool WantsAppends => Listener is { WantsAppends: true };
+
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent => Listener?.OnEvent(in happened);
 
@@ -24,6 +26,9 @@ public sealed class RealTrace : ITrace
 /// </summary>
 public interface ITraceListener
 {
+    /// <summary>Return false to save the cost of the events that every append causes.</summary>
+    bool WantsAppends => true;
+
     void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent;
 

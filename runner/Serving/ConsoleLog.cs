@@ -29,6 +29,8 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
     // warning of their own.
     private string? _failure;
 
+    public bool WantsAppends => false;
+
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {

@@ -10,6 +10,11 @@ public interface ITrace
     /// <summary>False if there is no listener, so that callers can skip building an event.</summary>
     bool IsListening { get; }
 
+    /// <summary>
+    /// False if no listener wants the events that every append causes, such as a move of the high watermark.
+    /// </summary>
+    bool WantsAppends => IsListening;
+
     void Emit<T>(in T happened)
         where T : struct, ITraceEvent;
 
@@ -51,6 +56,16 @@ public static class TraceExtensions
         where T : struct, ITraceEvent
     {
         if (trace.IsListening)
+        {
+            trace.Emit(happened);
+        }
+    }
+
+    /// <summary>Emits an event that every append causes, if <see cref="ITrace.WantsAppends"/>.</summary>
+    public static void EmitForAppend<T>(this ITrace trace, in T happened)
+        where T : struct, ITraceEvent
+    {
+        if (trace.WantsAppends)
         {
             trace.Emit(happened);
         }

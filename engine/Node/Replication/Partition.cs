@@ -160,7 +160,7 @@ public sealed class Partition : ILogListener
         {
             if (leading.OnFetched(broker, brokerEpoch, from, logStart, _self.Now))
             {
-                _self.Shard.Trace.EmitIfListening(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
+                _self.Shard.Trace.EmitForAppend(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
             }
             OnReplicasChanged();
             if (!leading.Assignment.Isr.Contains(broker))
@@ -352,7 +352,7 @@ public sealed class Partition : ILogListener
             var acknowledged = Waits.OnCommitted(HighWatermark, isAll: HighWatermark == Log.WrittenEnd);
             if (acknowledged != Offset.None)
             {
-                _self.Shard.Trace.EmitIfListening(new AppendAcknowledged(Name, Epoch, acknowledged));
+                _self.Shard.Trace.EmitForAppend(new AppendAcknowledged(Name, Epoch, acknowledged));
             }
         }
     }
@@ -366,6 +366,6 @@ public sealed class Partition : ILogListener
     private void OnHighWatermark()
     {
         Log.Producers.OnHighWatermark(HighWatermark);
-        _self.Shard.Trace.EmitIfListening(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
+        _self.Shard.Trace.EmitForAppend(new HighWatermarkMoved(Name, Epoch, IsLeader, HighWatermark));
     }
 }

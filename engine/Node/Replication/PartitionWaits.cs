@@ -34,7 +34,7 @@ public sealed class PartitionWaits(Partition partition, IShard shard)
         waits.Complete(waiter, tag, ErrorCode.None);
         if (isCommitted)
         {
-            shard.Trace.EmitIfListening(new AppendAcknowledged(partition.Name, partition.Epoch, end));
+            shard.Trace.EmitForAppend(new AppendAcknowledged(partition.Name, partition.Epoch, end));
         }
     }
 
