@@ -15,6 +15,7 @@ public sealed class RequestRule
 {
     private readonly Lock _lock = new();
     private readonly ApiKey _api;
+    private readonly int _brokerCount;
     private RuleEffect? _effect;
     private string? _topic;
     private string? _clientId;
@@ -23,7 +24,7 @@ public sealed class RequestRule
     private int _countMax = int.MaxValue;
     private int _count;
 
-    internal RequestRule(ApiKey api) => _api = api;
+    internal RequestRule(ApiKey api, int brokerCount) => (_api, _brokerCount) = (api, brokerCount);
 
     /// <summary>The number of requests that the rule has been applied to.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -37,13 +38,16 @@ public sealed class RequestRule
     public RequestRule FromClient(string clientId) => Change(() => _clientId = clientId);
 
     /// <summary>Matches only requests that this broker receives.</summary>
-    public RequestRule AtBroker(int broker) => Change(() => _broker = broker);
+    public RequestRule AtBroker(int broker) => broker >= 1 && broker <= _brokerCount
+        ? Change(() => _broker = broker)
+        : throw new ArgumentOutOfRangeException(
+            nameof(broker), broker, $"The brokers of this cluster have the ids 1 to {_brokerCount}.");
 
     /// <summary>Lets this many matching requests pass first.</summary>
-    public RequestRule After(int count) => Change(() => _skipCount = count);
+    public RequestRule After(int count) => Change(() => _skipCount = NotNegative(count));
 
     /// <summary>Applies the rule to at most this many requests. The default is no limit.</summary>
-    public RequestRule Times(int count) => Change(() => _countMax = count);
+    public RequestRule Times(int count) => Change(() => _countMax = NotNegative(count));
 
     /// <summary>Responds with an error. The broker never sees the request.</summary>
     /// <typeparam name="TCode">Any enum with Kafka's numbers, such as Confluent.Kafka.ErrorCode.</typeparam>
@@ -98,6 +102,12 @@ public sealed class RequestRule
             _count++;
             return _effect;
         }
+    }
+
+    private static int NotNegative(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        return count;
     }
 
     private RequestRule Affect(Func<RuleEffect, RuleEffect> change) =>

@@ -13,9 +13,8 @@ internal sealed class RequestRules
     private readonly ConcurrentQueue<RequestRule> _rules = new();
     private readonly ConcurrentDictionary<Uuid, string?> _names = new();    // of topics
 
-    public RequestRule Add(ApiKey api)
+    public RequestRule Add(RequestRule rule)
     {
-        var rule = new RequestRule(api);
         _rules.Enqueue(rule);
         return rule;
     }

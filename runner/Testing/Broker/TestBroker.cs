@@ -30,6 +30,8 @@ internal sealed class TestBroker(int id, string directory, RequestRules rules) :
 
     public int ControllerPort => _controller.Port;
 
+    public bool IsServing => _node is not null && _pause is null;
+
     public BrokerProxy Proxy { get; } = new(id, rules);
 
     /// <summary>The reason if the node has stopped by itself; known after the next kill or stop.</summary>

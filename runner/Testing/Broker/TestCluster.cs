@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -17,6 +18,9 @@ public sealed class TestCluster : IAsyncDisposable
 {
     private const int BrokersMax = 20;
     private const int ControllersMax = 3;
+
+    private static readonly TimeSpan FailoverMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FailoverPoll = TimeSpan.FromMilliseconds(50);
 
     private readonly RequestRules _rules = new();
     private readonly List<TestBroker> _brokers = [];
@@ -63,9 +67,27 @@ public sealed class TestCluster : IAsyncDisposable
         string name, int partitions = 1, IReadOnlyDictionary<string, string>? configs = null) =>
         Admin().CreateTopic(name, partitions, configs);
 
-    /// <summary>Returns the id of the broker that leads a partition.</summary>
+    /// <summary>
+    /// Returns the id of the broker that leads a partition. If that broker is down or paused, waits for its
+    /// successor.
+    /// </summary>
     /// <exception cref="TestClusterException">The partition does not exist or has no leader.</exception>
-    public Task<int> LeaderOf(string topic, int partition = 0) => Admin().LeaderOf(topic, partition);
+    public async Task<int> LeaderOf(string topic, int partition = 0)
+    {
+        var waited = Stopwatch.StartNew();
+        while (await Admin().LeaderOf(topic, partition).ConfigureAwait(false) is var leader
+            && waited.Elapsed < FailoverMax)
+        {
+            if (Find(leader).IsServing)
+            {
+                return leader;
+            }
+            await Task.Delay(FailoverPoll).ConfigureAwait(false);
+        }
+        throw new TestClusterException(
+            $"The leader of {topic}-{partition} is down or paused. Only a majority of the controllers can "
+                + "elect another, and the first three brokers are the controllers.");
+    }
 
     /// <summary>Stops a broker as kill -9 would. Does nothing if the broker is down.</summary>
     public void Kill(int broker) => Find(broker).Kill().GetAwaiter().GetResult();
@@ -98,7 +120,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// Starts a rule for the requests of one API. Of several matching rules, the oldest applies. Rules apply
     /// to clients only, and not to requests between brokers.
     /// </summary>
-    public RequestRule On(ApiKey api) => _rules.Add(api);
+    public RequestRule On(ApiKey api) => _rules.Add(new RequestRule(api, _brokers.Count));
 
     /// <exception cref="TestClusterException">A broker has stopped by itself during the test.</exception>
     public async ValueTask DisposeAsync()
@@ -152,7 +174,9 @@ public sealed class TestCluster : IAsyncDisposable
     private TestAdmin Admin()
     {
         ObjectDisposedException.ThrowIf(_isDisposed, this);
-        return new TestAdmin([.. _brokers.Select(static broker => broker.ClientPort)]);
+        return _brokers.FindAll(static broker => broker.IsServing) is [_, ..] serving
+            ? new TestAdmin(serving.ConvertAll(static broker => broker.ClientPort))
+            : throw new TestClusterException("All brokers are down or paused.");
     }
 }
 

@@ -38,6 +38,24 @@ public sealed class TestClusterTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task The_leader_is_known_while_a_broker_is_paused_and_is_never_a_dead_broker()
+    {
+        await using var kafka = await TestCluster.Start(3);
+        await kafka.CreateTopic("t");
+        var leader = await kafka.LeaderOf("t");
+        foreach (var other in Enumerable.Range(1, 3).Except([leader]))
+        {
+            kafka.Pause(other);
+            Assert.Equal(leader, await kafka.LeaderOf("t"));
+            kafka.Resume(other);
+        }
+        kafka.Kill(leader);
+        Assert.NotEqual(leader, await kafka.LeaderOf("t"));
+        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.On(ApiKey.Produce).AtBroker(4));
+        Assert.Throws<ArgumentOutOfRangeException>(() => kafka.On(ApiKey.Produce).Times(-1));
+    }
+
+    [Fact]
     public async Task A_single_broker_keeps_its_address_and_its_data()
     {
         var kafka = await TestCluster.Start();
