@@ -39,6 +39,38 @@ internal static class GroupDialogues
             t.Read(c);
             t.Say(c.Subscription);
         },
+        ["a pause outlives a rebalance"] = t =>
+        {
+            t.Fill(3);
+            var c = t.Consumer();
+            c.Subscribe("t");
+            t.Read(c);
+            c.Pause([T0]);
+            c.Subscribe(["t", "m"]);
+            t.PollUntil(() => c.Assignment.Count == 4, c);
+            t.Try(() => c.Consume(Short * 3));
+            c.Resume([T0]);
+            t.Read(c);
+        },
+        ["a subscribed topic is deleted"] = t =>
+        {
+            t.Fill(1);
+            var c = t.Consumer("topic.metadata.refresh.interval.ms=500");
+            c.Subscribe("t");
+            t.Read(c);
+            t.Admin.DeleteTopicsAsync(["t"]).Wait();
+            t.Read(c);
+        },
+        ["seek after an invalid offset"] = t =>
+        {
+            t.Fill(3);
+            var c = t.Consumer("auto.offset.reset=error");
+            c.Assign(At(99));
+            t.Read(c);
+            t.Try(() => c.Seek(At(1)));
+            c.Assign(At(1));
+            t.Read(c);
+        },
         ["subscribe to no topic"] = t => t.Try(() => t.Consumer().Subscribe([])),
         ["subscribe to an empty name"] = t => t.Try(() => t.Consumer().Subscribe("")),
         ["subscribe to another topic"] = t =>

@@ -20,6 +20,9 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
     private const long TailBase = -2_000;    // librdkafka's offset TailBase - n means n before the end
 
     private readonly SortedDictionary<EnginePartition, HeldPartition> _held = [];
+
+    // The pause flag of each partition that was ever assigned. It outlives a rebalance, as in librdkafka.
+    private readonly SortedDictionary<EnginePartition, bool> _isPaused = [];
     private readonly OffsetFinder _finder = new(link.Cluster);
 
     /// <summary>The consumer that reads the partitions. It is replaced when a subscription ends.</summary>
@@ -39,6 +42,8 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
         {
             Seek(held, start.Offset);
         }
+        _isPaused.TryAdd(partition, false);
+        Pause(held, _isPaused[partition]);
     }
 
     public void Remove(IEnumerable<EnginePartition> partitions) =>
@@ -60,6 +65,21 @@ internal sealed class ConsumerAssignment(ClientLink link, RdKafkaConsumerSetting
             Group.Seek(held.Id, new EngineOffset(to.Value));
         }
         Pause(held, held.IsPaused);
+    }
+
+    /// <summary>Pauses or resumes for the service. Returns false for a partition never assigned.</summary>
+    public bool TryPause(EnginePartition partition, bool isPaused)
+    {
+        if (!_isPaused.ContainsKey(partition))
+        {
+            return false;
+        }
+        _isPaused[partition] = isPaused;
+        if (Find(partition) is { IsDeclined: false } held)
+        {
+            Pause(held, isPaused);
+        }
+        return true;
     }
 
     public void Pause(HeldPartition held, bool isPaused)

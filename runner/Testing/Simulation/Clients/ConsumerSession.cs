@@ -29,6 +29,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     private readonly Queue<Exception> _failures = new();    // thrown by the next calls of Consume
     private Instant? _polledAt;    // the end of the last poll as a member of the group
     private Instant? _returnedAt;    // when the last poll returned a record; null once the next has begun
+    private List<string> _existingTopics = [];    // the subscribed topics that existed at the last poll
     private ConsumerPoll? _unreturned;
     private bool _isPolling;
     private bool _isInLostHandler;
@@ -199,7 +200,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
             Assignment.Add(start ?? new TopicPartitionOffset(name, Offset.Unset));
             var held = Assignment.Find(name.ToEngine())!;
             held.IsDeclined = starts is not null && start is null;
-            Assignment.Pause(held, held.IsDeclined);
+            Assignment.Pause(held, held.IsDeclined || held.IsPaused);
         }
     }
 
@@ -293,11 +294,15 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
             var awaitsEnd = Settings.ReportsEnd && Assignment.All.Any(static held => held.End is null);
             var poll = await Group.Poll(
                 Math.Min(awaitsEnd ? EndSliceMs : SliceMs, deadline.MsSince(Link.Shard.Now) + 1));
-            if (poll is { Partition: { } partition, Error: EngineError.None }
-                && Assignment.Find(partition) is { } held)
+            if (poll.Partition is { } partition && Assignment.Find(partition) is { } held)
             {
-                OnRead(held, poll);
+                held.IsStopped |= poll.Error == EngineError.OffsetOutOfRange;
+                if (poll.Error == EngineError.None)
+                {
+                    OnRead(held, poll);
+                }
             }
+            ReportDeletedTopics();
             if (poll.Error != EngineError.None || poll.Records.Count > 0)
             {
                 return poll;
@@ -342,7 +347,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
                 one => isFirst && !Link.Host.Run.Partitions.Any(known => Matches(one, known.Topic)));
             foreach (var one in Link.Cluster.Options.AllowAutoTopicCreation ? [] : missing)
             {
-                Fail(ErrorCode.UnknownTopicOrPart, $"Subscribed topic not available: {one}");
+                FailAsMissing(one);
             }
             var matching =
                 topics.Where(topic => wanted.Exists(one => Matches(one, topic))).Union(names).ToList();
@@ -355,6 +360,19 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
             await Link.Shard.Delay(Link.Cluster.Options.MetadataMaxAgeMs);
         }
     }
+
+    private void ReportDeletedTopics()
+    {
+        var existing = Subscription.FindAll(Link.Host.Run.HasTopic);
+        foreach (var topic in _existingTopics.Intersect(Subscription).Except(existing))
+        {
+            FailAsMissing(topic);
+        }
+        _existingTopics = existing;
+    }
+
+    private void FailAsMissing(string topic) =>
+        Fail(ErrorCode.UnknownTopicOrPart, $"Subscribed topic not available: {topic}");
 
     private void Fail(ErrorCode code, string reason) =>
         _failures.Enqueue(new ConsumeException(new ConsumeResult<byte[], byte[]>(), Errors.Of(code, reason)));

@@ -32,6 +32,9 @@ internal sealed class HeldPartition(EnginePartition id)
 
     public bool IsPaused { get; set; }
 
+    /// <summary>True after an invalid offset with auto.offset.reset=error. Only Assign ends it.</summary>
+    public bool IsStopped { get; set; }
+
     /// <summary>True while the target of a seek is being looked up.</summary>
     public bool IsSeeking { get; set; }
 

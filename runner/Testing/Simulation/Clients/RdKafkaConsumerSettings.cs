@@ -12,6 +12,11 @@ internal sealed class RdKafkaConsumerSettings
     private static readonly IAssignor[] Assignors =
         [new ClientRangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor()];
 
+    private static readonly string[] ClassicOnly =
+        ["session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy"];
+
+    private readonly string[] _resultFields;
+
     public RdKafkaConsumerSettings(RdKafkaSettings given)
     {
         var strategies = given.Text("partition.assignment.strategy") ?? "range,roundrobin";
@@ -46,6 +51,15 @@ internal sealed class RdKafkaConsumerSettings
         {
             throw new InvalidOperationException("`max.poll.interval.ms`must be >= `session.timeout.ms`");
         }
+        if (Group.Protocol == EngineProtocol.Consumer
+            && Array.Find(ClassicOnly, name => given.Text(name) is not null) is { } classic)
+        {
+            throw new InvalidOperationException($"`{classic}` needs `group.protocol=classic`");
+        }
+        if (Group.Assignors.DistinctBy(static one => one is CooperativeStickyAssignor).Count() > 1)
+        {
+            throw new InvalidOperationException("All assignors must be eager, or all must be cooperative");
+        }
         if (given.Number("fetch.max.bytes", int.MaxValue) < given.Number("message.max.bytes", 1_000_000))
         {
             throw new InvalidOperationException("`fetch.max.bytes` must be >= `message.max.bytes`");
@@ -69,6 +83,7 @@ internal sealed class RdKafkaConsumerSettings
         AutoCommitIntervalMs = given.Number("auto.commit.interval.ms", 5_000, 0, 86_400_000);
         AutoStores = given.Flag("enable.auto.offset.store", true);
         ReportsEnd = given.Flag("enable.partition.eof", false);
+        _resultFields = given.Fields("dotnet.consumer.consume.result.fields");
     }
 
     public GroupOptions Group { get; }
@@ -83,6 +98,9 @@ internal sealed class RdKafkaConsumerSettings
     public bool AutoStores { get; }
 
     public bool ReportsEnd { get; }
+
+    /// <summary>Returns whether results contain a field: "topic", "headers" or "timestamp".</summary>
+    public bool Returns(string field) => _resultFields is ["all"] || _resultFields.Contains(field);
 
     private static IAssignor Assignor(string name) => Array.Find(Assignors, one => one.Name == name.Trim())
         ?? throw new InvalidOperationException($"Unsupported partition.assignment.strategy: {name}");

@@ -63,8 +63,12 @@ internal sealed class RdKafkaProducerSettings
             given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
         IsSticky = given.Number("sticky.partitioning.linger.ms", 10) > 0 && PartitionOf(null, 1) is null;
         HasReports = given.Flag("dotnet.producer.enable.delivery.reports", true);
-        _reportFields = (given.Text("dotnet.producer.delivery.report.fields") ?? "all")
-            .Split(',', StringSplitOptions.TrimEntries);
+        _reportFields = given.Fields("dotnet.producer.delivery.report.fields");
+        _ = given.Number("compression.level", -1, -1, 12);
+        if (given.Flag("enable.gapless.guarantee", false) && !isIdempotent)
+        {
+            throw new InvalidOperationException("`enable.gapless.guarantee` requires `enable.idempotence`");
+        }
         if (Conflict() is { } conflict)
         {
             throw new InvalidOperationException(conflict);

@@ -11,6 +11,8 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Reads a client's configuration with the names, aliases and checks of librdkafka.</summary>
 internal sealed class RdKafkaSettings
 {
+    private const string TopicPrefix = "topic.";    // librdkafka allows it before the settings of topics
+
     /// <summary>Maps each alias to the name that Confluent's config classes use.</summary>
     private static readonly Dictionary<string, string> Aliases = new()
     {
@@ -30,6 +32,8 @@ internal sealed class RdKafkaSettings
         .. NamesOf<ConsumerConfig>(), .. NamesOf<ProducerConfig>(), "dotnet.cancellation.delay.max.ms",
         "delivery.report.only.error", "auto.commit.enable", "log_level", "queuing.strategy",
         "client.software.name", "client.software.version", "log.connection.close", "builtin.features",
+        "offset.store.method", "offset.store.path", "offset.store.sync.interval.ms", "socket.blocking.max.ms",
+        "consume.callback.max.messages", "reconnect.backoff.jitter.ms", "produce.offset.report",
     ];
 
     private readonly Dictionary<string, string> _values = [];
@@ -41,7 +45,10 @@ internal sealed class RdKafkaSettings
     {
         foreach (var (given, value) in config)
         {
-            var name = Aliases.GetValueOrDefault(given, given);
+            var plain = given.StartsWith(TopicPrefix, StringComparison.Ordinal) && !Known.Contains(given)
+                ? given[TopicPrefix.Length..]
+                : given;
+            var name = Aliases.GetValueOrDefault(plain, plain);
             _values[name] = ignoresUnknown || Known.Contains(name)
                 ? value ?? throw new ArgumentNullException(nameof(config), $"{given} must not be null")
                 : throw new InvalidOperationException($"No such configuration property: \"{given}\"");
@@ -49,6 +56,9 @@ internal sealed class RdKafkaSettings
     }
 
     public string? Text(string name) => _values.GetValueOrDefault(name);
+
+    /// <summary>Reads a list of field names, which is "all" by default.</summary>
+    public string[] Fields(string name) => (Text(name) ?? "all").Split(',', StringSplitOptions.TrimEntries);
 
     public bool Flag(string name, bool byDefault) => Choice(name, byDefault, ("true", true), ("false", false),
         ("1", true), ("0", false), ("t", true), ("f", false));

@@ -150,6 +150,10 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         var held = Held.Find(tpo.TopicPartition.ToEngine())
             ?? throw Errors.Exception(
                 ErrorCode.Local_UnknownPartition, $"{tpo.TopicPartition} is not assigned.");
+        if (held.IsStopped)
+        {
+            throw Errors.Exception(ErrorCode.Local_State, "The offset was invalid; call Assign again.");
+        }
         held.Position = null;
         _ = session.Offsets.LearnCommitted(held);
         Held.Seek(held, tpo.Offset);
@@ -233,17 +237,11 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     private void Pause(IEnumerable<TopicPartition> partitions, bool isPaused)
     {
-        var results = new List<TopicPartitionError>();
-        foreach (var partition in partitions)
-        {
-            var held = Held.Find(partition.ToEngine());
-            results.Add(
-                new(partition, held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
-            if (held is { IsDeclined: false })
-            {
-                Held.Pause(held, isPaused);
-            }
-        }
+        var results = partitions.ToList().ConvertAll(one => new TopicPartitionError(
+            one,
+            Held.TryPause(one.ToEngine(), isPaused)
+                ? Errors.None
+                : Errors.Of(ErrorCode.Local_UnknownPartition)));
         if (results.Exists(static one => one.Error.IsError))
         {
             throw new TopicPartitionException(results);
@@ -280,9 +278,10 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
             {
                 Key = RawResults.Deserialize(raw, keys, MessageComponentType.Key),
                 Value = RawResults.Deserialize(raw, values, MessageComponentType.Value),
-                Timestamp = message.Timestamp,
-                Headers = message.Headers,
+                Timestamp = session.Settings.Returns("timestamp") ? message.Timestamp : Timestamp.Default,
+                Headers = session.Settings.Returns("headers") ? message.Headers : null,
             };
+            result.Topic = session.Settings.Returns("topic") ? result.Topic : null;
         }
         return result;
     }
