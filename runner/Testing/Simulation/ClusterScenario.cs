@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Threading.Tasks;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
@@ -29,10 +30,12 @@ public sealed class ClusterScenario
             && one.GetParameters().Any(
                 static parameter => parameter.ParameterType == typeof(SimulatedCluster)))
             ?? throw new PlanException($"{type} has no method {method} with a SimulatedCluster parameter.");
-        if (_method.ReturnType != typeof(void) && _method.ReturnType != typeof(bool))
+        if ((_method.ReturnType != typeof(void) && _method.ReturnType != typeof(bool))
+            || _method.IsDefined(typeof(AsyncStateMachineAttribute)))
         {
             throw new PlanException(
-                $"{method} must return void or bool. Run asynchronous code with cluster.Call.");
+                $"{method} must return void or bool, and must not be async. "
+                    + "Run asynchronous code with cluster.Call.");
         }
         Settings = ScenarioSettings.Of(_method);
     }

@@ -60,7 +60,7 @@ public sealed class ScenarioCommandTests : IDisposable
         Assert.Equal(run.Report, BillingScenario().Prepare(run.Plan, null).RunUntil(Instant.Never));
     }
 
-    /// <summary>Prints one line per run. Two processes must print the same.</summary>
+    /// <summary>Run this twice. The second process compares with the file that the first has left.</summary>
     [LongTheory]
     [InlineData(10_000)]
     public void Runs_have_the_same_hashes_in_each_process(int count)
@@ -71,9 +71,14 @@ public sealed class ScenarioCommandTests : IDisposable
             .Select(
                 seed => $"{scenario.Prepare(scenario.PlanOf((ulong)seed, 1), null).RunUntil(Instant.Never)}")
             .ToList();
-        File.WriteAllLines(
-            Path.Combine(Path.GetTempPath(), $"testbed-hashes-{Environment.ProcessId}.txt"), lines);
         Assert.All(lines, static line => Assert.EndsWith(" ok", line));
+        var build = typeof(ScenarioCommandTests).Module.ModuleVersionId;
+        var path = Path.Combine(AppContext.BaseDirectory, $"hashes-{build}.txt");
+        if (File.Exists(path))
+        {
+            Assert.Equal(File.ReadAllLines(path), lines);
+        }
+        File.WriteAllLines(path, lines);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

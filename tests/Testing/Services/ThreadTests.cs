@@ -3,8 +3,10 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using System.Threading.Channels;
 using System.Threading.Tasks;
 using Confluent.Kafka;
+using Testbed.Sim.Plans;
 using Testbed.Testing.Simulation;
 using Xunit;
 
@@ -160,6 +162,79 @@ public sealed class ThreadTests
         Assert.Equal(2, cleanUps);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_garbage_collection_does_not_continue_a_killed_service(bool keepsContext) =>
+        OneRun.Passes(cluster =>
+        {
+            var hasEnded = false;
+            var service = cluster.Run("ticker", async host =>
+            {
+                using var timer = new PeriodicTimer(Second, host.Time);
+                while (await timer.WaitForNextTickAsync().ConfigureAwait(keepsContext))
+                {
+                }
+                hasEnded = true;
+            });
+            cluster.RunFor(Second * 1.5);
+            service.Kill();
+            service.Start();
+            cluster.RunFor(Second * 3);
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+            cluster.RunFor(Second);
+            Assert.False(hasEnded);
+        });
+
+    [Fact]
+    public void The_test_can_wake_a_service_and_use_the_thread_pool_itself() => OneRun.Passes(cluster =>
+    {
+        using var gate = new SemaphoreSlim(0);
+        var channel = Channel.CreateUnbounded<int>();
+        var read = 0;
+        cluster.Run("waiter", async host =>
+        {
+            await gate.WaitAsync(host.Stopping);
+            read = await channel.Reader.ReadAsync(host.Stopping).ConfigureAwait(false);
+            host.Sleep(Second / 2);
+            read++;
+        });
+        cluster.RunFor(Second);
+        gate.Release();
+        cluster.RunFor(Second);
+        var number = Task.Run(static () => 7);
+        Assert.True(SpinWait.SpinUntil(() => number.IsCompleted, Second * 30));
+        Assert.True(channel.Writer.TryWrite(7));
+        cluster.RunFor(Second / 4);
+        Assert.Equal(7, read);
+        cluster.RunFor(Second);
+        Assert.Equal(8, read);
+    });
+
+    [Fact]
+    public void An_exception_in_a_pool_item_fails_the_run() => Assert.StartsWith(
+        $"{ScenarioPromises.ServiceRuns}: thrower threw FormatException",
+        OneRun.Fails(static cluster =>
+        {
+            cluster.Run("thrower", static host =>
+            {
+                ThreadPool.QueueUserWorkItem(static _ => throw new FormatException());
+                host.Sleep(Second);
+            });
+            cluster.RunFor(Second * 2);
+        }));
+
+    [Fact]
+    public void A_test_whose_service_never_ran_fails() => Assert.Contains(
+        "idle never ran", OneRun.Fails(static cluster => cluster.Run("idle", static host => host.Log("up"))));
+
+    [Fact]
+    public void An_async_void_test_is_refused() => Assert.Contains(
+        "must not be async",
+        Assert.Throws<PlanException>(
+            static () => new ClusterScenario(typeof(ThreadTests), nameof(AsyncVoid))).Message);
+
     [Fact]
     public void A_stopped_service_leaves_its_group() => OneRun.Passes(cluster =>
     {
@@ -199,4 +274,6 @@ public sealed class ThreadTests
     public void A_client_refuses_the_thread_of_the_test() => Assert.Contains(
         "only in code that cluster.Run or cluster.Call has started",
         OneRun.Fails(static cluster => cluster.Call(static host => host.Producer<Null, int>([])).Flush()));
+
+    private static async void AsyncVoid(SimulatedCluster cluster) => await Task.FromResult(cluster);
 }

@@ -74,6 +74,11 @@ internal sealed class ScenarioRun : IPlanRun
         {
             RunWhile(() => AreBrokersUp ? null : "the brokers have not started", BootCheckMs);
             _test(new SimulatedCluster(this));
+            if (_services is [var first, ..] && _launchedCount == 0)
+            {
+                throw new InvalidOperationException(
+                    $"{first.Name} never ran, because no time passed. Call RunUntilQuiet or RunFor.");
+            }
         }
         catch (Exception error)
         {
@@ -193,6 +198,7 @@ internal sealed class ScenarioRun : IPlanRun
         {
             throw new InvalidOperationException("Only the test's own thread may use the simulated cluster.");
         }
+        Scheduler.SettleTestItems();
         Scheduler.CheckWaiting();
     }
 

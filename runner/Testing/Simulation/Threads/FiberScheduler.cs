@@ -16,10 +16,14 @@ internal sealed class FiberScheduler
 {
     private const int PlaceWaitMs = 1_000;
 
+    [ThreadStatic]
+    private static FiberScheduler? _ofThisThread;
+
     private readonly World _world;
     private readonly int _thread = Environment.CurrentManagedThreadId;
     private readonly List<(Fiber Fiber, Func<bool> Condition)> _waiting = [];
     private readonly List<ServiceProcess> _processes = [];
+    private readonly Queue<TestWorkItem> _testItems = new();
     private string? _escape;
     private string? _place;    // lines of a stack trace
     private volatile bool _isOver;
@@ -28,7 +32,11 @@ internal sealed class FiberScheduler
     {
         _world = world;
         RuntimeWatcher.Start();
+        _ofThisThread = this;
     }
+
+    /// <summary>The scheduler of the test that runs on the calling thread, or null.</summary>
+    public static FiberScheduler? OfThisThread => _ofThisThread;
 
     /// <summary>True once the run has ended. Code of services then only unwinds.</summary>
     public bool IsOver => _isOver;
@@ -43,6 +51,24 @@ internal sealed class FiberScheduler
     public IEnumerable<ServiceProcess> Running => _processes.Where(static process => process.IsAlive);
 
     public void Add(ServiceProcess process) => _processes.Add(process);
+
+    /// <summary>Notes that the test's thread has queued an item to the thread pool.</summary>
+    public TestWorkItem AddTestItem()
+    {
+        var item = new TestWorkItem();
+        _testItems.Enqueue(item);
+        return item;
+    }
+
+    /// <summary>Makes the fibers ready that the test has woken, in the order of its calls.</summary>
+    public void SettleTestItems()
+    {
+        while (_testItems.TryDequeue(out var item))
+        {
+            var fiber = item.Settle();
+            fiber?.Process.MakeReady(fiber);
+        }
+    }
 
     /// <summary>Thread-safe. The run fails at its next step.</summary>
     public void OnEscape(string words, string place = "")
@@ -90,7 +116,8 @@ internal sealed class FiberScheduler
     /// </summary>
     public void End()
     {
-        _isOver = true;
+        SettleTestItems();
+        (_isOver, _ofThisThread) = (true, null);
         var fibers = _waiting.Select(static one => one.Fiber)
             .Concat(_processes.SelectMany(static process => process.Ready))
             .Where(static fiber => fiber.HoldsThread)

@@ -1,14 +1,15 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics.Tracing;
+using System.Runtime.ExceptionServices;
 using System.Threading;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Listens to events of the .NET runtime, which arrive on the thread that causes them.
-/// It turns the thread pool items of
-/// services into fibers, and reports their real timers and sockets. Other threads are not affected.
+/// Listens to events of the .NET runtime, which arrive on the thread that causes them. It turns the thread
+/// pool items of services into fibers, and reports their real timers and sockets. Other threads are not
+/// affected.
 /// </summary>
 internal sealed class RuntimeWatcher : EventListener
 {
@@ -19,7 +20,9 @@ internal sealed class RuntimeWatcher : EventListener
     private const int PoolThreadsMin = 256;
 
     private static readonly Lazy<RuntimeWatcher> Instance = new(Create);
-    private static readonly Dictionary<long, Queue<Fiber>> Queued = [];    // by the runtime's id of the item
+
+    // Each Fiber or TestWorkItem that waits in the pool, by the runtime's id of the item.
+    private static readonly Dictionary<long, Queue<object>> Queued = [];
 
     private volatile bool _hasSeenPool;
 
@@ -45,10 +48,15 @@ internal sealed class RuntimeWatcher : EventListener
         {
             case "ThreadPoolDequeueWork":
                 _hasSeenPool = true;
-                Fiber.OnDequeued(Take((long)eventData.Payload![0]!));
+                var item = Take((long)eventData.Payload![0]!);
+                TestWorkItem.OnDequeued(item as TestWorkItem);
+                Fiber.OnDequeued(item as Fiber);
                 break;
             case "ThreadPoolEnqueueWork" when fiber is { Process.IsOver: false }:
                 Add((long)eventData.Payload![0]!, fiber.Process.Spawn(body: null));
+                break;
+            case "ThreadPoolEnqueueWork" when FiberScheduler.OfThisThread is { } scheduler:
+                Add((long)eventData.Payload![0]!, scheduler.AddTestItem());
                 break;
             case "ThreadTransferSend":
                 fiber?.Process.OnEscape(
@@ -78,6 +86,7 @@ internal sealed class RuntimeWatcher : EventListener
                     "slept in real time. Await Task.Delay with host.Time, or call host.Sleep.");
             }
         };
+        CatchPoolExceptions();
 
         // The pool notices a new listener only when it next runs work.
         var watcher = new RuntimeWatcher();
@@ -88,28 +97,45 @@ internal sealed class RuntimeWatcher : EventListener
             "The simulator needs the runtime's events. Do not set EventSourceSupport to false in the tests.");
     }
 
-    private static void Add(long id, Fiber fiber)
+    /// <summary>An exception in a service's pool item fails the run instead of ending the process.</summary>
+    private static void CatchPoolExceptions()
     {
-        lock (Queued)
+        try
         {
-            Queued.TryAdd(id, new Queue<Fiber>());
-            Queued[id].Enqueue(fiber);
+            ExceptionHandling.SetUnhandledExceptionHandler(static error =>
+            {
+                Fiber.Current?.Process.OnException(error);
+                return Fiber.Current is not null;
+            });
+        }
+        catch (InvalidOperationException)
+        {
+            // A process has only one handler, and the tests have set their own.
         }
     }
 
-    private static Fiber? Take(long id)
+    private static void Add(long id, object item)
     {
         lock (Queued)
         {
-            if (!Queued.TryGetValue(id, out var fibers))
+            Queued.TryAdd(id, new Queue<object>());
+            Queued[id].Enqueue(item);
+        }
+    }
+
+    private static object? Take(long id)
+    {
+        lock (Queued)
+        {
+            if (!Queued.TryGetValue(id, out var items))
             {
                 return null;
             }
-            if (fibers.Count == 1)
+            if (items.Count == 1)
             {
                 Queued.Remove(id);
             }
-            return fibers.Dequeue();
+            return items.Dequeue();
         }
     }
 }

@@ -68,6 +68,12 @@ internal sealed class ServiceProcess : IWork
 
     public IEnumerable<Fiber> Ready => _ready;
 
+    /// <summary>
+    /// Keeps the undisposed timers reachable after a kill. Otherwise the finalizer of a PeriodicTimer would
+    /// continue the killed service.
+    /// </summary>
+    public HashSet<ITimer> Timers { get; } = [];
+
     /// <summary>Queues code of the service. A null body stands for an item in the thread pool.</summary>
     public Fiber Spawn(Action? body)
     {
@@ -244,7 +250,8 @@ internal sealed class ServiceProcess : IWork
 
     private static void OnOwnerChanged(AsyncLocalValueChangedArgs<ServiceProcess?> change)
     {
-        if (change.CurrentValue is { Scheduler.IsUnderControl: false } process)
+        if (change.CurrentValue is { Scheduler.IsUnderControl: false } process
+            && (process.IsOver || !TestWorkItem.TryAdopt(process)))
         {
             process.OnEscape(OwnThread);
         }

@@ -25,7 +25,10 @@ internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
             process,
             context is null ? () =>
                 callback(state) : () => ExecutionContext.Run(context, callback.Invoke, state));
-        timer.Change(dueTime, period);
+        if (timer.Change(dueTime, period))
+        {
+            process.Timers.Add(timer);
+        }
         return timer;
     }
 
@@ -55,10 +58,14 @@ internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
             process.Spawn(callback);
         }
 
+        /// <summary>Does nothing on a finalizer's thread, because a run cannot repeat that moment.</summary>
         public void Dispose()
         {
-            Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-            _isDisposed = true;
+            if (Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan))
+            {
+                _isDisposed = true;
+                process.Timers.Remove(this);
+            }
         }
 
         public ValueTask DisposeAsync()
