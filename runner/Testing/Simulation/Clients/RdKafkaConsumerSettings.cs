@@ -15,8 +15,6 @@ internal sealed class RdKafkaConsumerSettings
     private static readonly string[] ClassicOnly =
         ["session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy"];
 
-    private readonly string[] _resultFields;
-
     public RdKafkaConsumerSettings(RdKafkaSettings given)
     {
         var strategies = given.Text("partition.assignment.strategy") ?? "range,roundrobin";
@@ -83,7 +81,7 @@ internal sealed class RdKafkaConsumerSettings
         AutoCommitIntervalMs = given.Number("auto.commit.interval.ms", 5_000, 0, 86_400_000);
         AutoStores = given.Flag("enable.auto.offset.store", true);
         ReportsEnd = given.Flag("enable.partition.eof", false);
-        _resultFields = given.Fields("dotnet.consumer.consume.result.fields");
+        Returns = given.Fields("dotnet.consumer.consume.result.fields");
     }
 
     public GroupOptions Group { get; }
@@ -100,7 +98,7 @@ internal sealed class RdKafkaConsumerSettings
     public bool ReportsEnd { get; }
 
     /// <summary>Returns whether results contain a field: "topic", "headers" or "timestamp".</summary>
-    public bool Returns(string field) => _resultFields is ["all"] || _resultFields.Contains(field);
+    public Predicate<string> Returns { get; }
 
     private static IAssignor Assignor(string name) => Array.Find(Assignors, one => one.Name == name.Trim())
         ?? throw new InvalidOperationException($"Unsupported partition.assignment.strategy: {name}");

@@ -12,7 +12,6 @@ internal sealed class RdKafkaProducerSettings
     private const int IdempotentInFlightMax = 5;
 
     private readonly string _partitioner;
-    private readonly string[] _reportFields;
 
     public RdKafkaProducerSettings(RdKafkaSettings given)
     {
@@ -63,7 +62,7 @@ internal sealed class RdKafkaProducerSettings
             given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
         IsSticky = given.Number("sticky.partitioning.linger.ms", 10) > 0 && PartitionOf(null, 1) is null;
         HasReports = given.Flag("dotnet.producer.enable.delivery.reports", true);
-        _reportFields = given.Fields("dotnet.producer.delivery.report.fields");
+        Reports = given.Fields("dotnet.producer.delivery.report.fields");
         _ = given.Number("compression.level", -1, -1, 12);
         if (given.Flag("enable.gapless.guarantee", false) && !isIdempotent)
         {
@@ -91,7 +90,7 @@ internal sealed class RdKafkaProducerSettings
     public bool HasReports { get; }
 
     /// <summary>Returns whether delivery reports contain a field, such as "key" or "status".</summary>
-    public bool Reports(string field) => _reportFields is ["all"] || _reportFields.Contains(field);
+    public Predicate<string> Reports { get; }
 
     /// <summary>Returns the partition that librdkafka chooses for a key; null for a random one.</summary>
     public int? PartitionOf(byte[]? key, int count) => (_partitioner, key) switch

@@ -57,8 +57,12 @@ internal sealed class RdKafkaSettings
 
     public string? Text(string name) => _values.GetValueOrDefault(name);
 
-    /// <summary>Reads a list of field names, which is "all" by default.</summary>
-    public string[] Fields(string name) => (Text(name) ?? "all").Split(',', StringSplitOptions.TrimEntries);
+    /// <summary>Reads a list of field names, "all" by default. Returns whether it selects a field.</summary>
+    public Predicate<string> Fields(string name)
+    {
+        var fields = (Text(name) ?? "all").Split(',', StringSplitOptions.TrimEntries);
+        return field => fields is ["all"] || fields.Contains(field);
+    }
 
     public bool Flag(string name, bool byDefault) => Choice(name, byDefault, ("true", true), ("false", false),
         ("1", true), ("0", false), ("t", true), ("f", false));
