@@ -117,4 +117,23 @@ internal static class NetLimits
 
     /// <summary>How long all operations use the disk thread after a slow inline operation.</summary>
     public const int InlineRestMs = 1_000;
+
+    /// <summary>The number of TLS handshake steps per turn. One takes about a millisecond.</summary>
+    public const int HandshakeStepsPerTurn = 4;
+
+    /// <summary>The number of bytes that a TLS connection receives or encrypts at a time.</summary>
+    public const int TlsChunkBytes = 64 * 1024;
+
+    /// <summary>
+    /// A TLS connection encrypts no more while this many encrypted bytes wait for the socket.
+    /// </summary>
+    public const int TlsUnsentMaxBytes = 256 * 1024;
+
+    /// <summary>
+    /// The least time between two checks whether a keystore or truststore file has changed.
+    /// </summary>
+    public const long KeystoreCheckMs = 1_000;
+
+    /// <summary>The maximum size of a keystore, a key set or a response of an OAuth provider.</summary>
+    public const int SecurityFileMaxBytes = 4 * 1024 * 1024;
 }

@@ -116,6 +116,7 @@ public static class CommandLine
             GroupsCommand.Build(output),
             TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),
+            AclsCommand.Build(output),
             BrokersCommand.Build(output),
             QuorumCommand.Build(output),
             LogCommand.Build(output),

@@ -144,4 +144,31 @@ public static class Limits
     /// The maximum number of voters and observers that the metadata quorum's leader tracks.
     /// </summary>
     public const int QuorumReplicas = 10_000;
+
+    /// <summary>The time that a new connection has for its TLS handshake and its SASL login.</summary>
+    public const long LoginMaxMs = 10_000;
+
+    /// <summary>The maximum number of frames that a peer may send until its SASL login succeeds.</summary>
+    public const int LoginFrames = 16;
+
+    /// <summary>The maximum number of unauthenticated connections of a broker or controller.</summary>
+    public const int PendingLogins = 1_000;
+
+    /// <summary>The maximum number of bytes that these connections may have sent together.</summary>
+    public const long PendingLoginMaxBytes = 8 * 1024 * 1024;
+
+    /// <summary>The maximum number of ACLs that one request may create or delete, as in Kafka.</summary>
+    public const int AclsPerRequest = 10_000;
+
+    /// <summary>The maximum number of delegation tokens that one user may have requested.</summary>
+    public const int TokensPerRequester = 10_000;
+
+    /// <summary>The maximum number of renewers of a delegation token.</summary>
+    public const int TokenRenewers = 100;
+
+    /// <summary>
+    /// The maximum number of users, client ids or addresses whose use of one quota a node tracks separately.
+    /// Further ones share one allowance.
+    /// </summary>
+    public const int QuotaAccounts = 100_000;
 }

@@ -33,7 +33,7 @@ internal static class BrokerApis
         AddLogDirectories(served, admin);
         AddForController(served, admin);
         AddGroups(served, admin, coordinator);
-        WithoutSecurity.AddTo(served);
+        SecurityApis.AddTo(served, admin.Node);
     }
 
     /// <summary>
@@ -66,13 +66,11 @@ internal static class BrokerApis
         served.Add(new DescribeClusterHandler(node));
         served.Add(new DescribeTopicPartitionsHandler(node));
         served.Add(new ImmediateHandler<ListConfigResourcesRequest>(
-            (request, version) => ConfigResourceListing.Respond(
+            (request, access) => ConfigResourceListing.Respond(
                 node.Image,
-                version == 0 ? [(sbyte)ConfigResourceType.ClientMetrics] : request.ResourceTypes)));
+                access.Version == 0 ? [(sbyte)ConfigResourceType.ClientMetrics] : request.ResourceTypes)));
         served.Add(new ImmediateHandler<DescribeClientQuotasRequest>(
             request => QuotaDescription.Respond(node.Image, request)));
-        served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
-            request => ScramDescription.Respond(node.Image, request)));
     }
 
     private static void AddLogDirectories(ServedApis served, AdminContext admin)
@@ -110,12 +108,21 @@ internal static class BrokerApis
         Add<RemoveRaftVoterRequest>(static _ => DefaultTimeoutMs);
         served.Add(new DescribeQuorumHandler(async request =>
             await admin.Controller.Ask<DescribeQuorumResponse>(request, DefaultTimeoutMs)
-                ?? TimeoutResponses.Expired.Respond(request)));
-        Add<IncrementalAlterConfigsRequest>(static _ => DefaultTimeoutMs);
+                ?? AdminFailures.Expired.Respond(request)));
+        served.Add(new ControllerRequestHandler<IncrementalAlterConfigsRequest>(
+            admin, static _ => DefaultTimeoutMs, needsTime: false)
+        {
+            Refusal = (request, access) => KeystoreChanges.Refusal(admin.Node, access, request),
+        });
         Add<AlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterClientQuotasRequest>(static _ => DefaultTimeoutMs);
         Add<AlterUserScramCredentialsRequest>(static _ => DefaultTimeoutMs);
         Add<UnregisterBrokerRequest>(static _ => DefaultTimeoutMs);
+        Add<CreateAclsRequest>(static _ => DefaultTimeoutMs);
+        Add<DeleteAclsRequest>(static _ => DefaultTimeoutMs);
+        Add<CreateDelegationTokenRequest>(static _ => DefaultTimeoutMs);
+        Add<RenewDelegationTokenRequest>(static _ => DefaultTimeoutMs);
+        Add<ExpireDelegationTokenRequest>(static _ => DefaultTimeoutMs);
 
         void Add<TRequest>(Func<TRequest, int> timeoutMs, bool needsTime = false)
             where TRequest : class, IRequest<TRequest> =>

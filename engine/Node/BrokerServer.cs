@@ -40,7 +40,7 @@ internal sealed class BrokerServer(NodeContext node)
     {
         _server = new RequestServer(
             node.Shard, _served, node.Settings.RequestMaxBytes, node.Settings.IdleMaxMs);
-        return ListenerBinding.Bind(node.Shard, node.Settings.Listeners, _server, _ports);
+        return ListenerBinding.Bind(node, node.Settings.Listeners, _server, _ports);
     }
 
     /// <summary>Joins the cluster, opens the partitions and starts serving requests.</summary>
@@ -79,6 +79,7 @@ internal sealed class BrokerServer(NodeContext node)
         new IsrReports(node, controller).Start();
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
+        node.Security.OnCaughtUp();
         _server!.BecomeReady();
         if (node.Shard.Trace.IsListening)
         {
@@ -118,7 +119,10 @@ internal sealed class BrokerServer(NodeContext node)
         {
             var advertised = node.Settings.AdvertisedListeners[i];
             var port = advertised.Address.Port == 0 ? _ports[i] : advertised.Address.Port;
-            endpoints.Add(new BrokerEndpoint(advertised.Name, advertised.Address with { Port = port }));
+            endpoints.Add(new BrokerEndpoint(advertised.Name, advertised.Address with { Port = port })
+            {
+                SecurityProtocol = (short)node.Settings.Security.Of(advertised).Protocol,
+            });
         }
         return endpoints;
     }

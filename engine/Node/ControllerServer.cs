@@ -1,6 +1,5 @@
 using System.Collections.Generic;
 using Testbed.Node.Boot;
-using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Requests;
@@ -28,7 +27,7 @@ internal sealed class ControllerServer(NodeContext node)
     {
         _server = new RequestServer(
             node.Shard, _served, node.Settings.RequestMaxBytes, node.Settings.IdleMaxMs);
-        return ListenerBinding.Bind(node.Shard, node.Settings.ControllerListeners, _server, _ports);
+        return ListenerBinding.Bind(node, node.Settings.ControllerListeners, _server, _ports);
     }
 
     /// <summary>Creates the controller, registers its handlers and starts serving requests.</summary>
@@ -43,7 +42,7 @@ internal sealed class ControllerServer(NodeContext node)
                 node.Shard, controller, values.Duration("leader.imbalance.check.interval.seconds"));
         }
         var admin = new QuorumAdmin(node.Shard, quorum);
-        new ControllerRules(node.Shard, node.Settings, controller, admin).Add();
+        new ControllerRules(node, controller, admin).Add();
         _served.Add(new ApiVersionsHandler(node, _served));
         _served.Add(new QuorumHandler<VoteRequest>(quorum));
         _served.Add(new QuorumHandler<BeginQuorumEpochRequest>(quorum));
@@ -52,9 +51,6 @@ internal sealed class ControllerServer(NodeContext node)
         _served.Add(new QuorumHandler<FetchSnapshotRequest>(quorum));
         admin.AddTo(_served);
         _served.Add(new DescribeConfigsHandler(node));
-        _served.Add(new ImmediateHandler<DescribeUserScramCredentialsRequest>(
-            request => ScramDescription.Respond(node.Image, request)));
-        WithoutSecurity.AddTo(_served);
         _served.Add(new EnvelopeHandler(node.Shard, controller));
         _served.Add(new ImmediateHandler<DescribeClusterRequest>(
             request => ControllersDescription.Respond(quorum, request)));
@@ -62,6 +58,7 @@ internal sealed class ControllerServer(NodeContext node)
         {
             _served.Add(new DecisionHandler(api, controller));
         }
+        SecurityApis.AddTo(_served, node);
         _server!.BecomeReady();
         return controller;
     }

@@ -21,8 +21,14 @@ public sealed class Node
     private MetadataQuorum? _quorum;    // null before Boot
 
     public Node(IShard shard, NodeSettings settings)
+        : this(shard, settings, null)
     {
-        _context = new NodeContext(shard, settings);
+    }
+
+    /// <summary>Creates a node whose listeners may use TLS or OAUTHBEARER.</summary>
+    public Node(IShard shard, NodeSettings settings, ISecurityProvider? security)
+    {
+        _context = new NodeContext(shard, settings, security);
         _broker = settings.IsBroker ? new BrokerServer(_context) : null;
         _controller = settings.IsController ? new ControllerServer(_context) : null;
     }
@@ -55,7 +61,8 @@ public sealed class Node
         {
             return new BootOutcome(problem);
         }
-        var settings = QuorumRoles.Of(_context.Settings, _context.ClusterId, storage.IsFormatted);
+        var settings = QuorumRoles.Of(_context.Settings, _context.ClusterId, storage.IsFormatted)
+            with { Security = _context.Security.ToControllers };
         (_quorum, var reason) = await QuorumOpening.Open(
             _context.Shard, storage.Metadata, settings, _context.Metadata);
         if (_quorum is null)
@@ -64,6 +71,7 @@ public sealed class Node
                 + "repair the disk, or restore the directory from a backup");
         }
         _context.Quorum = _quorum;
+        _context.Security.OnOpened(_quorum);
         var values = _context.Settings.Values;
         _ = new SnapshotSchedule(
             _context.Shard,

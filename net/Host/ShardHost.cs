@@ -67,7 +67,7 @@ public sealed class ShardHost : IShard
         {
             if (!_isNowRead)
             {
-                _now = new Instant(Stopwatch.GetElapsedTime(_beganAt).Ticks);
+                _now = new Instant(ReadWorkClock());
                 _isNowRead = true;
             }
             return _now;
@@ -123,6 +123,10 @@ public sealed class ShardHost : IShard
         }
         return stream;
     }
+
+    public void FillSecret(Span<byte> bytes) => RandomNumberGenerator.Fill(bytes);
+
+    public long ReadWorkClock() => Stopwatch.GetElapsedTime(_beganAt).Ticks;
 
     /// <summary>
     /// Queues a unit of work. Thread-safe; calls on the shard thread bypass the concurrent queue.

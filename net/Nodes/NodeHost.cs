@@ -17,6 +17,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly NodeSettings _settings;
     private readonly IReadOnlyList<string> _logDirectories;    // only the usable directories
     private readonly ShardHost _shard;
+    private readonly SecurityProvider _security;
     private readonly DirectoryClaims _claims = new();
     private readonly TaskCompletionSource<string> _mustEnd =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -33,6 +34,8 @@ public sealed class NodeHost : IAsyncDisposable
             Trace = trace,
             UsesPipelines = settings.Values.Text(BrokerSettingTable.SocketTransport) == "pipelines",
         });
+        _security =
+            new SecurityProvider(problem => _shard.Post(() => trace.Emit(new SecurityReloaded(problem))));
     }
 
     public string ClusterId => _node!.ClusterId;
@@ -129,15 +132,17 @@ public sealed class NodeHost : IAsyncDisposable
     {
         _shard.Stop();
         await _shard.Completion.ConfigureAwait(false);
+        _security.Dispose();
     }
 
     private async Task<string?> Begin()
     {
+        var unusable = _security.Load(_settings.Security);
         var listening = NewCompletion();
         _shard.Start(shard =>
         {
-            _node = new Testbed.Node.Node(shard, _settings);
-            listening.SetResult(_node.Listen());
+            _node = unusable is null ? new Testbed.Node.Node(shard, _settings, _security) : null;
+            listening.SetResult(unusable ?? _node!.Listen());
         });
         var problem = await FirstOf(listening.Task).ConfigureAwait(false)
             ?? _claims.Claim(_logDirectories);

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Generic;
 using System.Net;
 using System.Net.Sockets;
@@ -18,6 +19,13 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
     public IPoller Poller => poller;
 
     public SendQueue.SocketWriter Writer { get; } = new(options.Portable);
+
+    public HashSet<TlsConnection> Encrypted { get; } = [];
+
+    public HandshakeQueue Handshakes { get; } = new(shard);
+
+    /// <summary>The buffer in which TLS connections gather the bytes to encrypt.</summary>
+    public ArrayBufferWriter<byte> Plaintext { get; } = new();
 
     public bool HasDirty => _dirty.Count > 0;
 
@@ -100,6 +108,10 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
         foreach (var connection in _piped)
         {
             connection.Abandon();
+        }
+        foreach (var connection in Encrypted)
+        {
+            connection.Dispose();
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class BrokersCommand
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
         var withFenced = parsed.GetValue(_fenced);
-        await using var session = new ClientSession(_client.Bootstrap(parsed));
+        await using var session = new ClientSession(_client.Target(parsed));
         var cluster = await session.Query(
             admin => admin.DescribeCluster(ClientSession.QueryTimeoutMs, withFenced), cancel);
         var topics = await session.Query(admin => admin.ListTopics(ClientSession.QueryTimeoutMs), cancel);

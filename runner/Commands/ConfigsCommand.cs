@@ -4,7 +4,6 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
-using Testbed.Foundation;
 using Testbed.Wire;
 
 namespace Testbed.Runner.Commands;
@@ -17,7 +16,7 @@ internal sealed class ConfigsCommand
 {
     private const long TimeoutMs = 20_000;
 
-    private readonly IReadOnlyList<NetworkAddress> _bootstrap;
+    private readonly ClusterTarget _target;
     private readonly ConfigsPrinter _printer;
     private readonly ConfigEntity _entity;
     private readonly bool _isAlter;
@@ -25,7 +24,7 @@ internal sealed class ConfigsCommand
 
     private ConfigsCommand(ConfigsFlags flags, Output output, ParseResult parsed)
     {
-        _bootstrap = flags.Client.Bootstrap(parsed);
+        _target = flags.Client.Target(parsed);
         _printer = new ConfigsPrinter(output, parsed.GetValue(flags.Json), parsed.GetValue(flags.All));
         _entity = flags.Entity(parsed);
         _isAlter = parsed.GetValue(flags.Alter);
@@ -38,7 +37,7 @@ internal sealed class ConfigsCommand
         var command = new Command(
             "configs",
             "Describes and alters settings of topics, brokers, groups and client metrics, and the quotas of "
-                + "users, clients and IPs.");
+                + "users, clients and IPs. Also sets the SCRAM passwords of users.");
         flags.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Quotas(parsed).Count > 0
             ? new ClientQuotas(flags, output, parsed).Run(cancel)
@@ -48,7 +47,7 @@ internal sealed class ConfigsCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_bootstrap);
+        await using var session = new ClientSession(_target);
         await (_isAlter ? Alter(session, cancel) : Describe(session, cancel));
         return ExitCode.Ok;
     }

@@ -19,7 +19,7 @@ internal sealed class ConsumeCommand
     private const long PollMs = 500;
 
     private readonly Output _output;
-    private readonly IReadOnlyList<NetworkAddress> _bootstrap;
+    private readonly ClusterTarget _target;
     private readonly ConsumerOptions _options;
     private readonly GroupOptions? _group;    // null without --group; no offsets are committed then
     private readonly IRecordPrinter _printer;
@@ -34,7 +34,7 @@ internal sealed class ConsumeCommand
     private ConsumeCommand(ConsumeFlags flags, Output output, ParseResult parsed)
     {
         _output = output;
-        _bootstrap = flags.Client.Bootstrap(parsed);
+        _target = flags.Client.Target(parsed);
         _options = flags.Consumer(parsed);
         _group = flags.Group.Read(parsed, parsed.GetValue(flags.FromBeginning));
         _printer = parsed.GetValue(flags.Json)
@@ -67,7 +67,7 @@ internal sealed class ConsumeCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_bootstrap);
+        await using var session = new ClientSession(_target);
         IReadOnlyList<ReadingPlan> plans = _group is null ? await Plan(session, cancel) : [];
         IConsumeSource source = _group is null
             ? await PlannedSource.Begin(session, _options, plans, cancel)
@@ -92,7 +92,7 @@ internal sealed class ConsumeCommand
 
     private async Task<IReadOnlyList<ReadingPlan>> Plan(ClientSession session, CancellationToken cancel) =>
         await session.Run(
-            cluster => new ReadingPlanner(cluster, _topic, _options.Isolation, _bootstrap)
+            cluster => new ReadingPlanner(cluster, _topic, _options.Isolation, _target.Bootstrap)
                 .Plan(_partition, _begin, _exitsAtEnd), cancel);
 
     private async Task ReadAll(IConsumeSource source, ReadingProgress progress, CancellationToken cancel)

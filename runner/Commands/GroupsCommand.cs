@@ -45,7 +45,7 @@ internal sealed class GroupsCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_flags.Client.Bootstrap(_parsed));
+        await using var session = new ClientSession(_flags.Client.Target(_parsed));
         var queries = new GroupAdminQueries(session, _timeoutMs, cancel);
         await session.FindBrokers(cancel);
         var work = _flags.Verb(_parsed) switch

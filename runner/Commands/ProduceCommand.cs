@@ -19,7 +19,7 @@ internal sealed class ProduceCommand
 
     private readonly Output _output;
     private readonly bool _isJson;
-    private readonly IReadOnlyList<NetworkAddress> _bootstrap;
+    private readonly ClusterTarget _target;
     private readonly IRecordFormat _format;
     private readonly ProducerOptions _options;
     private readonly string _topic;
@@ -30,7 +30,7 @@ internal sealed class ProduceCommand
     {
         _output = output;
         _isJson = parsed.GetValue(flags.Json);
-        _bootstrap = flags.Client.Bootstrap(parsed);
+        _target = flags.Client.Target(parsed);
         _format = flags.Format(parsed);
         _options = flags.Producer(parsed);
         _topic = parsed.GetRequiredValue(flags.Topic);
@@ -51,8 +51,8 @@ internal sealed class ProduceCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_bootstrap, allowTopicCreation: true);
-        var producer = await Open(session, cancel);
+        await using var session = new ClientSession(_target, allowTopicCreation: true);
+        var producer = await session.Run(Open, cancel);
         CommandException? mistake = null;
         var isWhole = false;
         try
@@ -72,24 +72,17 @@ internal sealed class ProduceCommand
         return !isWhole ? ExitCode.Interrupted : _tally.FailedCount > 0 ? ExitCode.Failed : ExitCode.Ok;
     }
 
-    private async Task<Producer> Open(ClientSession session, CancellationToken cancel)
+    private async EngineTask<Producer> Open(ClusterClient cluster)
     {
-        var (producer, error, failure) = await session.Run(Prepare, cancel);
+        var producer = new Producer(cluster, _options);
+        var error = await producer.Prepare(_topic, cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs));
         return error switch
         {
             ErrorCode.None => producer,
             ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
-                throw ClientErrors.Unreachable(_bootstrap, ClientErrors.Words(failure)),
+                throw ClientErrors.Unreachable(_target.Bootstrap, ClientErrors.Words(cluster.LastFailure)),
             _ => throw ClientErrors.OfTopic(_topic, error),
         };
-    }
-
-    private async EngineTask<(Producer Producer, ErrorCode Error, CloseReason? Failure)> Prepare(
-        ClusterClient cluster)
-    {
-        var producer = new Producer(cluster, _options);
-        var error = await producer.Prepare(_topic, cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs));
-        return (producer, error, cluster.LastFailure);
     }
 
     /// <summary>

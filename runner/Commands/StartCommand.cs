@@ -1,5 +1,6 @@
 using System;
 using System.CommandLine;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -68,6 +69,8 @@ internal sealed class StartCommand
             }
         }
         _output.OpenError();
+        _log.DenialsFile = settings.Values.Text(BrokerSettingTable.AuthorizerLog)
+            ?? Path.Combine(settings.LogDirectories[0], "authorizer.log");
         var started = await NodeHost.Start(
             settings, new RealTrace { Listener = _log }, stop);
         if (started.Node is not { } node)

@@ -16,7 +16,7 @@ internal sealed class TopicsCommand
 {
     private const long TimeoutMs = 20_000;
 
-    private readonly IReadOnlyList<NetworkAddress> _bootstrap;
+    private readonly ClusterTarget _target;
     private readonly TopicsPrinter _printer;
     private readonly TopicsVerb _verb;
     private readonly string? _name;             // null for all topics, or if _id selects the topic
@@ -31,7 +31,7 @@ internal sealed class TopicsCommand
 
     private TopicsCommand(TopicsFlags flags, Output output, ParseResult parsed)
     {
-        _bootstrap = flags.Client.Bootstrap(parsed);
+        _target = flags.Client.Target(parsed);
         _printer = new TopicsPrinter(output, parsed.GetValue(flags.Json));
         _verb = flags.Verb(parsed);
         _name = parsed.GetValue(flags.Topic);
@@ -66,7 +66,7 @@ internal sealed class TopicsCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_bootstrap);
+        await using var session = new ClientSession(_target);
         var queries = new TopicAdminQueries(session, cancel);
         var work = _verb switch
         {

@@ -138,7 +138,7 @@ internal sealed class TransactionsCommand(Output output)
     {
         command.SetAction(async (parsed, cancel) =>
         {
-            await using var session = new ClientSession(_client.Bootstrap(parsed));
+            await using var session = new ClientSession(_client.Target(parsed));
             await session.FindBrokers(cancel);
             var printer = new TransactionsPrinter(output, parsed.GetValue(_json));
             await work(parsed, new TransactionQueries(session, cancel), printer);

@@ -6,39 +6,70 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
-using Testbed.Foundation;
 
 namespace Testbed.Runner;
 
-/// <summary>Describes and alters the quotas of users, clients and IPs for `testbed configs`.</summary>
+/// <summary>
+/// Describes and alters the quotas of users, clients and IPs, and SCRAM passwords, for `testbed configs`.
+/// </summary>
 internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResult parsed)
 {
     private const long TimeoutMs = 20_000;
 
-    private readonly IReadOnlyList<NetworkAddress> _bootstrap = flags.Client.Bootstrap(parsed);
+    private readonly ClusterTarget _target = flags.Client.Target(parsed);
     private readonly IReadOnlyList<QuotaPart> _entity = flags.Quotas(parsed);
     private readonly bool _isJson = parsed.GetValue(flags.Json);
 
     public async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(_bootstrap);
+        await using var session = new ClientSession(_target);
         if (parsed.GetValue(flags.Alter))
         {
-            var changes = QuotaFlags.Changes(flags.Changes(parsed));
-            PrintAltered(await session.Change(
-                admin => admin.AlterQuotas(_entity, changes, TimeoutMs), cancel));
+            await Alter(session, flags.Changes(parsed), cancel);
+            PrintAltered(_entity);
+            return ExitCode.Ok;
         }
-        else
-        {
-            var described = await session.Query(
-                admin => admin.DescribeQuotas(_entity, ClientSession.QueryTimeoutMs), cancel);
-            Print(
+        var described = await session.Query(
+            admin => admin.DescribeQuotas(_entity, ClientSession.QueryTimeoutMs), cancel);
+        var credentials = _entity is not [{ Type: "user" } user] || user is { Name: null, IsAny: false }
+            ? []
+            : await session.Query(
+                admin => admin.Users.Describe(user.Name, ClientSession.QueryTimeoutMs), cancel);
+        Print(
             [
                 .. described.Select(static one => one with { Entity = UserFirst(one.Entity) })
                     .OrderBy(static one => QuotaFormatter.Described(one.Entity), StringComparer.Ordinal),
-            ]);
-        }
+            ],
+            [.. credentials.GroupBy(static one => one.User)
+                .OrderBy(static one => one.Key, StringComparer.Ordinal)]);
         return ExitCode.Ok;
+    }
+
+    private async Task Alter(
+        ClientSession session, IReadOnlyList<AlterConfigOp> changes, CancellationToken cancel)
+    {
+        if (!changes.Any(QuotaFlags.IsPassword))
+        {
+            await session.Change(
+                admin => admin.AlterQuotas(_entity, QuotaFlags.Changes(changes), TimeoutMs), cancel);
+            return;
+        }
+        if (!changes.All(QuotaFlags.IsPassword) || _entity is not [{ Type: "user", Name: { } user }])
+        {
+            throw new CommandException(
+                "a SCRAM password is set for one named user, and not together with quotas", ExitCode.Usage);
+        }
+        var options = changes.Select(one => one.Value is null
+            ? null
+            : new ScramOption("--add-config", one.Name, one.Value, user)).ToList();
+        foreach (var (change, option) in changes.Zip(options))
+        {
+            await session.Change(
+                admin => option is null
+                    ? admin.Users.Delete(user, ScramMechanism.Find(change.Name)!, TimeoutMs)
+                    : admin.Users.Set(option.Credential, option.Password, TimeoutMs),
+                cancel);
+        }
     }
 
     /// <summary>Sorts the user before the client id, because brokers return them in any order.</summary>
@@ -61,12 +92,14 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
         });
     }
 
-    /// <summary>Prints one line per entity that has quotas, or a JSON array.</summary>
-    private void Print(IReadOnlyList<EntityQuotas> described)
+    /// <summary>
+    /// Prints one line per entity with quotas and per user with passwords, or a JSON array.
+    /// </summary>
+    private void Print(IReadOnlyList<EntityQuotas> described, List<IGrouping<string, ScramCredential>> users)
     {
         if (_isJson)
         {
-            output.WriteJson(json => Write(json, described));
+            output.WriteJson(json => Write(json, described, users));
             return;
         }
         foreach (var (entity, quotas) in described)
@@ -76,13 +109,21 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
             output.WriteLine(
                 $"Quota configs for {QuotaFormatter.Described(entity)} are {string.Join(", ", values)}");
         }
+        foreach (var user in users)
+        {
+            var values = user.Select(static one => $"{one.Mechanism.Name}=iterations={one.Iterations}");
+            output.WriteLine(
+                $"SCRAM credential configs for user-principal '{user.Key}' are {string.Join(", ", values)}");
+        }
     }
 
     private static IEnumerable<KeyValuePair<string, double>> Ordered(
         IReadOnlyList<KeyValuePair<string, double>> quotas) =>
         quotas.OrderBy(static quota => quota.Key, StringComparer.Ordinal);
 
-    private static void Write(Utf8JsonWriter json, IReadOnlyList<EntityQuotas> described)
+    private static void Write(
+        Utf8JsonWriter json, IReadOnlyList<EntityQuotas> described, List<IGrouping<string,
+            ScramCredential>> users)
     {
         json.WriteStartArray();
         foreach (var (entity, quotas) in described)
@@ -94,6 +135,15 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
             {
                 json.WriteNumber(name, value);
             }
+            json.WriteEndObject();
+            json.WriteEndObject();
+        }
+        foreach (var user in users)
+        {
+            json.WriteStartObject();
+            Write(json, [new QuotaPart("user", user.Key)]);
+            json.WriteStartObject("scramIterations");
+            user.ToList().ForEach(one => json.WriteNumber(one.Mechanism.Name, one.Iterations));
             json.WriteEndObject();
             json.WriteEndObject();
         }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
@@ -61,18 +62,22 @@ internal sealed class QuotaFlags
         IReadOnlyList<AlterConfigOp> changes, CommandResult? result = null)
     {
         var quotas = new List<QuotaChange>();
-        foreach (var (name, value) in changes)
+        foreach (var (name, value) in changes.Where(static one => !IsPassword(one)))
         {
             var isQuota =
                 double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var quota);
             if (value is not null && !isQuota)
             {
-                result?.AddError($"--add-config: {name}={value}: a quota must be a number.");
+                result?.AddError($"{name}={value}".Contains("password", StringComparison.OrdinalIgnoreCase)
+                    ? "--add-config: write a password as SCRAM-SHA-256=[password=PASSWORD]."
+                    : $"--add-config: {name}={value}: a quota must be a number.");
             }
             quotas.Add(new QuotaChange(name, value is null ? null : quota));
         }
         return quotas;
     }
+
+    public static bool IsPassword(AlterConfigOp change) => ScramMechanism.Find(change.Name) is not null;
 
     private static Option<string?> Named(string flag, string type) => new(flag)
     {

@@ -10,7 +10,7 @@ internal sealed class ConsumeFlags
 {
     private readonly PropertyFlag _properties = new(RecordStyle.Properties);
 
-    public ClientFlags Client { get; } = new();
+    public ClientFlags Client { get; } = new("--consumer.config");
 
     public GroupFlags Group { get; } = new();
 

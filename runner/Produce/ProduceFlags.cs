@@ -14,7 +14,7 @@ internal sealed class ProduceFlags
 
     private readonly PropertyFlag _properties = new([ParseKey, KeySeparatorProperty]);
 
-    public ClientFlags Client { get; } = new();
+    public ClientFlags Client { get; } = new("--producer.config");
 
     public Option<string> Topic { get; } = new("--topic")
     {

@@ -48,17 +48,21 @@ public sealed class ConfigProviders
         return [.. others.Select(one => KeyValuePair.Create(one.Key, providers.Replace(one.Key, one.Value)))];
     }
 
+    /// <summary>
+    /// An error quotes only the placeholder, because the rest of the value may be a secret.
+    /// </summary>
     private string Replace(string setting, string value) => Placeholder.Replace(value, found =>
     {
         var (path, key) = (found.Groups["path"].Value, found.Groups["key"].Value);
         try
         {
             return Find(found.Groups["name"].Value, path, key) ?? throw new CommandException(
-                $"{setting}={value}: there is no {(path.Length == 0 ? "variable" : $"{path} with")} {key}");
+                $"{setting}={found.Value}: there is no {(path.Length == 0 ? "variable" : $"{path} with")} "
+                    + $"{key}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException($"{setting}={value}: {error.Message}");
+            throw new CommandException($"{setting}={found.Value}: {error.Message}");
         }
     });
 

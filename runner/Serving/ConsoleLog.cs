@@ -1,13 +1,16 @@
 using System;
 using System.Globalization;
 using System.IO;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Net;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
+using Testbed.Node.Requests;
 
 namespace Testbed.Runner.Serving;
 
@@ -31,6 +34,11 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
 
     public bool WantsAppends => false;
 
+    /// <summary>The file that lists denied operations; null for none.</summary>
+    public string? DenialsFile { get; set; }
+
+    private SecurityLog Security => field ??= new SecurityLog(this, _time);
+
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {
@@ -50,6 +58,9 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
             case ControllerAwaited awaited:
                 Say("waiting for the controllers: a majority must be running, or all of them at the first "
                     + $"start of a cluster. Voters: {awaited.Voters}");
+                return;
+            case LoginRefused or LoginFailed or SecurityReloaded or AccessDenied:
+                Security.OnEvent(happened);
                 return;
             case LogDirectoryFailed directory:
                 _failure = directory.Reason;
@@ -79,14 +90,17 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
     {
         try
         {
-            output.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{_time.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {line}"));
+            output.WriteLine(Stamp(line));
         }
         catch (Exception)
         {
             // The failure cannot be reported anywhere else.
         }
     }
+
+    internal string Stamp(string line) =>
+        string.Create(
+            CultureInfo.InvariantCulture, $"{_time.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {line}");
 
     /// <summary>Returns the warning text for an event; null if the event needs no warning.</summary>
     private string? Words<T>(T happened)

@@ -34,11 +34,19 @@ internal sealed class FormatFlags
         Description = "Formats without initial voters, for a node that joins an existing quorum.",
     };
 
+    public Option<string[]> AddScram { get; } = new("--add-scram", "-S")
+    {
+        Description = "A user with which a new cluster starts: SCRAM-SHA-512=[name=admin,password=secret]. "
+            + "Give each controller the same users.",
+        HelpName = "credential",
+    };
+
     public void AddTo(Command command)
     {
         Node.AddTo(command);
         command.Add(ClusterId);
         command.Add(IgnoreFormatted);
+        command.Add(AddScram);
         command.Add(Standalone);
         command.Add(InitialControllers);
         command.Add(NoInitialControllers);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Text;
 
@@ -16,6 +17,26 @@ namespace Testbed.Runner.Serving;
 public static class PropertiesFile
 {
     private const int UnicodeDigits = 4;
+
+    /// <summary>
+    /// Reads the file that a flag names. Throws <see cref="CommandException"/> if that fails.
+    /// </summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> Read(string flag, string file)
+    {
+        byte[] bytes;
+        try
+        {
+            bytes = File.ReadAllBytes(file);
+        }
+        catch (Exception error) when (
+            error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new CommandException($"{flag} {file} cannot be read: {error.Message}");
+        }
+        return TryParse(Decode(bytes), out var settings, out var mistake)
+            ? settings
+            : throw new CommandException($"{flag} {file}: {mistake}");
+    }
 
     /// <summary>
     /// Decodes a file as UTF-8, UTF-16 or UTF-32. Falls back to Latin-1, which Java always assumes.

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
-using System.IO;
 using System.Linq;
 using Testbed.Node.Settings;
 
@@ -79,10 +78,10 @@ public sealed class StartSettings(
             Notice = variables.Count == 0 ? null
                 : $"{variables.Count} settings in KAFKA_ variables of the environment are not read, because "
                     + "KAFKA_PROCESS_ROLES is not set";
-            // Keep unsupported security settings such as authorizer.class.name. The node then refuses to
-            // start, instead of running without the protection that the user expects.
+            // Keep settings such as authorizer.class.name, so that the node does not run without the
+            // protection that the user expects.
             var protective = variables.Where(static one =>
-                ProtectiveSettings.Problem(one.Key, one.Value.Trim()) is not null).ToList();
+                ProtectiveSettings.Restricts(one.Key, one.Value.Trim())).ToList();
             return protective.Count == 0 ? QuickStart : [.. QuickStart, .. protective];
         }
         Notice = $"{variables.Count} settings are read from the KAFKA_ variables of the environment, as "
@@ -100,7 +99,7 @@ public sealed class StartSettings(
         Notice = !KafkaVariables.AreForNode(environment) ? null
             : $"{ignored.Count} settings in KAFKA_ variables of the environment are not read, because "
                 + "--config names a file; give them with --override";
-        return Read(file);
+        return PropertiesFile.Read("--config", file);
     }
 
     private List<KeyValuePair<string, string>> Override(IReadOnlyList<KeyValuePair<string, string>> given)
@@ -119,22 +118,5 @@ public sealed class StartSettings(
             collected.Add(new KeyValuePair<string, string>(name, text[(equals + 1)..]));
         }
         return collected;
-    }
-
-    private static IReadOnlyList<KeyValuePair<string, string>> Read(string file)
-    {
-        byte[] bytes;
-        try
-        {
-            bytes = File.ReadAllBytes(file);
-        }
-        catch (Exception error) when (
-            error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            throw new CommandException($"--config {file} cannot be read: {error.Message}");
-        }
-        return PropertiesFile.TryParse(PropertiesFile.Decode(bytes), out var settings, out var mistake)
-            ? settings
-            : throw new CommandException($"--config {file}: {mistake}");
     }
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -12,7 +13,11 @@ internal static class ClientErrors
     public static CommandException Unreachable(
         IReadOnlyList<NetworkAddress> bootstrap, string? detail) => new(
         $"no broker of {string.Join(',', bootstrap)} has answered: {detail ?? "no answer in time"}. "
-        + "Is it running, and does --bootstrap-server name it?");
+        + "Is it running, and does --bootstrap-server name it?"
+        + (detail?.Contains("connection was", StringComparison.Ordinal) == true
+            && !detail.EndsWith("refused", StringComparison.Ordinal)
+            ? " If its listener uses TLS or SASL, set security.protocol in a file for --command-config."
+            : ""));
 
     /// <summary>Creates the failure for an admin request that got no response or a top-level error.</summary>
     public static CommandException Of<T>(AdminResult<T> result, IReadOnlyList<NetworkAddress> bootstrap)

@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using System.CommandLine;
 using Testbed.Foundation;
 
@@ -15,8 +14,18 @@ internal sealed class ClientFlags
         Recursive = true,    // some Kafka tools take this flag before the subcommand
     };
 
-    public ClientFlags()
+    private readonly Option<string?> _config;
+
+    /// <param name="aliases">Older names of --command-config in the corresponding tool of Kafka.</param>
+    public ClientFlags(params string[] aliases)
     {
+        _config = new("--command-config", aliases)
+        {
+            Description = "A properties file with Kafka's client settings security.protocol, ssl.*, sasl.* "
+                + "and client.id.",
+            HelpName = "file",
+            Recursive = true,
+        };
         _bootstrap.Validators.Add(result =>
         {
             var text = result.GetValueOrDefault<string>() ?? "";
@@ -27,13 +36,18 @@ internal sealed class ClientFlags
         });
     }
 
-    public void AddTo(Command command) => command.Add(_bootstrap);
+    public void AddTo(Command command)
+    {
+        command.Add(_bootstrap);
+        command.Add(_config);
+    }
 
-    public IReadOnlyList<NetworkAddress> Bootstrap(ParseResult parsed)
+    public ClusterTarget Target(ParseResult parsed)
     {
         var isValid =
             BootstrapServers.TryParse(parsed.GetRequiredValue(_bootstrap), out var addresses, out _);
         Invariant.Assert(isValid);
-        return addresses;
+        return new ClusterTarget(
+            addresses, ClusterTarget.ReadSettings(_config.Name, parsed.GetValue(_config)));
     }
 }

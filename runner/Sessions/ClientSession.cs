@@ -18,19 +18,33 @@ internal sealed class ClientSession : IAsyncDisposable
     public const long QueryTimeoutMs = 10_000;
 
     private static readonly NodeId ClientNode = new(0);
-    private readonly ShardHost _shard = new(new ShardOptions { Id = new ShardId(ClientNode, 0) });
+    private readonly ShardHost _shard;
+    private readonly ClientSecurity _security;
     private readonly ClusterOptions _options;
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
-    public ClientSession(IReadOnlyList<NetworkAddress> bootstrap, bool allowTopicCreation = false)
+    public ClientSession(ClusterTarget target, bool allowTopicCreation = false)
     {
+        try
+        {
+            _security = new ClientSecurity(target.Settings);
+        }
+        catch (SecuritySettingException error)
+        {
+            throw new CommandException($"--command-config: {error.Message}", ExitCode.Usage);
+        }
         _options = new ClusterOptions
         {
-            Bootstrap = bootstrap,
+            Bootstrap = target.Bootstrap,
             AllowAutoTopicCreation = allowTopicCreation,
-            Connections =
-                new ConnectionOptions { ClientId = "testbed-cli", SetupTimeoutMs = QueryTimeoutMs / 2 },
+            Connections = new ConnectionOptions
+            {
+                ClientId = target.Settings.GetValueOrDefault("client.id", "testbed-cli").Trim(),
+                SetupTimeoutMs = QueryTimeoutMs / 2,
+                Security = _security.Connections,
+            },
         };
+        _shard = new ShardHost(new ShardOptions { Id = new ShardId(ClientNode, 0) });
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));
     }
 
@@ -51,12 +65,12 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>Runs an admin query. Throws a <see cref="CommandException"/> if the query fails.</summary>
-    public async Task<T> Query<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
-        where T : class
-    {
-        var result = await Run(cluster => query(new Admin(cluster)), cancel);
-        return result.IsOk ? result.Value : throw ClientErrors.Of(result, _options.Bootstrap);
-    }
+    public Task<T> Query<T>(Func<Admin, EngineTask<AdminResult<T>>> query, CancellationToken cancel)
+        where T : class => Run(
+        async cluster => await query(new Admin(cluster)) is var result && result.IsOk
+            ? result.Value
+            : throw ClientErrors.Of(result, _options.Bootstrap),
+        cancel);
 
     /// <summary>
     /// Like <see cref="Query"/>, for requests that change the cluster. Connects first, so that an unreachable
@@ -84,6 +98,7 @@ internal sealed class ClientSession : IAsyncDisposable
             _shard.Stop();
         });
         await _shard.Completion;
+        _security.Dispose();
     }
 
     private async EngineTask<bool> FindBrokers(ClusterClient cluster) =>
@@ -92,8 +107,8 @@ internal sealed class ClientSession : IAsyncDisposable
             : throw ClientErrors.Unreachable(_options.Bootstrap, ClientErrors.Words(cluster.LastFailure));
 
     /// <summary>
-    /// Passes the result or a <see cref="CommandException"/> to the command. Any other exception stops the
-    /// shard.
+    /// Passes the result or a <see cref="CommandException"/> to the command, with a failed login as the cause
+    /// if there is one. Any other exception stops the shard.
     /// </summary>
     private async EngineTask Follow<T>(
         Func<ClusterClient, EngineTask<T>> workflow, TaskCompletionSource<T> result)
@@ -104,7 +119,10 @@ internal sealed class ClientSession : IAsyncDisposable
         }
         catch (CommandException error)
         {
-            result.SetException(error);
+            result.SetException(_cluster!.LoginProblem is { } problem
+                ? new CommandException(
+                    $"logging in has failed: {problem.TrimEnd('.')}. Check --command-config.")
+                : error);
         }
     }
 }

@@ -1,3 +1,4 @@
+using Testbed.Node.Settings;
 using Testbed.Wire;
 
 namespace Testbed.Runner;
@@ -51,8 +52,11 @@ internal static class ErrorAdvice
             "bytes were damaged on the way or on the broker's disk",
         ErrorCode.UnsupportedVersion =>
             "the broker does not support this request, or the port is a controller's: use a broker's port",
-        ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed =>
+        ErrorCode.TopicAuthorizationFailed or ErrorCode.ClusterAuthorizationFailed
+            or ErrorCode.GroupAuthorizationFailed or ErrorCode.TransactionalIdAuthorizationFailed =>
             "this user is not authorized; ask the cluster's administrator for access",
+        ErrorCode.SecurityDisabled =>
+            "set authorizer.class.name=" + SecuritySettings.StandardAuthorizer + " on all nodes",
         ErrorCode.OffsetOutOfRange =>
             "the offset is outside the partition's range",
         _ => null,

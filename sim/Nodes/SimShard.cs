@@ -15,6 +15,8 @@ namespace Testbed.Sim;
 /// </remarks>
 public sealed class SimShard : IShard
 {
+    private const long WorkTicks = Instant.TicksPerMs / 10;
+
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
     private readonly List<IDisk> _disks = [];
     private readonly NodeClock _clock;
@@ -24,6 +26,7 @@ public sealed class SimShard : IShard
     private readonly long _startKey;
     private readonly TimedStream _postDelay;
     private Instant _lastPostDue;    // no later post is due before this, so posts keep their order
+    private long _workTicks;
 
     internal SimShard(World world, SimNode node, NodeClock clock, int incarnation, long startKey)
     {
@@ -80,6 +83,11 @@ public sealed class SimShard : IShard
         }
         return stream;
     }
+
+    public void FillSecret(Span<byte> bytes) => Random("secrets").Fill(bytes);
+
+    /// <summary>Simulated work takes no time, so each reading adds a fixed cost.</summary>
+    public long ReadWorkClock() => _workTicks += WorkTicks;
 
     public void Post(IWork work, long token)
     {

@@ -27,6 +27,10 @@ public sealed class Admin(ClusterClient cluster)
     private readonly TransactionAdmin _transactions = new(cluster);
     private readonly ProducerStateAdmin _producers = new(cluster);
 
+    public AclAdmin Acls { get; } = new(cluster);
+
+    public UserAdmin Users { get; } = new(cluster);
+
     /// <summary>
     /// Creates topics. Topics rejected by the controller mutation quota are retried until the timeout.
     /// </summary>

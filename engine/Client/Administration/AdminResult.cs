@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics.CodeAnalysis;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -24,6 +25,19 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         new(Error, Message, Value is null ? null : part(Value)) { IsRefused = IsRefused };
 
     internal static AdminResult<T> Ok(T value) => new(ErrorCode.None, null, value);
+
+    /// <summary>Returns the first error of a response's items, or else the value.</summary>
+    internal static AdminResult<T> Of(IEnumerable<(ErrorCode Code, string? Message)> errors, T value)
+    {
+        foreach (var (code, message) in errors)
+        {
+            if (code != ErrorCode.None)
+            {
+                return Refused(code, message);
+            }
+        }
+        return Ok(value);
+    }
 
     internal static AdminResult<T> Failed(ErrorCode error, string? message = null) =>
         new(error, message, null);
@@ -53,6 +67,7 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         CloseReason.Unreachable => "the host name is unknown or there is no route to it",
         CloseReason.Timeout => "the broker did not answer in time",
         CloseReason.Malformed => "the response is not valid Kafka protocol",
+        CloseReason.Authentication => "the TLS handshake or the SASL login has failed",
         _ => "the connection was lost",
     };
 }

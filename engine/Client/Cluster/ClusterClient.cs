@@ -33,12 +33,19 @@ public sealed class ClusterClient
     /// <summary>Why the last connection for metadata failed; null if it did not.</summary>
     public CloseReason? LastFailure => _updater.LastFailure;
 
+    /// <summary>Why a TLS handshake or a SASL login has failed; null if none has.</summary>
+    public string? LoginProblem => _pool.LoginProblem;
+
     public bool IsClosed { get; private set; }
 
-    /// <summary>Waits until the list of brokers is known. Returns false at the deadline.</summary>
+    private bool IsLoginRefused => LastFailure == CloseReason.Authentication;
+
+    /// <summary>
+    /// Waits until the list of brokers is known. Returns false at the deadline or after a failed login.
+    /// </summary>
     public async EngineTask<bool> FindBrokers(Instant deadline)
     {
-        while (Metadata.UpdatedAt is null && await Refresh(deadline))
+        while (Metadata.UpdatedAt is null && await Refresh(deadline) && !IsLoginRefused)
         {
         }
         return Metadata.UpdatedAt is not null;
@@ -218,7 +225,8 @@ public sealed class ClusterClient
             failure = outcome.Status == RequestStatus.Closed || outcome.WasSent ? outcome : failure;
             if (_brokers.OnFailed(asked))
             {
-                if (deadline.MsSince(Shard.Now) <= Options.RetryBackoffMs)
+                if (deadline.MsSince(Shard.Now) <= Options.RetryBackoffMs
+                    || failure.Reason == CloseReason.Authentication)
                 {
                     return failure;
                 }
@@ -273,7 +281,7 @@ public sealed class ClusterClient
         {
             return false;
         }
-        return await Refresh(deadline) && !IsClosed;
+        return await Refresh(deadline) && !IsClosed && !IsLoginRefused;
     }
 
     /// <summary>

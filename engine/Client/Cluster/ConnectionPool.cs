@@ -11,6 +11,10 @@ internal sealed class ConnectionPool(IShard shard, ConnectionOptions options)
     private readonly Dictionary<(NetworkAddress, ConnectionLane), BrokerConnection> _byAddress = [];
     private readonly List<(BrokerConnection Connection, ConnectionLane Lane)> _all = [];
 
+    /// <summary>The details of a failed TLS handshake or SASL login; null if there is none.</summary>
+    public string? LoginProblem =>
+        _all.Find(static one => one.Connection.LoginProblem is not null).Connection?.LoginProblem;
+
     public BrokerConnection Get(NetworkAddress address, ConnectionLane lane)
     {
         if (!_byAddress.TryGetValue((address, lane), out var connection))

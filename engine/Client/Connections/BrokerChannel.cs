@@ -41,6 +41,8 @@ internal sealed class BrokerChannel : IConnectionSink
     public bool HasRoom => !_isEnded && _inFlight.Count < _options.InFlightMax
         && _connection.UnsentBytes < _options.UnsentBytesMax;
 
+    public string? TlsProblem => _connection.TlsProblem;
+
     /// <summary>Requests that were sent and have no response yet, oldest first.</summary>
     public IReadOnlyCollection<PendingRequest> InFlight => _inFlight;
 

@@ -1,28 +1,26 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Client;
 
 /// <summary>
-/// A reconnecting connection to one broker. Connects on demand, negotiates API versions, and pipelines
-/// requests in order. Failures are returned as outcomes, never thrown.
+/// A reconnecting connection to one broker. Connects on demand, negotiates API versions, logs in, and
+/// pipelines requests in order. Failures are returned as outcomes, never thrown.
 /// </summary>
 /// <remarks>
 /// <code>
 ///   state        requests  left by
 ///   idle         wait      a request, after the reconnect backoff -> connecting
-///   connecting   wait      opened -> negotiating; failed -> idle
-///   negotiating  wait      ApiVersions response -> ready; disconnect, error or timeout -> idle
-///   ready        are sent  disconnect -> idle; while the broker throttles this client, requests wait
+///   connecting   wait      opened -> open; failed -> idle
+///   open         are sent  disconnect, timeout or failed setup -> idle
 ///   closed       fail      -
 /// </code>
+/// Requests also wait during the <see cref="ConnectionSetup"/>, and while the broker throttles this client.
 /// On every return to idle, all pending requests fail, whether sent or not. Otherwise a later request could
 /// overtake a lost one.
 /// </remarks>
-public sealed class BrokerConnection :
-    IConnectionHost, IChannelOwner, IVersionsListener, IDeadlineSink<PendingRequest>, IWork
+public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadlineSink<PendingRequest>, IWork
 {
     private readonly IShard _shard;
     private readonly ConnectionOptions _options;
@@ -31,7 +29,8 @@ public sealed class BrokerConnection :
     private readonly Backoff _backoff;
     private State _state = State.Idle;
     private long _attempt;            // token of the latest connect attempt
-    private BrokerChannel? _channel;  // set while negotiating or ready
+    private BrokerChannel? _channel;  // set while open
+    private ConnectionSetup? _setup;  // set while open
     private Instant _mayConnectAt;    // end of the reconnect backoff
     private Instant _usedAt;          // when a request was last sent or answered
     private TimerId _wakeTimer;
@@ -51,18 +50,20 @@ public sealed class BrokerConnection :
     {
         Idle,
         Connecting,
-        Negotiating,
-        Ready,
+        Open,
         Closed,
     }
 
     public NetworkAddress Address { get; }
 
     /// <summary>The broker's API versions; null until negotiated on the current connection.</summary>
-    public BrokerVersions? Versions { get; private set; }
+    public BrokerVersions? Versions => _setup?.Versions;
 
     /// <summary>Why the last connection or connect attempt failed; null once a request succeeds.</summary>
     public CloseReason? LastFailure { get; private set; }
+
+    /// <summary>The details if <see cref="LastFailure"/> is Authentication; otherwise null.</summary>
+    public string? LoginProblem { get; private set; }
 
     /// <summary>
     /// The broker reads no requests from this connection until this time, because the client exceeded a
@@ -72,6 +73,8 @@ public sealed class BrokerConnection :
 
     /// <summary>True if no request is pending.</summary>
     public bool IsUnused => _deadlines.Count == 0;
+
+    private bool IsReady => _setup is { IsDone: true };
 
     /// <summary>
     /// Sends a request in the highest version that both sides support. Completes with the response or a
@@ -94,7 +97,7 @@ public sealed class BrokerConnection :
         else
         {
             ReplaceIdleChannel();
-            SetDeadline(call, _shard.Now.PlusMs(terms.TimeoutMs));
+            Watch(call);
             _waiting.Enqueue(call);
             Pump();
         }
@@ -124,8 +127,9 @@ public sealed class BrokerConnection :
             return channel;
         }
         _channel = channel;
-        _state = State.Negotiating;
-        RequestVersions(ApiCatalogue.Of(ApiKey.ApiVersions).HighestStableVersion);
+        _state = State.Open;
+        _setup = new ConnectionSetup(_shard, _options, channel, Watch);
+        _setup.Begin();
         return channel;
     }
 
@@ -141,10 +145,10 @@ public sealed class BrokerConnection :
     {
         _deadlines.Remove(request.Deadline);
         _usedAt = _shard.Now;
-        if (_state == State.Ready && request is not PendingApiVersions)
+        if (_state == State.Open && request is not PendingSetup)
         {
             _backoff.Reset();
-            LastFailure = null;
+            (LastFailure, LoginProblem) = (null, null);
         }
         if (request.ThrottleTimeMs > 0 && Versions is { MutesThrottledClients: true })
         {
@@ -160,26 +164,6 @@ public sealed class BrokerConnection :
         if (ReferenceEquals(channel, _channel))
         {
             ResetToIdle(reason);
-        }
-    }
-
-    void IVersionsListener.OnVersions(ApiVersionsResponse response, short askedVersion)
-    {
-        if (response.ErrorCode == ErrorCode.None)
-        {
-            Versions = new BrokerVersions(response);
-            _state = State.Ready;
-        }
-        else if (response.ErrorCode == ErrorCode.UnsupportedVersion && askedVersion > 0)
-        {
-            _shard.Trace.Mark("client.versions-fallback");
-            var older = (short)(askedVersion - 1);
-            var isListed = new BrokerVersions(response).TryPick(ApiKey.ApiVersions, older, out var next);
-            RequestVersions(isListed ? next : (short)0);
-        }
-        else
-        {
-            _channel!.Close(CloseReason.Local);
         }
     }
 
@@ -215,12 +199,13 @@ public sealed class BrokerConnection :
         {
             ConnectOrWait();
         }
-        if (_state == State.Ready && _shard.Now < ThrottledUntil)
+        if (IsReady && _shard.Now < ThrottledUntil)
         {
             WakeAt(ThrottledUntil);
             return;
         }
-        while (_state == State.Ready && _channel!.HasRoom && _waiting.TryDequeue(out var request))
+        _setup?.RenewIfDue();
+        while (IsReady && _channel!.HasRoom && _waiting.TryDequeue(out var request))
         {
             SendNow(request);
             DropTimedOut();
@@ -259,7 +244,8 @@ public sealed class BrokerConnection :
         {
             _state = State.Connecting;
             _attempt++;
-            _shard.Network.Connect(Address, this, _attempt, _shard.Now.PlusMs(_options.SetupTimeoutMs));
+            var deadline = _shard.Now.PlusMs(_options.SetupTimeoutMs);
+            _options.Security.Connect(_shard, Address, this, _attempt, deadline);
         }
         else
         {
@@ -285,6 +271,9 @@ public sealed class BrokerConnection :
             _wakeAt = Instant.Never;
         }
     }
+
+    private void Watch(PendingRequest request) =>
+        SetDeadline(request, _shard.Now.PlusMs(request.Terms.TimeoutMs));
 
     private void SetDeadline(PendingRequest request, Instant at)
     {
@@ -313,31 +302,23 @@ public sealed class BrokerConnection :
 
     private void ReplaceIdleChannel()
     {
-        if (_state == State.Ready && IsUnused && _shard.Now.MsSince(_usedAt) >= _options.IdleMaxMs)
+        if (IsReady && IsUnused && _shard.Now.MsSince(_usedAt) >= _options.IdleMaxMs)
         {
             _channel!.Close(CloseReason.Local);
             _mayConnectAt = _shard.Now;
         }
     }
 
-    private void RequestVersions(short version)
-    {
-        var request = new ApiVersionsRequest
-        {
-            ClientSoftwareName = _options.SoftwareName,
-            ClientSoftwareVersion = _options.SoftwareVersion,
-        };
-        var pending = new PendingApiVersions(request, new RequestOptions(_options.SetupTimeoutMs), this);
-        SetDeadline(pending, _shard.Now.PlusMs(_options.SetupTimeoutMs));
-        _channel!.Send(pending, version);
-    }
-
     /// <summary>Returns to the idle state and fails all pending requests, oldest first.</summary>
     private void ResetToIdle(CloseReason reason)
     {
         var channel = _channel;
-        _channel = null;
-        Versions = null;
+        LoginProblem = reason == CloseReason.Authentication ? _setup?.Problem ?? channel?.TlsProblem : null;
+        if (LoginProblem is not null)
+        {
+            _shard.Trace.Emit(new LoginFailed(Address, LoginProblem));
+        }
+        (_channel, _setup) = (null, null);
         ThrottledUntil = default;
         LastFailure = reason;
         _state = State.Idle;

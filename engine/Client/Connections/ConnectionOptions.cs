@@ -19,7 +19,10 @@ public sealed record ConnectionOptions
 
     public string SoftwareVersion { get; init; } = "0.1";
 
-    /// <summary>The timeout for connecting, and separately for the ApiVersions request.</summary>
+    /// <summary>TLS and SASL. The default is PLAINTEXT.</summary>
+    public ConnectionSecurity Security { get; init; } = ConnectionSecurity.Plaintext;
+
+    /// <summary>The timeout for connecting, and separately for ApiVersions and each SASL request.</summary>
     public long SetupTimeoutMs { get; init; } = 10_000;
 
     /// <summary>The initial backoff before reconnecting. It doubles with each failure.</summary>

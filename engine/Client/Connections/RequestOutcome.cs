@@ -34,10 +34,11 @@ public readonly record struct RequestOutcome<TResponse>(
         return response is not null;
     }
 
-    /// <summary>The status as a Kafka error code; None on success.</summary>
+    /// <summary>The status as a Kafka error code; None on success. A TLS failure counts as SASL's.</summary>
     public ErrorCode Error => Status switch
     {
         RequestStatus.Responded => ErrorCode.None,
+        RequestStatus.Closed when Reason == CloseReason.Authentication => ErrorCode.SaslAuthenticationFailed,
         RequestStatus.Closed => ErrorCode.NetworkException,
         RequestStatus.TimedOut => ErrorCode.RequestTimedOut,
         RequestStatus.Unsupported => ErrorCode.UnsupportedVersion,

@@ -23,4 +23,7 @@ public enum CloseReason
 
     /// <summary>This side closed it because the peer sent a malformed message.</summary>
     Malformed,
+
+    /// <summary>The TLS handshake or the SASL login failed. A retry would fail in the same way.</summary>
+    Authentication,
 }

@@ -8,6 +8,15 @@ public interface IConnection
     NetworkAddress Remote { get; }
 
     /// <summary>
+    /// The user name that the peer's TLS certificate maps to; null without a certificate. Valid once bytes
+    /// have arrived.
+    /// </summary>
+    string? PeerName => null;
+
+    /// <summary>Why TLS has closed the connection with <see cref="CloseReason.Authentication"/>.</summary>
+    string? TlsProblem => null;
+
+    /// <summary>
     /// The bytes queued but not yet sent. The connection's owner stops reading when there are too many.
     /// </summary>
     long UnsentBytes { get; }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 
 namespace Testbed.Foundation;
@@ -40,6 +41,15 @@ public interface IShard
     /// Returns the random generator for a named purpose. Calls with the same name return the same instance.
     /// </summary>
     Prng Random(string use);
+
+    /// <summary>Fills a nonce, salt or token id with bytes that a peer cannot predict.</summary>
+    void FillSecret(Span<byte> bytes);
+
+    /// <summary>
+    /// Reads a clock that advances while a unit of work runs, in the ticks of <see cref="Instant"/>. Request
+    /// quotas use the difference of two readings.
+    /// </summary>
+    long ReadWorkClock();
 
     /// <summary>Queues <paramref name="work"/> after the work already queued. Never runs it inline.</summary>
     void Post(IWork work, long token);

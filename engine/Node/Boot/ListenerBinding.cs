@@ -1,7 +1,10 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Requests;
+using Testbed.Node.Requests.Quotas;
+using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
 
 namespace Testbed.Node.Boot;
@@ -12,17 +15,37 @@ namespace Testbed.Node.Boot;
 /// </summary>
 internal static class ListenerBinding
 {
-    /// <param name="shard">Provides the network.</param>
+    /// <param name="node">Provides the network and the security settings.</param>
     /// <param name="listeners">The listeners to bind.</param>
     /// <param name="server">Accepts the connections.</param>
     /// <param name="ports">Receives the bound port of each listener.</param>
     /// <returns>An error message, or null if all listeners are bound.</returns>
     public static string? Bind(
-        IShard shard, IReadOnlyList<Listener> listeners, RequestServer server, List<int> ports)
+        NodeContext node, IReadOnlyList<Listener> listeners, RequestServer server, List<int> ports)
     {
+        var quotas = ReferenceEquals(listeners, node.Settings.Listeners) ? new RequestQuotas(node) : null;
+        var shared = new ListenerPolicy
+        {
+            IsOfController = quotas is null,
+            Authorizer = node.Security.Authorizer,
+            Quotas = quotas,
+            Limits = quotas is null ? null : new ConnectionLimits(node, quotas.BurstMs),
+        };
         for (var i = 0; i < listeners.Count; i++)
         {
-            var result = shard.Network.Listen(AddressOf(listeners[i], listeners), server.Host(i));
+            var security = node.Settings.Security.Of(listeners[i]);
+            var host = server.Host(i, shared with
+            {
+                Name = security.Name,
+                IsSecure = security.Protocol != SecurityProtocol.Plaintext,
+                Sasl = security.Protocol.UsesSasl()
+                    ? new SaslListener(node.Shard, node.Security, security)
+                    : null,
+            });
+            host = security.Protocol.UsesTls()
+                ? node.Security.Provider.TlsOf(security).Accepting(node.Shard, host)
+                : host;
+            var result = node.Shard.Network.Listen(AddressOf(listeners[i], listeners), host);
             if (result.Status != ListenStatus.Listening)
             {
                 return Problem(listeners[i], listeners.Take(i), result.Status);

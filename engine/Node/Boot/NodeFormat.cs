@@ -3,6 +3,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Quorum;
 using Testbed.Node.Settings;
+using Testbed.Wire;
 
 namespace Testbed.Node.Boot;
 
@@ -37,9 +38,13 @@ public static class NodeFormat
         var own = directories.Directories.First(one => ReferenceEquals(one.Disk, metadata.Disk)).Id;
         IReadOnlyList<Voter> voters =
             options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.InitialVoters;
-        var status = voters.Count == 0 || !isNew
-            ? IoStatus.Ok
-            : await BootstrapSnapshot.Write(shard, metadata.Disk, VoterSet.Of(voters));
+        var status = isNew && options.FirstRecords.Count > 0
+            ? await BootstrapSnapshot.WriteRecords(shard, metadata.Disk, options.FirstRecords)
+            : IoStatus.Ok;
+        if (isNew && voters.Count > 0 && status == IoStatus.Ok)
+        {
+            status = await BootstrapSnapshot.Write(shard, metadata.Disk, VoterSet.Of(voters));
+        }
         return status == IoStatus.Ok
             ? null
             : $"{metadata.Disk.Name} cannot be written ({status}); free space or check its permissions";
@@ -75,6 +80,11 @@ public sealed record NodeFormatOptions
     /// static quorum or a node that joins an existing quorum.
     /// </summary>
     public IReadOnlyList<Voter> InitialVoters { get; init; } = [];
+
+    /// <summary>
+    /// The records with which a new cluster starts, such as SCRAM credentials (--add-scram).
+    /// </summary>
+    public IReadOnlyList<IMetadataRecord> FirstRecords { get; init; } = [];
 
     /// <summary>Makes this controller the only initial voter (--standalone).</summary>
     public bool IsStandalone { get; init; }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
@@ -36,6 +37,8 @@ internal static class QuorumRoles
             RetryBackoffMs = settings.Values.Period("controller.quorum.retry.backoff.ms"),
             RequestMs = settings.Values.Period("controller.quorum.request.timeout.ms"),
         },
+        ReadsCredentials =
+            settings.ControllerListeners.Any(one => settings.Security.Of(one).Protocol.UsesSasl()),
         VersionOf = MetadataVersions.Of,
     };
 

@@ -1,4 +1,6 @@
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
@@ -20,4 +22,17 @@ public sealed record AdminError
 
     /// <summary>Tells the client what is wrong and how to fix it.</summary>
     public string Message { get; }
+
+    /// <summary>Returns the error if the sender may not use the resource; otherwise null.</summary>
+    public static AdminError? Denial(
+        in RequestAccess access, AclResource type, string name = Acl.ClusterName) =>
+        access.MayUse(type, name) ? null : new(RequestAccess.ErrorOf(type), access.Lacks(type, name));
+
+    /// <summary>Like the other overload, for the settings of a resource.</summary>
+    public static AdminError? Denial(in RequestAccess access, ConfigResource resource) => resource.Type switch
+    {
+        ConfigResourceType.Topic => Denial(access, AclResource.Topic, resource.Name),
+        ConfigResourceType.Group => Denial(access, AclResource.Group, resource.Name),
+        _ => Denial(access, AclResource.Cluster),
+    };
 }

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 
 namespace Testbed.Node.Controller;
@@ -21,6 +22,9 @@ public sealed class MetadataDraft(
 
     /// <summary>The active controller's broker sessions.</summary>
     public BrokerSessions Sessions { get; } = sessions;
+
+    /// <summary>The permissions of the client that asked for the operation.</summary>
+    public RequestAccess Access { get; set; }
 
     public IReadOnlyList<IMetadataRecord> Records => _records;
 

@@ -76,7 +76,7 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
 
     private async EngineTask<List<TResult>> Ask(NodeId broker, Link link, List<TItem> items)
     {
-        var listener = node.Settings.Values.Text("inter.broker.listener.name");
+        var listener = node.Settings.Security.InterBrokerName;
         if (_isStopped || node.Image.Broker(broker)?.AddressAt(listener) is not { } address)
         {
             return [];
@@ -84,7 +84,7 @@ internal sealed class BrokerBatcher<TItem, TResponse, TResult>(
         if (link.Connection?.Address != address)
         {
             link.Connection?.Close();
-            var options = new ConnectionOptions { ClientId = $"transactions-{node.Settings.NodeId}" };
+            var options = node.ToBrokers("transactions");
             link.Connection = new BrokerConnection(node.Shard, address, options);
         }
         var outcome = await link.Connection.Send<TResponse>(

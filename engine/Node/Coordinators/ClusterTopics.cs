@@ -12,6 +12,8 @@ internal sealed class ClusterTopics(NodeContext node) : IGroupTopics
 {
     public long Version => node.Image.AppliedEnd.Value;
 
+    public bool AreRestricted => node.Security.Authorizer is not null;
+
     public IEnumerable<GroupTopic> All => node.Image.Topics.Select(Describe);
 
     public GroupTopic? Find(string name) => node.Image.Topic(name) is { } topic ? Describe(topic) : null;

@@ -89,7 +89,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         new(RetryMs, node.Settings.Values.Period("replica.fetch.backoff.ms"));
 
     private static BrokerConnection Connect(NodeContext node, NetworkAddress leader) =>
-        new(node.Shard, leader, new ConnectionOptions { ClientId = $"replica-{node.Settings.NodeId}" });
+        new(node.Shard, leader, node.ToBrokers("replica"));
 
     /// <summary>
     /// Cancels the fetch that waits at the leader, by closing the connection. A newly added partition cannot

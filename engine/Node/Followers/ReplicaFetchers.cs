@@ -74,5 +74,5 @@ public sealed class ReplicaFetchers(NodeContext node)
     }
 
     private NetworkAddress? AddressOf(NodeId broker) =>
-        node.Image.Broker(broker)?.AddressAt(node.Settings.Values.Text("inter.broker.listener.name"));
+        node.Image.Broker(broker)?.AddressAt(node.Settings.Security.InterBrokerName);
 }

@@ -42,6 +42,9 @@ public interface IGroupTopics
     /// <summary>A number that increases with each change of the cluster metadata.</summary>
     long Version { get; }
 
+    /// <summary>True if a pattern may match only the topics that its subscriber may describe.</summary>
+    bool AreRestricted => false;
+
     /// <summary>The topics, sorted by name.</summary>
     IEnumerable<GroupTopic> All { get; }
 

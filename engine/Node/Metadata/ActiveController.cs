@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
 using Testbed.Wire;
@@ -77,7 +78,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     /// Handles a request. Returns null if this node is not the active controller, or lost leadership before
     /// the commit. In the second case the request may still take effect.
     /// </summary>
-    public async EngineTask<IResponse?> Respond(IRequest request)
+    public async EngineTask<IResponse?> Respond(IRequest request, RequestAccess access)
     {
         if (_core is null && _quorum.Leader == _self.Id)
         {
@@ -86,7 +87,11 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         }
         if (_rules.TryGetValue(request.ApiKey, out var rule))
         {
-            var response = await Decide((core, draft) => rule(core, draft, request));
+            var response = await Decide((core, draft) =>
+            {
+                draft.Access = access;
+                return rule(core, draft, request);
+            });
             return response is not null && _rest.TryGetValue(request.ApiKey, out var rest)
                 ? await rest(request, response)
                 : response;

@@ -177,6 +177,7 @@ public sealed class BrokerMembership(
                 Name = endpoint.ListenerName,
                 Host = endpoint.Address.Host,
                 Port = (ushort)endpoint.Address.Port,
+                SecurityProtocol = endpoint.SecurityProtocol,
             }),
         ],
         Features =

@@ -41,6 +41,11 @@ internal sealed class BrokerMonitor : IConnectionHost, IConnectionSink, IWork
     /// <summary>The broker epoch of the monitored incarnation.</summary>
     public long Epoch { get; }
 
+    /// <summary>
+    /// True if the listener expects a login. The monitor then reconnects before that is due.
+    /// </summary>
+    public bool IsSecure { get; init; }
+
     public void Close()
     {
         _isOver = true;
@@ -56,7 +61,7 @@ internal sealed class BrokerMonitor : IConnectionHost, IConnectionSink, IWork
         }
         else
         {
-            Wait(_renewMs);
+            Wait(IsSecure ? Limits.LoginMaxMs / 2 : _renewMs);
         }
         return this;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 
@@ -41,7 +42,12 @@ internal sealed class BrokerMonitors(IShard shard, string? listenerName, Action<
             line?.Close();
             if (broker.AddressAt(listenerName) is { } address)
             {
-                _lines[broker.Id.Value] = new BrokerMonitor(shard, address, broker.Id, broker.Epoch, onLost);
+                var isSecure =
+                    broker.Endpoints.Any(one => one.Address == address && one.SecurityProtocol != 0);
+                _lines[broker.Id.Value] = new BrokerMonitor(shard, address, broker.Id, broker.Epoch, onLost)
+                {
+                    IsSecure = isSecure,
+                };
             }
         }
     }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Quorum;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -73,20 +74,19 @@ public sealed class ControllerLink : IMetadataWatcher
     /// </summary>
     /// <param name="request">The request for the controller.</param>
     /// <param name="timeoutMs">The total time for all attempts.</param>
-    /// <param name="clientVersion">
-    /// The API version of a forwarded client request; null for the highest version.
+    /// <param name="access">
+    /// The sender of a forwarded request; the default for the node's own request.
     /// </param>
     public async EngineTask<TResponse?> Ask<TResponse>(
-        IRequest request, long timeoutMs, short? clientVersion = null)
+        IRequest request, long timeoutMs, RequestAccess access = default)
         where TResponse : class, IResponse
     {
-        var version = clientVersion ?? Envelopes.NewestOf(request.ApiKey);
         var deadline = _shard.Now.PlusMs(timeoutMs);
         while (_metadata.Problem is null && _shard.Now < deadline)
         {
             var response = _own is not null && _metadata.Controller == _quorum.Self.Node
-                ? await _own.Respond(request)
-                : await AskThere(request, version, deadline);
+                ? await _own.Respond(request, access)
+                : await AskThere(request, access, deadline);
             if (response is not null)
             {
                 return (TResponse)response;
@@ -96,7 +96,7 @@ public sealed class ControllerLink : IMetadataWatcher
         return null;
     }
 
-    private async EngineTask<IResponse?> AskThere(IRequest request, short version, Instant deadline)
+    private async EngineTask<IResponse?> AskThere(IRequest request, RequestAccess access, Instant deadline)
     {
         if (Connection() is not { } connection)
         {
@@ -104,9 +104,9 @@ public sealed class ControllerLink : IMetadataWatcher
         }
         var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, AttemptMaxMs));
         var outcome = await connection.Send<EnvelopeResponse>(
-            Envelopes.Wrap(_shard.Buffers, request, version), terms);
+            Envelopes.Wrap(_shard.Buffers, request, access), terms);
         return outcome.TryResponse(out var envelope) && envelope.ErrorCode == ErrorCode.None
-            ? Envelopes.Unwrap(request.ApiKey, envelope, version)
+            ? Envelopes.Unwrap(request.ApiKey, envelope, Envelopes.VersionOf(request.ApiKey, access))
             : null;
     }
 
@@ -120,7 +120,8 @@ public sealed class ControllerLink : IMetadataWatcher
         if (_connection is null || _connection.Address != endpoint.Address)
         {
             _connection?.Close();
-            _connection = new BrokerConnection(_shard, endpoint.Address, new ConnectionOptions());
+            var options = new ConnectionOptions { Security = _quorum.Security };
+            _connection = new BrokerConnection(_shard, endpoint.Address, options);
             _connectedTo = _metadata.Controller;
         }
         return _connection;

@@ -1,5 +1,7 @@
 using System;
+using System.Text;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -14,23 +16,47 @@ internal static class Envelopes
     private const int FrameSizeBytes = 4;
 
     /// <summary>
-    /// Wraps a request. Pass the client's API version, because another version may lack fields that the
-    /// client set.
+    /// Wraps a request with the identity of its sender. A client's request keeps its API version, because
+    /// another version may lack fields that the client set. The host travels as text.
     /// </summary>
-    public static EnvelopeRequest Wrap(IBuffers buffers, IRequest request, short version) => new()
+    public static EnvelopeRequest Wrap(IBuffers buffers, IRequest request, RequestAccess access)
     {
-        RequestData = Written(
-            buffers, writer => RequestFrame.Write(writer, new RequestHeader(), request, version)),
-        RequestPrincipal = null,
-    };
+        var header = new RequestHeader { ClientId = access.ClientId ?? "" };
+        var version = VersionOf(request.ApiKey, access);
+        var envelope = new EnvelopeRequest
+        {
+            RequestData = Written(buffers, writer => RequestFrame.Write(writer, header, request, version)),
+            RequestPrincipal = null,
+        };
+        if (access.Who is { } who)
+        {
+            var principal = new DefaultPrincipalData
+            {
+                Type = Requester.UserType,
+                Name = who.User,
+                TokenAuthenticated = who.IsByToken,
+            };
+            envelope.ClientHostAddress = Encoding.UTF8.GetBytes(who.Host);
+            envelope.RequestPrincipal = Written(buffers, writer =>
+            {
+                writer.BeginFrame();
+                writer.WriteInt16(0);
+                principal.Write(writer, 0);
+                writer.EndFrame();
+            });
+        }
+        return envelope;
+    }
 
     /// <summary>Returns the inner request; null if its API or version is unsupported.</summary>
-    public static IRequest? Unwrap(EnvelopeRequest envelope, out short version)
+    public static IRequest? Unwrap(EnvelopeRequest envelope, Authorizer? authorizer, out RequestAccess access)
     {
         var reader = new WireReader(envelope.RequestData);
         var header = RequestFrame.ReadHeader(ref reader);
-        version = header.RequestApiVersion;
-        return ApiCatalogue.TryFind(header.RequestApiKey, out var api) && api.Has(version)
+        var (key, version, who) = (header.RequestApiKey, header.RequestApiVersion, SenderOf(envelope));
+        access =
+            new RequestAccess(who is null ? null : authorizer, who, (ApiKey)key, version, header.ClientId);
+        return ApiCatalogue.TryFind(key, out var api) && api.Has(version)
             ? ApiCatalogue.ReadRequest(api.Key, ref reader, version)
             : null;
     }
@@ -48,8 +74,26 @@ internal static class Envelopes
         return ApiCatalogue.ReadResponse(api, ref reader, version);
     }
 
-    /// <summary>Returns the API version for requests that originate on a node.</summary>
-    public static short NewestOf(ApiKey api) => ApiCatalogue.Of(api).HighestStableVersion;
+    /// <summary>
+    /// Returns the client's API version, or the newest for a request that originates on a node.
+    /// </summary>
+    public static short VersionOf(ApiKey api, in RequestAccess access) =>
+        access.Who is null ? ApiCatalogue.Of(api).HighestStableVersion : access.Version;
+
+    private static Requester? SenderOf(EnvelopeRequest envelope)
+    {
+        if (envelope.RequestPrincipal is not { } bytes)
+        {
+            return null;
+        }
+        var reader = new WireReader(bytes);
+        var principal = reader.ReadInt16() == 0
+            ? DefaultPrincipalData.Read(ref reader, 0)
+            : throw reader.Malformed(MalformedReason.UnknownFrame);
+        var host = Encoding.UTF8.GetString(envelope.ClientHostAddress.Span);
+        return new Requester(
+            $"{principal.Type}:{principal.Name}", host) { IsByToken = principal.TokenAuthenticated };
+    }
 
     private static byte[] Written(IBuffers buffers, Action<WireWriter> write)
     {

@@ -1,12 +1,25 @@
+using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Quorum;
 
 /// <summary>
-/// Writes the initial voters of a dynamic quorum (KIP-853) as a snapshot at offset 0, as Kafka does.
+/// Writes what a new cluster starts with, as Kafka does: the voters of a dynamic quorum (KIP-853) as a
+/// snapshot at offset 0, and the first records as bootstrap.checkpoint.
 /// </summary>
 public static class BootstrapSnapshot
 {
+    public static async EngineTask<IoStatus> WriteRecords(
+        IShard shard, IDisk disk, IReadOnlyList<IMetadataRecord> records)
+    {
+        var created = await disk.CreateDirectory(MetadataQuorum.Directory);
+        var bytes = new MetadataSnapshot(default, records, null).Write(new BatchMaker(shard), static _ => 0);
+        return created.IsOk
+            ? await new SnapshotStore(disk, MetadataQuorum.Directory).WriteBootstrap(bytes)
+            : created.Status;
+    }
+
     public static async EngineTask<IoStatus> Write(IShard shard, IDisk disk, VoterSet voters)
     {
         Invariant.Assert(voters.IsDynamic);

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Wire;
@@ -104,6 +105,14 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// The records of bootstrap.checkpoint, with which a new cluster starts; empty if none.
     /// </summary>
     public IReadOnlyList<IMetadataRecord> BootstrapRecords { get; internal init; } = [];
+
+    /// <summary>
+    /// The changes of SCRAM credentials that were on the disk at the start, committed or not, oldest first.
+    /// </summary>
+    public IReadOnlyList<IMetadataRecord> StoredCredentials { get; internal init; } = [];
+
+    /// <inheritdoc cref="QuorumSettings.Security"/>
+    public ConnectionSecurity Security => _settings.Security;
 
     /// <summary>
     /// The replication progress of the other replicas; empty unless this node is the leader.

@@ -1,7 +1,9 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Quorum;
 
@@ -18,6 +20,7 @@ public sealed class QuorumOpening
     private readonly LogDirectory _logDir;
     private readonly QuorumSettings _settings;
     private readonly SnapshotStore _snapshots;
+    private readonly List<IMetadataRecord> _credentials = [];    // those of the log after the snapshot
 
     private QuorumOpening(IShard shard, LogDirectory logDir, QuorumSettings settings)
     {
@@ -85,10 +88,15 @@ public sealed class QuorumOpening
             NewCore(saved, new LogOutline(log.Epochs.Starts, oldest, log.End, newest), voters))
         {
             BootstrapRecords = founding,
+            StoredCredentials =
+                [.. (newest == default ? founding : snapshot!.Records).Where(IsCredential), .. _credentials],
         };
         quorum.Start(newest == default ? null : snapshot);
         return (quorum, null);
     }
+
+    private static bool IsCredential(IMetadataRecord record) =>
+        record is UserScramCredentialRecord or RemoveUserScramCredentialRecord;
 
     private RaftCore NewCore(ElectionState? saved, LogOutline log, VoterHistory voters)
     {
@@ -128,7 +136,8 @@ public sealed class QuorumOpening
         logEpoch > saved.Epoch ? saved.InEpoch(logEpoch).VotingFor(self) : saved;
 
     /// <summary>
-    /// Rebuilds the voter history from the snapshot and the log; null if the log cannot be read.
+    /// Rebuilds the voter history from the snapshot and the log, and collects the log's credentials. Returns
+    /// null if the log cannot be read.
     /// </summary>
     private async EngineTask<VoterHistory?> ReadVoters(QuorumLog log, MetadataSnapshot? snapshot)
     {
@@ -145,6 +154,10 @@ public sealed class QuorumOpening
                 if (batch.Voters is { } voters)
                 {
                     history.Add(batch.Start, voters);
+                }
+                if (_settings.ReadsCredentials)
+                {
+                    _credentials.AddRange((BatchBytes.TryReadRecords(batch) ?? []).Where(IsCredential));
                 }
                 end = batch.End;
             }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Wire;
 
@@ -33,6 +34,12 @@ public sealed record QuorumSettings
     /// controller.quorum.bootstrap.servers: the addresses to contact while no voters are known.
     /// </summary>
     public IReadOnlyList<NetworkAddress> Bootstrap { get; init; } = [];
+
+    /// <summary>How this node connects to controllers.</summary>
+    public ConnectionSecurity Security { get; init; } = ConnectionSecurity.Plaintext;
+
+    /// <summary>True to collect <see cref="MetadataQuorum.StoredCredentials"/>.</summary>
+    public bool ReadsCredentials { get; init; }
 
     public RaftTimeouts Timeouts { get; init; } = new();
 

@@ -1,4 +1,7 @@
+using System;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -15,6 +18,7 @@ public sealed class Exchange
     private readonly Frame _frame;
     private IAbandonable? _waiter;
     private bool _isForgotten;
+    private int _throttleMs;
 
     internal Exchange(ServerConnection connection, WireWriter writer, in Frame frame, in RequestHead head)
     {
@@ -44,6 +48,14 @@ public sealed class Exchange
     /// <summary>The client's address.</summary>
     public NetworkAddress Remote => _connection.Remote;
 
+    /// <summary>What the sender may do.</summary>
+    public RequestAccess Access =>
+        new(Policy.Authorizer, _connection.Peer, Head.Api.Key, Version, Head.ClientId);
+
+    internal ListenerPolicy Policy => _connection.Policy;
+
+    internal IShard Shard => _connection.Shard;
+
     internal RequestScheduler Scheduler => _connection.Scheduler;
 
     internal WireWriter Writer => _writer;
@@ -52,7 +64,7 @@ public sealed class Exchange
     internal int RequestBytes => _frame.SizeBytes;
 
     /// <summary>The request's bytes after the header.</summary>
-    internal System.ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
+    internal ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
 
     /// <summary>Sets the object to notify if the connection closes before the response.</summary>
     public void SetWaiter(IAbandonable waiter) => _waiter = waiter;
@@ -66,6 +78,20 @@ public sealed class Exchange
     {
         _connection.IsHeld = false;
         _connection.ResumeLater();
+    }
+
+    /// <summary>
+    /// Mutes the connection from now on, and reports the time in the response. 0 does nothing.
+    /// </summary>
+    internal void Throttle(int ms)
+    {
+        if (ms > _throttleMs)
+        {
+            _throttleMs = ms;
+            Shard.Trace.EmitForAppend(
+                new ClientThrottled(Access.Who!.Principal, Head.ClientId ?? "", Head.Api.Key, ms));
+            _connection.Mute(ms);
+        }
     }
 
     /// <summary>Releases the request's buffer without waiting for the response.</summary>
@@ -85,10 +111,23 @@ public sealed class Exchange
     /// </summary>
     public void RespondAs(IResponse response, short version)
     {
+        if (_throttleMs > 0)
+        {
+            response.ThrottleTimeMs = _throttleMs;
+        }
         if (!IsAbandoned)
         {
             ResponseFrame.Write(_writer, Head.CorrelationId, response, version);
         }
+        Finish();
+    }
+
+    /// <summary>Responds with a frame without a header, as SASL does after SaslHandshake version 0.</summary>
+    internal void RespondBare(ReadOnlySpan<byte> message)
+    {
+        _writer.BeginFrame();
+        _writer.WriteRaw(message);
+        _writer.EndFrame();
         Finish();
     }
 
@@ -102,6 +141,18 @@ public sealed class Exchange
     public void Disconnect()
     {
         Finish();
+        _connection.Close(CloseReason.Local);
+    }
+
+    /// <summary>Sends a last response, if there is one, and then closes the connection.</summary>
+    internal void Disconnect(IResponse? last)
+    {
+        if (last is null)
+        {
+            Disconnect();
+            return;
+        }
+        Respond(last);
         _connection.Close(CloseReason.Local);
     }
 

@@ -1,12 +1,15 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests.Reading;
+using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
 using Testbed.Wire;
 
@@ -22,7 +25,7 @@ public sealed class NodeContext
     private IReadOnlyDictionary<string, string>? _own;
     private IReadOnlyDictionary<string, string>? _ofAll;
 
-    internal NodeContext(IShard shard, NodeSettings settings)
+    internal NodeContext(IShard shard, NodeSettings settings, ISecurityProvider? provider)
     {
         Shard = shard;
         Settings = settings;
@@ -31,6 +34,7 @@ public sealed class NodeContext
             shard, settings.NodeId, settings.Values.Duration("replica.lag.time.max.ms"), IsActive);
         LeaderThrottle = new ReplicationThrottle(this, "leader.replication.throttled.rate");
         FollowerThrottle = new ReplicationThrottle(this, "follower.replication.throttled.rate");
+        Security = new NodeSecurity(this, provider);
     }
 
     public IShard Shard { get; }
@@ -43,6 +47,8 @@ public sealed class NodeContext
 
     /// <summary>The kraft.version that this node knows, or 0 before it has booted.</summary>
     public short KRaftVersion => Quorum?.KRaftVersion ?? 0;
+
+    internal NodeSecurity Security { get; }
 
     internal MetadataQuorum? Quorum { get; set; }
 
@@ -127,6 +133,15 @@ public sealed class NodeContext
         return partition;
     }
 
+    /// <summary>
+    /// Whether the sender may not use the topic with this id, or this name if the id is null or zero. An
+    /// unknown id is not denied, so the caller must look the topic up in the same unit of work.
+    /// </summary>
+    public bool IsDenied(in RequestAccess access, string topic, Uuid? topicId = null) =>
+        access.Authorizer is not null
+        && (topicId is { IsZero: false } id ? Image.Topic(id)?.Name : topic) is { } name
+        && !access.MayUse(AclResource.Topic, name);
+
     /// <summary>Returns the error for a partition that has no replica on this node.</summary>
     public static ErrorCode ErrorOfMissing(TopicImage? topic, int index) =>
         topic?.Has(index) == true
@@ -135,6 +150,10 @@ public sealed class NodeContext
 
     private bool IsActive(int broker, long epoch) =>
         Image.Broker(new NodeId(broker)) is { IsActive: true } known && (epoch < 0 || known.Epoch == epoch);
+
+    /// <summary>Returns the options of a connection to another broker, for the named purpose.</summary>
+    internal ConnectionOptions ToBrokers(string purpose) =>
+        new() { ClientId = $"{purpose}-{Settings.NodeId}", Security = Security.ToBrokers };
 
     internal void ForgetSettingsOf(string topic) => _topicSettings.Remove(topic);
 }

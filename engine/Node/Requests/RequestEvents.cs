@@ -15,3 +15,33 @@ public readonly record struct MalformedRequestReceived(NetworkAddress From, Malf
         fields.Add("reason", Reason.ToString());
     }
 }
+
+/// <summary>
+/// Trace event: a peer's TLS handshake or SASL login has failed, or a limit has turned it away.
+/// </summary>
+public readonly record struct LoginRefused(string Listener, string Host, string Problem) : ITraceEvent
+{
+    public string Name => "login-refused";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("listener", Listener);
+        fields.Add("host", Host);
+        fields.Add("problem", Problem);
+    }
+}
+
+/// <summary>Trace event: a request has exceeded a quota, and its connection is muted.</summary>
+public readonly record struct ClientThrottled(string Principal, string ClientId, ApiKey Api, int ThrottleMs)
+    : ITraceEvent
+{
+    public string Name => "client-throttled";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("principal", Principal);
+        fields.Add("client-id", ClientId);
+        fields.Add("api", Api.ToString());
+        fields.Add("throttle-ms", ThrottleMs);
+    }
+}

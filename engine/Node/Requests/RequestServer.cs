@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Security;
 
 namespace Testbed.Node.Requests;
 
@@ -15,6 +16,7 @@ public sealed class RequestServer : IDeadlineSink<long>
     private readonly RequestScheduler _scheduler;
     private readonly SortedDictionary<long, Accepted> _connections = [];    // numbered as they were accepted
     private readonly DeadlineQueue<long> _idle;
+    private readonly PendingLogins _logins;
     private readonly int _requestMaxBytes;
     private readonly long _idleMaxMs;
     private long _acceptedCount;
@@ -25,6 +27,7 @@ public sealed class RequestServer : IDeadlineSink<long>
         _shard = shard;
         _served = served;
         _scheduler = new RequestScheduler(shard);
+        _logins = new PendingLogins(shard);
         _requestMaxBytes = requestMaxBytes;
         _idleMaxMs = idleMaxMs;
         _idle = new DeadlineQueue<long>(shard, this);
@@ -35,7 +38,10 @@ public sealed class RequestServer : IDeadlineSink<long>
     public int ConnectionCount => _connections.Count;
 
     /// <summary>Returns the object that accepts the connections of one listener.</summary>
-    public IConnectionHost Host(int listenerIndex) => new ListenerHost(this, listenerIndex);
+    public IConnectionHost Host(int listenerIndex) => Host(listenerIndex, new ListenerPolicy());
+
+    internal IConnectionHost Host(int listenerIndex, ListenerPolicy policy) =>
+        new ListenerHost(this, listenerIndex, policy);
 
     /// <summary>Starts serving requests, beginning with those that have been waiting.</summary>
     public void BecomeReady()
@@ -74,21 +80,33 @@ public sealed class RequestServer : IDeadlineSink<long>
         accepted.IdleDeadline = _idle.Add(due > _shard.Now ? due : _shard.Now.PlusMs(_idleMaxMs), row);
     }
 
-    private ServerConnection Accept(IConnection opened, int listenerIndex)
+    private ServerConnection Accept(IConnection opened, int listenerIndex, ListenerPolicy policy)
     {
         var number = _acceptedCount++;
         var connection = new ServerConnection(_shard, _served, _scheduler, opened, _requestMaxBytes)
         {
             ListenerIndex = listenerIndex,
+            Policy = policy,
             Closed = () => Remove(number),
         };
         var accepted = new Accepted(connection);
         _connections.Add(number, accepted);
-        if (_isStopped)
+        var (exceeded, delayMs) = policy.Limits?.OnOpened(policy.Name, opened.Remote.Host) ?? default;
+        if (exceeded is not null)
+        {
+            _shard.Trace.Emit(new LoginRefused(policy.Name, opened.Remote.Host, $"{exceeded} is exceeded"));
+        }
+        if (_isStopped || exceeded is not null)
         {
             connection.Close(CloseReason.Local);
+            return connection;
         }
-        else if (_idleMaxMs >= 0)
+        connection.BeginLogin(_logins);
+        if (delayMs > 0)
+        {
+            connection.Mute(delayMs);
+        }
+        if (_idleMaxMs >= 0)
         {
             accepted.IdleDeadline = _idle.Add(_shard.Now.PlusMs(_idleMaxMs), number);
         }
@@ -97,6 +115,8 @@ public sealed class RequestServer : IDeadlineSink<long>
 
     private void Remove(long number)
     {
+        var connection = _connections[number].Connection;
+        connection.Policy.Limits?.OnClosed(connection.Policy.Name, connection.Remote.Host);
         _idle.Remove(_connections[number].IdleDeadline);
         _connections.Remove(number);
     }
@@ -108,10 +128,11 @@ public sealed class RequestServer : IDeadlineSink<long>
         public HeapHandle IdleDeadline { get; set; }
     }
 
-    private sealed class ListenerHost(RequestServer server, int listenerIndex) : IConnectionHost
+    private sealed class ListenerHost(RequestServer server, int listenerIndex, ListenerPolicy policy)
+        : IConnectionHost
     {
         public IConnectionSink OnOpened(IConnection connection, long token) =>
-            server.Accept(connection, listenerIndex);
+            server.Accept(connection, listenerIndex, policy);
 
         public void OnConnectFailed(long token, CloseReason reason) =>
             throw new InvariantException("a listener does not connect");

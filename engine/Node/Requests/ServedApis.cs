@@ -1,5 +1,7 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -18,8 +20,10 @@ public sealed class ServedApis
     /// <summary>The served APIs, in ascending key order.</summary>
     public IReadOnlyList<ApiEntry> Entries => _entries;
 
+    /// <summary>Registers a handler, or replaces the API's handler.</summary>
     public void Add(IRequestHandler handler)
     {
+        _entries.RemoveAll(entry => entry.Key == handler.Api);
         _handlers[(int)handler.Api] = handler;
         _entries.Add(ApiCatalogue.Of(handler.Api));
         _entries.Sort(static (left, right) => left.Key.CompareTo(right.Key));
@@ -94,7 +98,8 @@ public interface IRequestHandler
 }
 
 /// <summary>
-/// The base class of handlers that take a parsed request. Bytes after the body are ignored, as in Kafka.
+/// The base class of handlers that take a parsed request. It applies the quotas and the
+/// <see cref="RequestGate"/>. Bytes after the body are ignored, as in Kafka.
 /// </summary>
 public abstract class RequestHandler<TRequest> : IRequestHandler
     where TRequest : class, IRequest<TRequest>
@@ -104,7 +109,14 @@ public abstract class RequestHandler<TRequest> : IRequestHandler
     public void Handle(Exchange exchange)
     {
         var reader = new WireReader(exchange.Body);
-        Handle(exchange, TRequest.Read(ref reader, exchange.Version));
+        var request = TRequest.Read(ref reader, exchange.Version);
+        var time = exchange.Policy.Quotas is { AreSet: true } quotas ? quotas.Begin(exchange, request) : null;
+        var beganTicks = time is null ? 0 : exchange.Shard.ReadWorkClock();
+        if (RequestGate.Admit(exchange, request))
+        {
+            Handle(exchange, request);
+        }
+        time?.Spend(exchange.Shard.Now, exchange.Shard.ReadWorkClock() - beganTicks);
     }
 
     protected abstract void Handle(Exchange exchange, TRequest request);
@@ -112,9 +124,9 @@ public abstract class RequestHandler<TRequest> : IRequestHandler
 
 /// <summary>
 /// A handler that responds immediately with the result of a function of the request and, optionally, its
-/// version. It suits APIs that need only local state and nothing from the connection.
+/// sender and version. It suits APIs that need only local state.
 /// </summary>
-public sealed class ImmediateHandler<TRequest>(Func<TRequest, short, IResponse> response)
+public sealed class ImmediateHandler<TRequest>(Func<TRequest, RequestAccess, IResponse> response)
     : RequestHandler<TRequest>
     where TRequest : class, IRequest<TRequest>
 {
@@ -124,5 +136,5 @@ public sealed class ImmediateHandler<TRequest>(Func<TRequest, short, IResponse> 
     }
 
     protected override void Handle(Exchange exchange, TRequest request) =>
-        exchange.Respond(response(request, exchange.Version));
+        exchange.Respond(response(request, exchange.Access));
 }

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests;
@@ -17,6 +19,8 @@ namespace Testbed.Node.Requests;
 /// </remarks>
 internal sealed class ServerConnection : IConnectionSink, IWork
 {
+    private const long UnmuteToken = 1;
+
     private readonly IShard _shard;
     private readonly ServedApis _served;
     private readonly RequestScheduler.Ticket _ticket;
@@ -24,6 +28,11 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     private readonly FrameAssembler _frames;
     private readonly Queue<Frame> _waiting = new();         // requests received but not started
     private readonly Queue<Exchange> _started = new();      // response not sent yet; in request order
+    private readonly int _requestMaxBytes;
+    private SaslSession? _sasl;
+    private (PendingLogins All, PendingLogins.Entry Own)? _login;    // null once the peer is authenticated
+    private TimerId _unmute;        // set while a quota mutes the connection
+    private Instant _mutedUntil;
     private long _waitingBytes;
     private bool _isReadingPaused;
     private bool _waitsForDrain;    // the next request waits until the send buffer has drained
@@ -38,11 +47,19 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _ticket = new RequestScheduler.Ticket(this);
         _connection = connection;
         _frames = new FrameAssembler(shard.Buffers, maxBytes);
+        _requestMaxBytes = maxBytes;
         Scheduler = scheduler;
         LastActive = shard.Now;
     }
 
     public required int ListenerIndex { get; init; }
+
+    public required ListenerPolicy Policy { get; init; }
+
+    /// <summary>The peer's identity; null until it has authenticated.</summary>
+    public Requester? Peer { get; private set; }
+
+    public IShard Shard => _shard;
 
     /// <summary>Called once, when the connection has closed for any reason.</summary>
     public required Action Closed { get; init; }
@@ -63,27 +80,55 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public RequestScheduler Scheduler { get; }
 
+    private bool IsMuted => _unmute != default;
+
+    /// <summary>Called once, before any bytes arrive.</summary>
+    public void BeginLogin(PendingLogins logins)
+    {
+        if (!Policy.IsSecure)
+        {
+            Peer = Requester.Of(Requester.Anonymous, Remote.Host);
+            return;
+        }
+        _login = (logins, logins.Add(this));
+        if (Policy.Sasl is { } sasl)
+        {
+            _sasl = new SaslSession(_shard, this, sasl);
+            _frames.FrameMaxBytes = Math.Min(_requestMaxBytes, sasl.FrameMaxBytes);
+        }
+    }
+
+    public void OnAuthenticated(Requester peer)
+    {
+        (Peer, _frames.FrameMaxBytes) = (peer, _requestMaxBytes);
+        EndLogin();
+    }
+
+    /// <summary>Neither reads nor starts requests for this time. Running requests continue.</summary>
+    public void Mute(int ms)
+    {
+        if (!_isClosed && (!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil))
+        {
+            _shard.Cancel(_unmute);
+            _mutedUntil = _shard.Now.PlusMs(ms);
+            _unmute = _shard.SetTimer(_mutedUntil, this, UnmuteToken);
+            Throttle();
+        }
+    }
+
     public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
 
     public void OnReceived(int count)
     {
         LastActive = _shard.Now;
         _frames.OnReceived(count);
-        try
+        if (Peer is null && _sasl is null)
         {
-            while (_frames.TryTake(out var frame))
-            {
-                _waiting.Enqueue(frame);
-                _waitingBytes += frame.SizeBytes;
-            }
-            _frames.ReleaseIfIdle();
-            StartWaiting();
+            // Decrypted bytes prove that the TLS handshake has succeeded.
+            OnAuthenticated(Requester.Of(_connection.PeerName ?? Requester.Anonymous, Remote.Host));
         }
-        catch (MalformedMessageException malformed)
-        {
-            CloseMalformed(malformed);
-        }
-        Throttle();
+        _login?.All.OnReceived(_login.Value.Own, count);
+        Serve();
     }
 
     public void OnDrained()
@@ -96,15 +141,41 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         Throttle();
     }
 
-    public void OnClosed(CloseReason reason) => Drop();
+    public void OnClosed(CloseReason reason)
+    {
+        if (reason == CloseReason.Authentication && _connection.TlsProblem is { } problem)
+        {
+            _shard.Trace.Emit(new LoginRefused(Policy.Name, Remote.Host, problem));
+        }
+        Drop();
+    }
 
     /// <summary>Starts queued requests and resumes reading in a later turn of the event loop.</summary>
     public void ResumeLater() => Scheduler.ResumeLater(_ticket);
 
     void IWork.Run(long token)
     {
+        if (token == UnmuteToken)
+        {
+            (_unmute, LastActive) = (default, _shard.Now);
+        }
+        Serve();
+    }
+
+    private void Serve()
+    {
         try
         {
+            while (_frames.TryTake(out var frame))
+            {
+                _waiting.Enqueue(frame);
+                _waitingBytes += frame.SizeBytes;
+                if (_login is { Own: var own } && ++own.Frames > Limits.LoginFrames)
+                {
+                    Close(CloseReason.Authentication);
+                }
+            }
+            _frames.ReleaseIfIdle();
             StartWaiting();
         }
         catch (MalformedMessageException malformed)
@@ -128,14 +199,16 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         var left = Limits.RequestsPerTurn;
         try
         {
-            while (!_isClosed && Scheduler.IsReady && _waiting.TryPeek(out var frame))
+            while (!_isClosed && !IsMuted && Scheduler.IsReady && _waiting.TryPeek(out var frame))
             {
                 if (left-- == 0)
                 {
                     ResumeLater();
                     break;
                 }
-                var head = _served.ReadHead(frame.Memory);
+                var head = _sasl is { ExpectsBareMessage: true }
+                    ? new RequestHead(ApiCatalogue.Of(ApiKey.SaslAuthenticate), 0, 0, null, SizeBytes: 0)
+                    : _served.ReadHead(frame.Memory);
                 if (!TryAdmit(head.Api.Key))
                 {
                     break;
@@ -193,7 +266,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         {
             return;
         }
-        var isTooMuch = _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
+        var isTooMuch = IsMuted
+            || _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
             || _waitingBytes > Limits.ReadAheadMaxBytes
             || _connection.UnsentBytes > Limits.UnsentMaxBytes;
         if (isTooMuch && !_isReadingPaused)
@@ -232,13 +306,22 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _started.Enqueue(exchange);
         try
         {
-            _served.HandlerOf(head.Api.Key).Handle(exchange);
+            if (_sasl?.TryTake(exchange) != true)
+            {
+                _served.HandlerOf(head.Api.Key).Handle(exchange);
+            }
         }
         catch (MalformedMessageException)
         {
             exchange.Discard();
             throw;
         }
+    }
+
+    private void EndLogin()
+    {
+        _login?.All.Remove(_login.Value.Own);
+        _login = null;
     }
 
     /// <summary>Cleans up after a close: discards queued requests and notifies the running ones.</summary>
@@ -250,6 +333,11 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         }
         _isClosed = true;
         Closed();
+        EndLogin();
+        if (IsMuted)
+        {
+            _shard.Cancel(_unmute);
+        }
         Scheduler.Cancel(_ticket);
         _frames.Release();
         while (_waiting.TryDequeue(out var frame))

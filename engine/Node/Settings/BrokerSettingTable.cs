@@ -20,6 +20,9 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the implementation of a real node's connections.</summary>
     public const string SocketTransport = "socket.transport";
 
+    /// <summary>Testbed only: the file that lists the operations that the authorizer has denied.</summary>
+    public const string AuthorizerLog = "authorizer.log.file";
+
     private const string ProtocolMapRow =
         "listener.security.protocol.map string dynamic "
         + "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT";
@@ -36,9 +39,10 @@ public static class BrokerSettingTable
         """;
 
     private const string OurRows = """
-        cluster.id       string static ~
-        log.durability   string static replicated replicated|fsync
-        socket.transport string static polling    polling|pipelines
+        authorizer.log.file string static ~
+        cluster.id          string static ~
+        log.durability      string static replicated replicated|fsync
+        socket.transport    string static polling    polling|pipelines
         """;
 
     public static SettingTable Table { get; } = new(

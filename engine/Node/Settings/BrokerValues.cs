@@ -38,6 +38,11 @@ public sealed class BrokerValues
     /// <summary>The names in the dynamic configs that are not known broker settings.</summary>
     internal IReadOnlyList<string> UnknownNames { get; }
 
+    /// <summary>Returns the value set under any name, known or not; null if only a default applies.</summary>
+    internal string? Find(string name) =>
+        _layers.Select(layer => layer.Given.GetValueOrDefault(name))
+            .FirstOrDefault(static one => one is not null);
+
     /// <summary>
     /// Returns the values set under any of the names, in order of precedence, followed by the default of the
     /// first name.

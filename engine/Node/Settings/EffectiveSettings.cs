@@ -60,7 +60,33 @@ internal static class EffectiveSettings
         "transaction.remove.expired.transaction.cleanup.interval.ms", "transaction.state.log.min.isr",
         "transaction.state.log.num.partitions", "transaction.state.log.replication.factor",
         "transaction.state.log.segment.bytes", "transactional.id.expiration.ms",
+        "authorizer.class.name", BrokerSettingTable.AuthorizerLog, "security.inter.broker.protocol",
+        "sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol",
+        "delegation.token.secret.key", "delegation.token.expiry.time.ms", "delegation.token.max.lifetime.ms",
+        "quota.window.num", "quota.window.size.seconds", "controller.quota.window.num",
+        "controller.quota.window.size.seconds", "max.connections.per.ip", "max.connections.per.ip.overrides",
     ];
 
-    public static bool Has(string name) => Names.Contains(name);
+    /// <summary>The settings that may also have the prefix listener.name.NAME.</summary>
+    private static ImmutableArray<string> OfListeners { get; } =
+    [
+        "ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.key.password",
+        "ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.type",
+        "ssl.truststore.location",
+        "ssl.truststore.password", "ssl.truststore.certificates", "ssl.client.auth", "ssl.enabled.protocols",
+        "ssl.cipher.suites", "ssl.endpoint.identification.algorithm", "ssl.principal.mapping.rules",
+        "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.server.max.receive.size",
+        "sasl.server.callback.handler.class", "sasl.login.callback.handler.class",
+        "sasl.oauthbearer.jwks.endpoint.url", "sasl.oauthbearer.jwks.endpoint.refresh.ms",
+        "sasl.oauthbearer.expected.audience", "sasl.oauthbearer.expected.issuer",
+        "sasl.oauthbearer.sub.claim.name", "sasl.oauthbearer.clock.skew.seconds",
+        "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.client.credentials.client.id",
+        "sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.scope",
+        "connections.max.reauth.ms", "connection.failed.authentication.delay.ms", "max.connections",
+        "max.connection.creation.rate",
+    ];
+
+    public static bool Has(string name) => Names.Contains(name) || HasForListener(name);
+
+    public static bool HasForListener(string name) => OfListeners.Contains(name);
 }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
+using Testbed.Client;
 
 namespace Testbed.Node.Settings;
 
@@ -12,9 +13,6 @@ namespace Testbed.Node.Settings;
 /// </summary>
 internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 {
-    /// <summary>The prefix of per-listener settings, as in listener.name.NAME.SETTING.</summary>
-    private const string OfListener = "listener.name.";
-
     private static ImmutableArray<string> SecurePrefixes { get; } =
     [
         "ssl.", "sasl.", "delegation.token.", "connections.max.reauth.", "connection.failed.authentication.",
@@ -22,25 +20,25 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 
     /// <summary>Prefixes of valid Kafka settings that are not in the setting table.</summary>
     private static ImmutableArray<string> KnownPrefixes { get; } =
-        [OfListener, "zookeeper.", "config.providers.", "super.users", "allow.everyone.if.no.acl.found"];
+        [ListenerSecurity.Prefix, "zookeeper.", "config.providers."];
 
     private readonly SortedDictionary<string, string> _kept = new(StringComparer.Ordinal);
     private readonly List<string> _unused = [];
     private readonly List<string> _unknown = [];    // unknown names that resemble no known name
-    private readonly List<string> _ofSecureListeners = [];    // unimplemented SSL and SASL settings
+    private readonly List<string> _ofSecureListeners = [];    // SSL and SASL settings
 
     /// <summary>Returns the known settings whose values are valid.</summary>
     public SortedDictionary<string, string> Check(IEnumerable<KeyValuePair<string, string>> given)
     {
         foreach (var (name, value) in given)
         {
-            if (BrokerSettingTable.Table.TryGet(name, out var definition))
+            if (BrokerSettingTable.Table.TryGet(ListenerPrefix.Remove(name), out var definition))
             {
-                Keep(definition, value);
+                Keep(definition, name, value);
             }
-            else if (ProtectiveSettings.Problem(name, value.Trim()) is { } problem)
+            else if (name is SecuritySettings.SuperUsersSetting or SecuritySettings.AllowEveryoneSetting)
             {
-                errors.Add(problem);
+                _kept[name] = value;
             }
             else
             {
@@ -48,10 +46,6 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             }
         }
         Tell(_unused, "that Testbed does not have yet", "");
-        Tell(
-            _ofSecureListeners,
-            "for listeners with SSL or SASL",
-            ", because all listeners are PLAINTEXT: nothing is encrypted, and clients need no password");
         if (_unknown.Count > 0)
         {
             warnings.Add(_unknown.Count == 1
@@ -60,6 +54,33 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         }
         return _kept;
     }
+
+    /// <summary>Warns about the SSL and SASL settings that no listener uses.</summary>
+    public void WarnAbout(SecuritySettings security)
+    {
+        if (security.Listeners.All(static one => one.Protocol == SecurityProtocol.Plaintext))
+        {
+            Tell(
+                _ofSecureListeners,
+                "for listeners with SSL or SASL",
+                ", because all listeners are PLAINTEXT: nothing is encrypted, and clients need no password");
+            return;
+        }
+        Tell(_ofSecureListeners.FindAll(static name => !IsEffective(name)), "that Testbed does not have", "");
+        Tell(
+            [
+                .. _kept.Keys.Where(name => name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal)
+                    && !security.Listeners.Any(
+                        one => name.StartsWith(one.Own(""), StringComparison.Ordinal))),
+            ],
+            "for a listener that this node does not have",
+            "; write the listener's name in lower case");
+    }
+
+    private static bool IsEffective(string name) =>
+        ListenerPrefix.Remove(name) is var setting && setting != name
+        ? EffectiveSettings.HasForListener(setting)
+        : EffectiveSettings.Has(name);
 
     private void Tell(List<string> names, string which, string reason)
     {
@@ -71,28 +92,24 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         }
     }
 
-    private void Keep(SettingDefinition definition, string value)
+    private void Keep(SettingDefinition definition, string name, string value)
     {
-        if ((definition.Problem(value) ?? ProtectiveSettings.Problem(definition.Name, value.Trim()))
+        if (((definition with { Name = name }).Problem(value)
+            ?? ProtectiveSettings.Problem(name, value.Trim()))
             is { } problem)
         {
             errors.Add(problem);
             return;
         }
-        if (!EffectiveSettings.Has(definition.Name))
+        if (SecurePrefixes.Any(prefix => definition.Name.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            AddUnused(definition.Name);
+            _ofSecureListeners.Add(name);
         }
-        _kept[definition.Name] = value;
-    }
-
-    private void AddUnused(string name)
-    {
-        var isOfListener = name.StartsWith(OfListener, StringComparison.Ordinal);
-        var setting = isOfListener ? name[(name.IndexOf('.', OfListener.Length) + 1)..] : name;
-        var isSecure = SecurePrefixes.Any(prefix => setting.StartsWith(prefix, StringComparison.Ordinal))
-            || setting.Contains(".sasl.", StringComparison.Ordinal);    // as in plain.sasl.jaas.config
-        (isSecure ? _ofSecureListeners : _unused).Add(name);
+        else if (!IsEffective(name))
+        {
+            _unused.Add(name);
+        }
+        _kept[name] = value;
     }
 
     private void Ignore(string name)
@@ -104,7 +121,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         }
         else if (KnownPrefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            AddUnused(name);
+            _unused.Add(name);
         }
         else
         {

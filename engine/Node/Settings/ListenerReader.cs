@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 
 namespace Testbed.Node.Settings;
 
@@ -82,23 +83,36 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
         return told;
     }
 
+    /// <summary>
+    /// Returns the protocol in listener.security.protocol.map; null if it has no valid one.
+    /// </summary>
+    public SecurityProtocol? ProtocolOf(string name) =>
+        Mapped(name) is { } protocol ? SecurityProtocols.Parse(protocol) : null;
+
+    private string? Mapped(string name) => Array.Find(
+        _protocols, entry => entry.StartsWith(name + ":", StringComparison.OrdinalIgnoreCase))
+        ?[(name.Length + 1)..];
+
+    /// <summary>
+    /// As in Kafka, a controller listener defaults to PLAINTEXT only if no listener asks for security.
+    /// </summary>
     private void CheckProtocol(string setting, string name, bool isOfController)
     {
-        var row = Array.Find(
-            _protocols, entry => entry.StartsWith(name + ":", StringComparison.OrdinalIgnoreCase));
-        if (row is null && isOfController)
+        if (Mapped(name) is not { } protocol)
         {
-            return;    // controller listeners default to PLAINTEXT, as in Kafka
+            if (!isOfController || values.List("listeners").Any(IsSecure))
+            {
+                errors.Add($"{setting}: listener {name} has no protocol; "
+                    + $"add {name}:PLAINTEXT to listener.security.protocol.map");
+            }
         }
-        if (row is null)
+        else if (ProtocolOf(name) is null)
         {
-            errors.Add($"{setting}: listener {name} has no protocol; "
-                + $"add {name}:PLAINTEXT to listener.security.protocol.map");
-        }
-        else if (!row.EndsWith(":PLAINTEXT", StringComparison.OrdinalIgnoreCase))
-        {
-            errors.Add($"{setting}: listener {name} asks for {row[(row.IndexOf(':') + 1)..]}, "
-                + "which Testbed does not have yet; use PLAINTEXT");
+            errors.Add($"listener.security.protocol.map has {name}:{protocol}; the protocols are "
+                + SecurityProtocols.Names);
         }
     }
+
+    private bool IsSecure(string listener) =>
+        ProtocolOf(listener.Split(':')[0]) is not (null or SecurityProtocol.Plaintext);
 }

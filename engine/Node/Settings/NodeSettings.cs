@@ -44,6 +44,8 @@ public sealed class NodeSettings
 
     public SettingValues Values { get; }
 
+    public required SecuritySettings Security { get; init; }
+
     /// <summary>The listeners for clients, which excludes the controller listeners.</summary>
     public IReadOnlyList<Listener> Listeners { get; }
 

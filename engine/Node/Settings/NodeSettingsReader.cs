@@ -25,7 +25,8 @@ public static class NodeSettingsReader
     {
         var warnings = new List<string>();
         var errors = new List<string>();
-        var checkedValues = new GivenSettings(warnings, errors).Check(given);
+        var checker = new GivenSettings(warnings, errors);
+        var checkedValues = checker.Check(given);
         new BrokerIdSetting(checkedValues, ownerOf ?? (static _ => null)).Take(warnings, errors);
         var values = new SettingValues(BrokerSettingTable.Table, checkedValues);
 
@@ -46,12 +47,16 @@ public static class NodeSettingsReader
             return new SettingsReading(null, warnings, errors);
         }
         var told = reader.Advertise(listeners, advertised, hostName);
+        var security = new SecurityReader(values, reader, warnings, errors)
+            .Read(listeners, controllers, hasPeers: voters.Count + bootstrap.Count > 0);
+        checker.WarnAbout(security);
         if (errors.Count > 0)
         {
             return new SettingsReading(null, warnings, errors);
         }
         var settings = new NodeSettings(values, listeners, told, controllers, voters)
         {
+            Security = security,
             QuorumBootstrap = bootstrap,
             AdvertisedControllers = own.Advertised,
             IsOwnBootstrap = roles.IsController && voters.Count == 0

@@ -1,5 +1,5 @@
-using System;
 using System.Linq;
+using Testbed.Node.Authorization;
 
 namespace Testbed.Node.Settings;
 
@@ -16,32 +16,33 @@ public static class ProtectiveSettings
     /// <param name="name">The setting's name.</param>
     /// <param name="value">The trimmed value.</param>
     public static string? Problem(string name, string value) =>
-        Consequence(WithoutListener(name), value) is { } consequence
+        name == "authorizer.class.name" && value is not ("" or SecuritySettings.StandardAuthorizer)
+            ? $"{name}={value}: Testbed cannot run Java classes; use {SecuritySettings.StandardAuthorizer}"
+        : Consequence(ListenerPrefix.Remove(name), value) is { } consequence
             ? $"{name}={value}: Testbed does not have this yet, so {consequence}; "
                 + "take the setting out if that is acceptable"
             : null;
 
-    private static string WithoutListener(string name) =>
-        name.Split('.', 4) is ["listener", "name", _, var setting] ? setting : name;
+    /// <summary>Whether ignoring the setting would allow what the operator has forbidden.</summary>
+    public static bool Restricts(string name, string value) =>
+        (name == "authorizer.class.name" && value.Length > 0) || Problem(name, value) is not null;
 
     private static string? Consequence(string name, string value) => name switch
     {
         _ when value.Length == 0 => null,
-        "authorizer.class.name" => "every client could read, write and delete everything",
         "create.topic.policy.class.name" => "topics would be created against the policy",
         "alter.config.policy.class.name" => "settings would be changed against the policy",
         "client.quota.callback.class" => "clients would not be limited by these quotas",
         "principal.builder.class" when value != DefaultPrincipals =>
             "clients would not be identified by this class",
-        "security.inter.broker.protocol" when value != "PLAINTEXT" =>
-            "brokers would talk to each other without encryption or passwords",
-        "max.connections" or "max.connections.per.ip" when value == "0" =>
-            "clients of all addresses could connect",
         "max.connections.per.ip.overrides" when value.Split(',').Any(IsForbidden) =>
-            "clients of these addresses could connect",
+            "clients of hosts that are given by name, not by IP address, could connect",
         _ => null,
     };
 
-    /// <summary>Whether the entry is ADDRESS:0, which blocks all connections from the address.</summary>
-    private static bool IsForbidden(string entry) => entry.Trim().EndsWith(":0", StringComparison.Ordinal);
+    /// <summary>
+    /// Whether the entry is NAME:0. Host names are not resolved, so it would block nothing.
+    /// </summary>
+    private static bool IsForbidden(string entry) =>
+        entry.Trim() is [.. var host, ':', '0'] && !IpSyntax.IsAddress(host);
 }

@@ -73,8 +73,11 @@ public sealed class SettingValues
 
     public bool Bool(string name) => Required(name).Equals("true", StringComparison.OrdinalIgnoreCase);
 
-    public string[] List(string name) =>
-        (Text(name) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    public string[] List(string name) => Split(Text(name));
+
+    /// <summary>Returns the entries of a comma-separated list.</summary>
+    public static string[] Split(string? text) =>
+        (text ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     /// <summary>log.dirs if it is set; otherwise log.dir.</summary>
     public string[] LogDirectories => List(IsGiven("log.dirs") ? "log.dirs" : "log.dir");

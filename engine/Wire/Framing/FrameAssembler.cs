@@ -33,6 +33,9 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     private int _largestBytes;                   // largest frame in this buffer, with its prefix
     private int _usualBytes = BufferMinBytes;    // size of the next buffer; at most FreshMaxBytes
 
+    /// <summary>The size limit of a frame. A server raises it once the peer has authenticated.</summary>
+    public int FrameMaxBytes { get; set; } = frameMaxBytes;
+
     /// <summary>The bytes received so far of the partial frame.</summary>
     public int PartialBytes => _filled - _start;
 
@@ -121,7 +124,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
             return false;
         }
         size = BinaryPrimitives.ReadInt32BigEndian(_buffer.Span[_start..]);
-        return size >= 0 && size <= frameMaxBytes
+        return size >= 0 && size <= FrameMaxBytes
             ? true
             : throw new MalformedMessageException(MalformedReason.FrameLength, 0);
     }

@@ -9,7 +9,11 @@ public interface IResponse : IMessage
     /// Milliseconds for which the broker reads no more requests from this connection, because the client
     /// exceeds a quota (KIP-219). Stays 0 for responses without such a field.
     /// </summary>
-    int ThrottleTimeMs => 0;
+    int ThrottleTimeMs
+    {
+        get => 0;
+        set { }
+    }
 }
 
 /// <summary>The static members of a generated response class.</summary>

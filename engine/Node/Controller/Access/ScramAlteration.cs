@@ -1,4 +1,6 @@
+using System;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -10,9 +12,6 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ScramAlteration
 {
-    private const int IterationsMin = 4096;
-    private const int IterationsMax = 16384;
-
     public static AlterUserScramCredentialsResponse Respond(
         MetadataDraft draft, AlterUserScramCredentialsRequest request)
     {
@@ -35,6 +34,18 @@ public static class ScramAlteration
         }
         return response;
     }
+
+    /// <summary>Returns the record that stores a credential.</summary>
+    public static UserScramCredentialRecord RecordOf(
+        ScramCredential credential, ReadOnlySpan<byte> salt, ReadOnlySpan<byte> saltedPassword) => new()
+    {
+        Name = credential.User,
+        Mechanism = credential.Mechanism.Id,
+        Salt = salt.ToArray(),
+        StoredKey = credential.Mechanism.StoredKey(saltedPassword),
+        ServerKey = credential.Mechanism.ServerKey(saltedPassword),
+        Iterations = credential.Iterations,
+    };
 
     private static AdminError? Alter(
         MetadataDraft draft, AlterUserScramCredentialsRequest request, string user)
@@ -67,26 +78,22 @@ public static class ScramAlteration
         {
             return problem;
         }
-        if (entry.Iterations is < IterationsMin or > IterationsMax)
+        if (entry.Iterations is < ScramMechanism.IterationsMin or > ScramMechanism.IterationsMax)
         {
             return new AdminError(
                 ErrorCode.UnacceptableCredential,
-                entry.Iterations < IterationsMin ? "Too few iterations" : "Too many iterations");
+                entry.Iterations < ScramMechanism.IterationsMin
+                    ? "Too few iterations"
+                    : "Too many iterations");
         }
         if (entry.Salt.IsEmpty || entry.SaltedPassword.IsEmpty)
         {
             return new AdminError(
                 ErrorCode.UnacceptableCredential, "salt and salted password must not be empty");
         }
-        draft.Add(new UserScramCredentialRecord
-        {
-            Name = entry.Name,
-            Mechanism = entry.Mechanism,
-            Salt = entry.Salt.ToArray(),
-            StoredKey = ScramKeys.Stored(entry.Mechanism, entry.SaltedPassword.Span),
-            ServerKey = ScramKeys.Server(entry.Mechanism, entry.SaltedPassword.Span),
-            Iterations = entry.Iterations,
-        });
+        var credential =
+            new ScramCredential(entry.Name, ScramMechanism.Find(entry.Mechanism)!, entry.Iterations);
+        draft.Add(RecordOf(credential, entry.Salt.Span, entry.SaltedPassword.Span));
         return null;
     }
 
@@ -96,7 +103,7 @@ public static class ScramAlteration
         {
             return new AdminError(ErrorCode.UnacceptableCredential, "Username must not be empty");
         }
-        return ScramKeys.IsKnown(user.Mechanism)
+        return ScramMechanism.Find(user.Mechanism) is not null
             ? null
             : new AdminError(ErrorCode.UnsupportedSaslMechanism, "Unknown SCRAM mechanism");
     }

@@ -79,7 +79,8 @@ public static class ConfigAlteration
         {
             return new AdminError(ErrorCode.InvalidRequest, "Default topic resources are not allowed.");
         }
-        if (ConfigRules.Problem(draft.Image, resource) is { } problem)
+        if ((AdminError.Denial(draft.Access, resource) ?? ConfigRules.Problem(draft.Image, resource))
+            is { } problem)
         {
             return problem;
         }

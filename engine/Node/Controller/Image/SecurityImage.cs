@@ -6,8 +6,7 @@ using Testbed.Wire.Messages;
 namespace Testbed.Node.Controller;
 
 /// <summary>
-/// The ACL and credential records in the metadata image. The controller only stores them and does not enforce
-/// them. The record objects must not be modified.
+/// The ACL and credential records in the metadata image. The record objects must not be modified.
 /// </summary>
 public sealed record SecurityImage
 {

@@ -63,6 +63,7 @@ internal sealed class ConsumerHeartbeats(
         {
             progress.Sessions.Forget(replaced);
         }
+        progress.Restrict(request.MemberId, request.Visible, changes);
         progress.Advance(request.MemberId, request.Owned, hasChanged, changes);
         var now = group.AssignmentOf(request.MemberId);
         return new HeartbeatResult(ErrorCode.None)

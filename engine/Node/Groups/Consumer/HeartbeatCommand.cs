@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Wire;
 
@@ -38,6 +39,9 @@ public sealed record HeartbeatCommand
     /// <summary>The subscribed regular expression, in RE2 syntax.</summary>
     public string? Pattern { get; init; }
 
+    /// <summary>The topics that the pattern may match; null without an authorizer.</summary>
+    public VisibleTopics? Visible { get; init; }
+
     public string? Assignor { get; init; }
 
     /// <summary>The partitions that the member reports as owned.</summary>
@@ -51,6 +55,11 @@ public sealed record HeartbeatCommand
         MemberEpoch == Joins
         || (RebalanceTimeoutMs is not null && (Topics ?? (object?)Pattern) is not null && Owned is not null);
 }
+
+/// <summary>Tells which topics a member may describe.</summary>
+/// <param name="Version">An object that is replaced whenever the ACLs change.</param>
+/// <param name="Contains">Whether the member may describe the topic with this name.</param>
+public sealed record VisibleTopics(object Version, Func<string, bool> Contains);
 
 /// <summary>The content of a ConsumerGroupHeartbeat response.</summary>
 /// <param name="Error">The error code, if the heartbeat was rejected.</param>

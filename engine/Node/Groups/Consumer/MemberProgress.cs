@@ -44,6 +44,15 @@ internal sealed class MemberProgress(
         Watch(memberId, isNew: !ReferenceEquals(before.Revoking, group.AssignmentOf(memberId).Revoking));
     }
 
+    /// <summary>Limits the member's pattern to the topics that it may describe.</summary>
+    public void Restrict(string memberId, VisibleTopics? visible, GroupChanges changes)
+    {
+        if (visible is not null && subscriptions.Restrict(group.Find(memberId)!.Pattern, visible))
+        {
+            targets.OnTopicsChanged(host.Topics.All, changes);
+        }
+    }
+
     public void Renew(string memberId) => Sessions.Renew(memberId, host.Now.PlusMs(
         group.Find(memberId)?.Classic?.SessionTimeoutMs ?? host.ConfigOf(group.Id).SessionTimeoutMs));
 

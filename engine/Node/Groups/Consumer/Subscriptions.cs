@@ -9,6 +9,23 @@ namespace Testbed.Node.Groups;
 internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
 {
     private readonly SortedDictionary<string, TopicPattern> _patterns = new(StringComparer.Ordinal);
+    // By pattern.
+    private readonly SortedDictionary<string, VisibleTopics> _visible = new(StringComparer.Ordinal);
+
+    /// <summary>
+    /// Limits a pattern to the topics of the first subscriber that sends a heartbeat after a change of the
+    /// ACLs or of the coordinator. Returns true if the pattern must be resolved again.
+    /// </summary>
+    public bool Restrict(string pattern, VisibleTopics visible)
+    {
+        if (pattern.Length == 0
+            || ReferenceEquals(_visible.GetValueOrDefault(pattern)?.Version, visible.Version))
+        {
+            return false;
+        }
+        _visible[pattern] = visible;
+        return group.MatchesOf(pattern) is not null;
+    }
 
     /// <summary>Returns the member's subscribed topic names, including topics that do not exist.</summary>
     public SortedSet<string> NamesOf(ConsumerMember member)
@@ -64,6 +81,7 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         foreach (var (pattern, _) in group.Matches.Where(one => !used.Contains(one.Key)).ToList())
         {
             _patterns.Remove(pattern);
+            _visible.Remove(pattern);
             changes.Add(ConsumerRecords.DeleteMatches(group.Id, pattern));
         }
         foreach (var pattern in used.Where(one => group.MatchesOf(one) is null))
@@ -86,7 +104,12 @@ internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
         var before = group.MatchesOf(pattern);
         var matches = new SortedSet<string>(
             (before ?? []).Where(name => host.Topics.Find(name) is not null), StringComparer.Ordinal);
-        matches.UnionWith(candidates.Select(static topic => topic.Name).Where(Parsed(pattern).IsMatch));
+        var visible = _visible.GetValueOrDefault(pattern);
+        if (visible is not null || !host.Topics.AreRestricted)
+        {
+            matches.UnionWith(candidates.Select(static topic => topic.Name).Where(Parsed(pattern).IsMatch));
+            matches.RemoveWhere(name => visible?.Contains(name) == false);
+        }
         if (before is null || !matches.SequenceEqual(before))
         {
             changes.Add(ConsumerRecords.Matches(group.Id, pattern, [.. matches], host));

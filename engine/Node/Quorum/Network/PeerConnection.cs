@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -9,7 +10,7 @@ namespace Testbed.Node.Quorum;
 /// <summary>
 /// One outgoing connection to another replica. Requests are sent and answered in order. When the connection
 /// closes or the oldest request times out, all pending requests fail, and the next request needs a new
-/// instance.
+/// instance. With SASL, requests wait for the login.
 /// </summary>
 internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadlineSink<PeerRequest>
 {
@@ -22,21 +23,38 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private readonly WireWriter _writer;
     private readonly DeadlineQueue<PeerRequest> _deadlines;
     private readonly Queue<PeerRequest> _open = new();    // oldest first; sent once connected
+    private readonly NetworkAddress _address;
+    private readonly SaslLogin? _login;
+    private PeerRequest? _loginStep;    // the login's request in flight
     private IConnection? _connection;
     private int _asked;
 
-    public PeerConnection(IShard shard, NetworkAddress address, long timeoutMs, IPeerResponseSink taker)
+    public PeerConnection(
+        IShard shard, NetworkAddress address, QuorumSettings settings, IPeerResponseSink taker)
     {
         _shard = shard;
         _taker = taker;
-        _timeoutMs = timeoutMs;
+        (_address, _timeoutMs) = (address, settings.Timeouts.RequestMs);
+        _login = settings.Security.Sasl is { } credentials ? new SaslLogin(shard, credentials) : null;
         _frames = new FrameAssembler(shard.Buffers, ResponseMaxBytes);
         _writer = new WireWriter(shard.Buffers);
         _deadlines = new DeadlineQueue<PeerRequest>(shard, this);
-        shard.Network.Connect(address, this, 0, shard.Now.PlusMs(timeoutMs));
+        settings.Security.Connect(shard, address, this, 0, shard.Now.PlusMs(_timeoutMs));
     }
 
     public bool HasEnded { get; private set; }
+
+    /// <summary>
+    /// Whether the connection takes more requests. Closes it if its session is about to expire.
+    /// </summary>
+    public bool TryKeep()
+    {
+        if (!HasEnded && _open.Count == 0 && _shard.Now >= _login?.RenewAt)
+        {
+            Close(CloseReason.Local);
+        }
+        return !HasEnded;
+    }
 
     public void Ask(QuorumCall call)
     {
@@ -44,7 +62,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         var pending = new PeerRequest(call, QuorumWire.Write(call)) { CorrelationId = _asked };
         _asked = (_asked + 1) & int.MaxValue;
         _open.Enqueue(pending);
-        if (_connection is not null)
+        if (_connection is not null && _loginStep is null)
         {
             Send(pending);
         }
@@ -58,10 +76,7 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
             connection.Close(CloseReason.Timeout);
             return this;
         }
-        foreach (var pending in _open)
-        {
-            Send(pending);
-        }
+        Continue(_login?.Begin());
         return this;
     }
 
@@ -95,11 +110,31 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
 
     void IConnectionSink.OnClosed(CloseReason reason)
     {
+        if (reason == CloseReason.Authentication
+            && (_login?.Problem ?? _connection!.TlsProblem) is { } problem)
+        {
+            _shard.Trace.Emit(new LoginFailed(_address, problem));
+        }
         _frames.Release();
         End();
     }
 
     void IDeadlineSink<PeerRequest>.OnDeadline(PeerRequest row) => Close(CloseReason.Timeout);
+
+    /// <summary>Sends the next request of the login, or else the requests that have waited for it.</summary>
+    private void Continue(IRequest? step)
+    {
+        _loginStep = step is null ? null : new PeerRequest(null, step) { Version = SaslLogin.Version };
+        if (_login?.Problem is not null)
+        {
+            Close(CloseReason.Authentication);
+            return;
+        }
+        foreach (var pending in _loginStep is null ? _open.ToArray() : [_loginStep])
+        {
+            Send(pending);
+        }
+    }
 
     /// <summary>
     /// Sends a request and starts its timeout. Connecting has a separate timeout, because on a slow link it
@@ -117,7 +152,8 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private void TakeResponse(byte[] bytes)
     {
         var reader = new WireReader(bytes);
-        if (!_open.TryPeek(out var pending))
+        var pending = _loginStep;
+        if (pending is null && !_open.TryPeek(out pending))
         {
             throw reader.Malformed(MalformedReason.UnknownFrame);
         }
@@ -127,10 +163,17 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
         {
             throw reader.Malformed(MalformedReason.UnknownFrame);
         }
-        var response = QuorumWire.Read(ApiCatalogue.ReadResponse(api, ref reader, pending.Version));
+        var response = ApiCatalogue.ReadResponse(api, ref reader, pending.Version);
+        if (pending.Call is null)
+        {
+            _deadlines.Remove(pending.Deadline);
+            Continue(_login!.OnResponse(response));
+            return;
+        }
+        var result = QuorumWire.Read(response);
         _open.Dequeue();
         _deadlines.Remove(pending.Deadline);
-        _taker.OnResponse(pending.Call, response);
+        _taker.OnResponse(pending.Call, result);
     }
 
     private void Close(CloseReason reason)
@@ -142,18 +185,20 @@ internal sealed class PeerConnection : IConnectionHost, IConnectionSink, IDeadli
     private void End(QuorumResponse? response = null)
     {
         HasEnded = true;
+        _deadlines.Remove(_loginStep?.Deadline ?? default);
         while (_open.TryDequeue(out var pending))
         {
             _deadlines.Remove(pending.Deadline);
-            _taker.OnResponse(pending.Call, response);
+            _taker.OnResponse(pending.Call!, response);
         }
     }
 }
 
 /// <summary>A request to another replica that has no response yet.</summary>
-internal sealed class PeerRequest(QuorumCall call, IRequest request)
+internal sealed class PeerRequest(QuorumCall? call, IRequest request)
 {
-    public QuorumCall Call => call;
+    /// <summary>Null for a request of the SASL login.</summary>
+    public QuorumCall? Call => call;
 
     public IRequest Request => request;
 
@@ -161,7 +206,7 @@ internal sealed class PeerRequest(QuorumCall call, IRequest request)
     /// The highest stable API version. It is not negotiated, because all replicas of a quorum run the same
     /// implementation.
     /// </summary>
-    public short Version { get; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
+    public short Version { get; init; } = ApiCatalogue.Of(request.ApiKey).HighestStableVersion;
 
     public int CorrelationId { get; set; }
 

@@ -33,9 +33,9 @@ internal sealed class QuorumPeers(
             return;
         }
         var key = (address, call is FetchCall or FetchSnapshotCall);
-        if (!_connections.TryGetValue(key, out var connection) || connection.HasEnded)
+        if (!_connections.TryGetValue(key, out var connection) || !connection.TryKeep())
         {
-            connection = new PeerConnection(shard, address, settings.Timeouts.RequestMs, this);
+            connection = new PeerConnection(shard, address, settings, this);
             _connections[key] = connection;
         }
         connection.Ask(call is BeginQuorumEpochCall begin && voters.IsDynamic

@@ -41,6 +41,14 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         return status == IoStatus.Ok ? await Finish(id) : status;
     }
 
+    /// <summary>Writes bootstrap.checkpoint, the initial metadata of a new cluster.</summary>
+    public async EngineTask<IoStatus> WriteBootstrap(byte[] bytes)
+    {
+        var status = await WritePart(default, 0, bytes);
+        status = status == IoStatus.Ok ? await Finish(default, Founding) : status;
+        return status == IoStatus.Ok ? (await disk.SyncDirectory("")).Status : status;
+    }
+
     /// <summary>Writes a chunk to the `.part` file. Position 0 starts with an empty file.</summary>
     public async EngineTask<IoStatus> WritePart(SnapshotId id, long position, ReadOnlyMemory<byte> bytes)
     {
@@ -56,7 +64,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
     }
 
     /// <summary>Syncs the complete `.part` file, and only then renames it to its final name.</summary>
-    public async EngineTask<IoStatus> Finish(SnapshotId id)
+    public async EngineTask<IoStatus> Finish(SnapshotId id, string? finalPath = null)
     {
         var opened = await disk.Open(PathOf(id, PartExtension), OpenMode.Existing);
         if (opened.File is not { } file)
@@ -67,7 +75,7 @@ internal sealed class SnapshotStore(IDisk disk, string directory)
         disk.Close(file);
         if (done.IsOk)
         {
-            done = await disk.Rename(PathOf(id, PartExtension), PathOf(id, Extension));
+            done = await disk.Rename(PathOf(id, PartExtension), finalPath ?? PathOf(id, Extension));
         }
         return done.Status;
     }

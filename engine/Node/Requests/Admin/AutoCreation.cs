@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
@@ -16,15 +18,17 @@ public sealed class AutoCreation(AdminContext admin)
 
     private readonly SortedSet<string> _waiting = new(StringComparer.Ordinal);
 
-    public void Ask(string name)
+    /// <summary>Creates the topic on behalf of the client, so that its quota applies.</summary>
+    public void Ask(string name, in RequestAccess access)
     {
         if (_waiting.Count < Limits.AutoCreationsWaiting && _waiting.Add(name))
         {
-            _ = Create(name);
+            var version = ApiCatalogue.Of(ApiKey.CreateTopics).HighestStableVersion;
+            _ = Create(name, access with { Api = ApiKey.CreateTopics, Version = version });
         }
     }
 
-    private async EngineTask Create(string name)
+    private async EngineTask Create(string name, RequestAccess access)
     {
         var topic = new CreateTopicsRequestCreatableTopic
         {
@@ -33,7 +37,7 @@ public sealed class AutoCreation(AdminContext admin)
             ReplicationFactor = -1,
         };
         var request = new CreateTopicsRequest { Topics = [topic] };
-        await admin.Controller.Ask<CreateTopicsResponse>(request, TimeoutMs);
+        await admin.Controller.Ask<CreateTopicsResponse>(request, TimeoutMs, access);
         _waiting.Remove(name);
     }
 }

@@ -1,6 +1,9 @@
 using System;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Node.Controller;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
 
@@ -21,22 +24,35 @@ public sealed class ControllerRequestHandler<TRequest>(
 {
     private const int TimeoutMinMs = 1_000;
 
+    /// <summary>A check that only this broker can make. Returns the response, or null to forward.</summary>
+    public Func<TRequest, RequestAccess, IResponse?>? Refusal { get; init; }
+
     protected override void Handle(Exchange exchange, TRequest request)
     {
-        if (needsTime && timeoutMs(request) <= 0)
+        var refusal = needsTime && timeoutMs(request) <= 0
+            ? AdminFailures.NotAttempted.Respond(request, exchange.Access)
+            : Refusal?.Invoke(request, exchange.Access);
+        if (refusal is not null)
         {
-            exchange.Respond(TimeoutResponses.NotAttempted.Respond(request, exchange.Version));
-            return;
+            exchange.Respond(refusal);
         }
-        _ = Respond(exchange, request);
+        else if (request is CreateAclsRequest acls && AclRequests.IsMalformed(acls))
+        {
+            exchange.Disconnect();
+        }
+        else
+        {
+            _ = Respond(exchange, request);
+        }
     }
 
     private async EngineTask Respond(Exchange exchange, TRequest request)
     {
         var limitMs = Math.Max(timeoutMs(request), TimeoutMinMs);
         var deadline = admin.Node.Shard.Now.PlusMs(limitMs);
-        var response = await admin.Controller.Ask<IResponse>(request, limitMs, exchange.Version);
+        var response = await admin.Controller.Ask<IResponse>(request, limitMs, exchange.Access);
         await admin.Partitions.Settle(deadline);
-        exchange.Respond(response ?? TimeoutResponses.Expired.Respond(request, exchange.Version));
+        exchange.Throttle(response?.ThrottleTimeMs ?? 0);
+        exchange.Respond(response ?? AdminFailures.Expired.Respond(request, exchange.Access));
     }
 }

@@ -3,21 +3,23 @@ using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests.Quorum;
-using Testbed.Node.Settings;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>Registers with the controller the function that handles each controller API.</summary>
-internal sealed class ControllerRules(
-    IShard shard, NodeSettings settings, ActiveController controller, QuorumAdmin quorum)
+internal sealed class ControllerRules(NodeContext node, ActiveController controller, QuorumAdmin quorum)
 {
+    private readonly IShard _shard = node.Shard;
+
     public void Add()
     {
         AddQuorum();
         AddBrokers();
         AddTopics();
+        AddSecurity();
         Add<AlterPartitionRequest>(static (draft, request) => PartitionAlteration.Respond(draft, request));
         Add<ElectLeadersRequest>(static (draft, request) => ElectionRequest.Respond(draft, request));
         Add<AlterPartitionReassignmentsRequest>(
@@ -39,8 +41,19 @@ internal sealed class ControllerRules(
         AddTrial<AlterClientQuotasRequest>(
             static (draft, request) => QuotaAlteration.Respond(draft, request),
             static request => request.ValidateOnly);
-        Add<AlterUserScramCredentialsRequest>(
-            static (draft, request) => ScramAlteration.Respond(draft, request));
+    }
+
+    private void AddSecurity()
+    {
+        var (ids, isEnabled) = (_shard.Random("acl-ids"), node.Security.Authorizer is not null);
+        Add<CreateAclsRequest>((draft, request) =>
+            isEnabled ? AclRequests.Respond(draft, request, ids) : SecurityApis.Disabled(request));
+        Add<DeleteAclsRequest>((draft, request) =>
+            isEnabled ? AclRequests.Respond(draft, request) : SecurityApis.Disabled(request));
+        Add<AlterUserScramCredentialsRequest>(ScramAlteration.Respond);
+        Add<CreateDelegationTokenRequest>(node.Security.Tokens.Create);
+        Add<RenewDelegationTokenRequest>(node.Security.Tokens.Renew);
+        Add<ExpireDelegationTokenRequest>(node.Security.Tokens.Expire);
     }
 
     private void AddQuorum()
@@ -54,9 +67,9 @@ internal sealed class ControllerRules(
     private void AddBrokers()
     {
         controller.Add(ApiKey.BrokerRegistration, (core, draft, request) => BrokerRegistration.Respond(
-            draft, core.Sessions, (BrokerRegistrationRequest)request, shard.Now));
+            draft, core.Sessions, (BrokerRegistrationRequest)request, _shard.Now));
         controller.Add(ApiKey.BrokerHeartbeat, (core, draft, request) => BrokerHeartbeat.Respond(
-            draft, core.Sessions, (BrokerHeartbeatRequest)request, shard.Now));
+            draft, core.Sessions, (BrokerHeartbeatRequest)request, _shard.Now));
         controller.Add(ApiKey.UnregisterBroker, static (core, draft, request) => BrokerRemoval.Respond(
             draft, core.Sessions, (UnregisterBrokerRequest)request));
         Add<ControllerRegistrationRequest>(
@@ -66,11 +79,25 @@ internal sealed class ControllerRules(
 
     private void AddTopics()
     {
-        var created = new TopicsCreated(shard.Random("topic-ids"), settings);
-        var deleted = new TopicsDeleted(settings.IsDeleteEnabled);
-        AddTrial<CreateTopicsRequest>(created.Respond, static request => request.ValidateOnly);
-        AddTrial<CreatePartitionsRequest>(PartitionsCreated.Respond, static request => request.ValidateOnly);
-        Add<DeleteTopicsRequest>(deleted.Respond);
+        var created = new TopicsCreated(_shard.Random("topic-ids"), node.Settings);
+        var deleted = new TopicsDeleted(node.Settings.IsDeleteEnabled);
+        var ledger = MutationQuota.NewLedger(node.Settings.Values);
+        AddMutation<CreateTopicsRequest>(created.Respond, static request => request.ValidateOnly);
+        AddMutation<CreatePartitionsRequest>(
+            PartitionsCreated.Respond, static request => request.ValidateOnly);
+        AddMutation<DeleteTopicsRequest>(deleted.Respond, static _ => false);
+
+        void AddMutation<TRequest>(
+            Func<MetadataDraft, TRequest, MutationQuota, IResponse> rule, Func<TRequest, bool> isTrial)
+            where TRequest : class, IRequest<TRequest> => AddTrial(
+            (draft, request) =>
+            {
+                var quota = MutationQuota.Of(ledger, draft, _shard.Now, isTrial(request));
+                var response = rule(draft, request, quota);
+                response.ThrottleTimeMs = quota.ThrottleMs;
+                return response;
+            },
+            isTrial);
     }
 
     private void AddOfQuorum<TRequest>(Func<TRequest, EngineTask<IResponse>> response)
@@ -89,6 +116,10 @@ internal sealed class ControllerRules(
         Func<MetadataDraft, TRequest, IResponse> rule, Func<TRequest, bool> isTrial)
         where TRequest : class, IRequest<TRequest> =>
         controller.Add(TRequest.Api, (core, draft, request) => isTrial((TRequest)request)
-            ? core.Preview(draft.NextOffset, trial => rule(trial, (TRequest)request))
+            ? core.Preview(draft.NextOffset, trial =>
+            {
+                trial.Access = draft.Access;
+                return rule(trial, (TRequest)request);
+            })
             : rule(draft, (TRequest)request));
 }

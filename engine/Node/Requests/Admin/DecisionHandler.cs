@@ -1,5 +1,6 @@
 using Testbed.Foundation;
 using Testbed.Node.Metadata;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Admin;
@@ -15,12 +16,16 @@ public sealed class DecisionHandler(ApiKey api, ActiveController controller) : I
     public void Handle(Exchange exchange)
     {
         var reader = new WireReader(exchange.Body);
-        _ = Respond(exchange, ApiCatalogue.ReadRequest(api, ref reader, exchange.Version));
+        var request = ApiCatalogue.ReadRequest(api, ref reader, exchange.Version);
+        if (RequestGate.Admit(exchange, request))
+        {
+            _ = Respond(exchange, request);
+        }
     }
 
     private async EngineTask Respond(Exchange exchange, IRequest request)
     {
-        if (await controller.Respond(request) is { } response)
+        if (await controller.Respond(request, exchange.Access) is { } response)
         {
             exchange.Respond(response);
         }

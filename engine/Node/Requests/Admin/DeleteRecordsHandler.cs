@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Placement;
 using Testbed.Node.Replication;
@@ -25,7 +26,7 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
     {
         var deadline = node.Shard.Now.PlusMs(request.TimeoutMs);
         var deletions = request.Topics.ConvertAll(topic =>
-            topic.Partitions.ConvertAll(part => Delete(topic.Name, part, deadline)));
+            topic.Partitions.ConvertAll(part => Delete(exchange.Access, topic.Name, part, deadline)));
         var response = new DeleteRecordsResponse();
         for (var i = 0; i < deletions.Count; i++)
         {
@@ -44,7 +45,7 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
     }
 
     private async EngineTask<DeleteRecordsResponsePartitionResult> Delete(
-        string topic, DeleteRecordsRequestPartition part, Instant deadline)
+        RequestAccess access, string topic, DeleteRecordsRequestPartition part, Instant deadline)
     {
         var result = new DeleteRecordsResponsePartitionResult
         {
@@ -52,7 +53,9 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
             LowWatermark = -1,
         };
         var partition = node.Find(topic, part.PartitionIndex);
-        result.ErrorCode = Refusal(topic, part.PartitionIndex, partition, part.Offset);
+        result.ErrorCode = node.IsDenied(access, topic)
+            ? ErrorCode.TopicAuthorizationFailed
+            : Refusal(topic, part.PartitionIndex, partition, part.Offset);
         if (result.ErrorCode != ErrorCode.None)
         {
             return result;

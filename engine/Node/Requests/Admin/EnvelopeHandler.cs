@@ -1,6 +1,8 @@
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Metadata;
 using Testbed.Node.Requests.Quorum;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -9,16 +11,18 @@ namespace Testbed.Node.Requests.Admin;
 /// <summary>
 /// Handles Envelope, version 0 (KIP-590), in which another node forwards a request to the controller.
 /// Responds with NOT_CONTROLLER if this node is not, or no longer, the active controller. The request may or
-/// may not have taken effect in that case.
+/// may not have taken effect in that case. The inner request runs with the permissions of the client. A
+/// request that a node makes on its own behalf needs only the permission for the envelope.
 /// </summary>
 public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
     : RequestHandler<EnvelopeRequest>
 {
     protected override void Handle(Exchange exchange, EnvelopeRequest request)
     {
-        if (Envelopes.Unwrap(request, out var version) is { } inner && controller.Takes(inner.ApiKey))
+        if (Envelopes.Unwrap(request, exchange.Policy.Authorizer, out var access) is { } inner
+            && controller.Takes(inner.ApiKey))
         {
-            _ = Respond(exchange, inner, version);
+            _ = Respond(exchange, inner, access);
         }
         else
         {
@@ -26,15 +30,16 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
         }
     }
 
-    private async EngineTask Respond(Exchange exchange, IRequest request, short version)
+    private async EngineTask Respond(Exchange exchange, IRequest request, RequestAccess access)
     {
-        var response = await controller.Respond(request);
+        var response = RequestGate.Denial(access, request, isOfController: true)
+            ?? await controller.Respond(request, access);
         if (response is DescribeQuorumResponse quorum)
         {
-            DescribeQuorumHandler.Fit(quorum, version);
+            DescribeQuorumHandler.Fit(quorum, access.Version);
         }
         exchange.Respond(response is null
             ? new EnvelopeResponse { ErrorCode = ErrorCode.NotController }
-            : Envelopes.Wrap(shard.Buffers, response, version));
+            : Envelopes.Wrap(shard.Buffers, response, access.Version));
     }
 }

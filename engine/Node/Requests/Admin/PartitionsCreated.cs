@@ -1,4 +1,5 @@
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -8,7 +9,8 @@ namespace Testbed.Node.Requests.Admin;
 /// <summary>Handles CreatePartitions on the controller. Each topic succeeds or fails independently.</summary>
 internal static class PartitionsCreated
 {
-    public static CreatePartitionsResponse Respond(MetadataDraft draft, CreatePartitionsRequest request)
+    public static CreatePartitionsResponse Respond(
+        MetadataDraft draft, CreatePartitionsRequest request, MutationQuota quota)
     {
         var response = new CreatePartitionsResponse();
         var allowance = new PartitionAllowance();
@@ -17,7 +19,13 @@ internal static class PartitionsCreated
             var entries = group.ToList();
             var error = entries.Count > 1
                 ? new AdminError(ErrorCode.InvalidRequest, $"topic '{group.Key}' is named twice")
-                : PartitionGrowth.Make(draft, allowance, entries[0]).Error;
+                : AdminError.Denial(draft.Access, AclResource.Topic, group.Key) ?? quota.Refusal();
+            if (error is null)
+            {
+                var plan = PartitionGrowth.Make(draft, allowance, entries[0]);
+                quota.Spend(plan.PartitionCount);
+                error = plan.Error;
+            }
             response.Results.Add(new CreatePartitionsResponseTopicResult
             {
                 Name = group.Key,

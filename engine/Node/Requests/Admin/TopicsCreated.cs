@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Settings;
@@ -15,7 +16,7 @@ namespace Testbed.Node.Requests.Admin;
 /// </summary>
 internal sealed class TopicsCreated(Prng ids, NodeSettings node)
 {
-    public CreateTopicsResponse Respond(MetadataDraft draft, CreateTopicsRequest request)
+    public CreateTopicsResponse Respond(MetadataDraft draft, CreateTopicsRequest request, MutationQuota quota)
     {
         var response = new CreateTopicsResponse();
         var allowance = new PartitionAllowance();
@@ -27,11 +28,17 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
                 ? new AdminError(ErrorCode.PolicyViolation, PartitionAllowance.Excess)
                 : entries.Count > 1
                     ? new AdminError(ErrorCode.InvalidRequest, $"topic '{group.Key}' is named twice")
-                    : null;
-            response.Topics.Add(error is null ? CreateOne(draft, entries[0]) : Refused(group.Key, error));
+                    : Denial(draft, group.Key) ?? quota.Refusal();
+            response.Topics.Add(
+                error is null ? CreateOne(draft, entries[0], quota) : Refused(group.Key, error));
         }
         return response;
     }
+
+    private static AdminError? Denial(MetadataDraft draft, string topic) =>
+        draft.Access.Covers(AclResource.Cluster)
+            ? null
+            : AdminError.Denial(draft.Access, AclResource.Topic, topic);
 
     /// <summary>Returns the requested partition count without validating it.</summary>
     private int PartitionCount(CreateTopicsRequestCreatableTopic spec) =>
@@ -40,11 +47,22 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         : Math.Max(0, spec.NumPartitions);
 
     private CreateTopicsResponseCreatableTopicResult CreateOne(
-        MetadataDraft draft, CreateTopicsRequestCreatableTopic spec)
+        MetadataDraft draft, CreateTopicsRequestCreatableTopic spec, MutationQuota quota)
     {
         var id = ids.NextUuid();
         var plan = TopicCreation.Make(draft, spec, id);
-        return plan.Error is { } error ? Refused(spec.Name, error) : Created(draft.Image, plan, id, spec);
+        quota.Spend(plan.PartitionCount);
+        return plan.Error is { } error ? Refused(spec.Name, error)
+            : draft.Access.Has(AclOperation.DescribeConfigs, AclResource.Topic, spec.Name)
+                ? Created(draft.Image, plan, id, spec)
+            : new()
+            {
+                Name = spec.Name,
+                TopicId = id,
+                ErrorMessage = null,
+                TopicConfigErrorCode = ErrorCode.TopicAuthorizationFailed,
+                Configs = [],
+            };
     }
 
     private CreateTopicsResponseCreatableTopicResult Created(

@@ -1,4 +1,5 @@
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Wire;
@@ -12,40 +13,57 @@ namespace Testbed.Node.Requests.Admin;
 /// </summary>
 internal sealed class TopicsDeleted(bool isAllowed)
 {
-    public DeleteTopicsResponse Respond(MetadataDraft draft, DeleteTopicsRequest request)
+    public DeleteTopicsResponse Respond(MetadataDraft draft, DeleteTopicsRequest request, MutationQuota quota)
     {
         var response = new DeleteTopicsResponse();
         var entries = request.TopicNames.Select(static name => (Name: (string?)name, Id: Uuid.Zero))
             .Concat(request.Topics.Select(static topic => (topic.Name, Id: topic.TopicId)));
-        foreach (var group in entries.GroupBy(entry => KeyOf(draft.Image, entry)).ToList())
+        foreach (var group in entries.GroupBy(entry => KeyOf(draft, entry)).ToList())
         {
             var name = group.FirstOrDefault(static entry => entry.Name is not null).Name;
             var id = group.FirstOrDefault(static entry => !entry.Id.IsZero).Id;
             response.Responses.Add(group.Count() > 1
                 ? Refused(name, id, new AdminError(ErrorCode.InvalidRequest, "the topic is named twice"))
-                : DeleteOne(draft, name, id));
+                : DeleteOne(draft, name, id, quota));
         }
         return response;
     }
 
     /// <summary>
     /// Returns a key for finding duplicates: the id of the topic that an entry identifies by name or by id.
-    /// An invalid entry, or one for an unknown topic, is its own key.
+    /// An invalid entry, or one for an unknown or forbidden topic, is its own key.
     /// </summary>
-    private static (string? Name, Uuid Id) KeyOf(MetadataImage image, (string? Name, Uuid Id) entry) =>
-        (entry.Name is null || entry.Id.IsZero) && Find(image, entry) is { } topic ? (null, topic.Id) : entry;
+    private static (string? Name, Uuid Id) KeyOf(MetadataDraft draft, (string? Name, Uuid Id) entry) =>
+        (entry.Name is null || entry.Id.IsZero) && Find(draft.Image, entry) is { } topic
+            && (draft.Access.Covers(AclResource.Cluster)
+                || draft.Access.Covers(AclResource.Topic, topic.Name))
+                ? (null, topic.Id)
+                : entry;
 
     private static TopicImage? Find(MetadataImage image, (string? Name, Uuid Id) entry) =>
         entry.Name is not null ? image.Topic(entry.Name) : image.Topic(entry.Id);
 
-    private DeleteTopicsResponseDeletableTopicResult DeleteOne(MetadataDraft draft, string? name, Uuid id)
+    private DeleteTopicsResponseDeletableTopicResult DeleteOne(
+        MetadataDraft draft, string? name, Uuid id, MutationQuota quota)
     {
-        var topic = Find(draft.Image, (name, id));
-        if (Refusal(name, id, topic) is { } error)
+        var (topic, access) = (Find(draft.Image, (name, id)), draft.Access);
+        if ((name ?? topic?.Name) is { } known && !access.Covers(AclResource.Cluster))
+        {
+            // As in Kafka, a user who may describe the topic learns that it does not exist.
+            var isVisible = access.Has(AclOperation.Describe, AclResource.Topic, known);
+            if ((topic is not null || !isVisible) && !access.MayUse(AclResource.Topic, known))
+            {
+                var shown = isVisible ? known : name;
+                var message = access.Lacks(AclResource.Topic, shown ?? $"{id}");
+                return Refused(shown, id, new AdminError(ErrorCode.TopicAuthorizationFailed, message));
+            }
+        }
+        if ((Refusal(name, id, topic) ?? quota.Refusal()) is { } error)
         {
             return Refused(name, id, error);
         }
-        draft.Add(new RemoveTopicRecord { TopicId = topic!.Id });
+        quota.Spend(topic!.Partitions.Count);
+        draft.Add(new RemoveTopicRecord { TopicId = topic.Id });
         return new DeleteTopicsResponseDeletableTopicResult { Name = topic.Name, TopicId = topic.Id };
     }
 

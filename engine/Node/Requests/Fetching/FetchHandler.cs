@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -26,7 +27,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     {
         if (!IsolationLevels.Has(request.IsolationLevel))
         {
-            exchange.Respond(Refusal(request, ErrorCode.InvalidRequest));
+            exchange.Respond(Refusal(request, ErrorCode.InvalidRequest, ErrorCode.InvalidRequest));
             return;
         }
         var context = _sessions.Begin(request, exchange.Version, _node.Shard.Now);
@@ -38,10 +39,10 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         new FetchRun(_node, _waiting, exchange, request, context).Start();
     }
 
-    /// <summary>Builds a response with the same error at the top level and for every partition.</summary>
-    private static FetchResponse Refusal(FetchRequest request, ErrorCode error) => new()
+    /// <summary>Builds a response with the same error for every partition.</summary>
+    internal static FetchResponse Refusal(FetchRequest request, ErrorCode topLevel, ErrorCode error) => new()
     {
-        ErrorCode = error,
+        ErrorCode = topLevel,
         Responses = request.Topics.ConvertAll(topic => new FetchResponseFetchableTopicResponse
         {
             Topic = topic.Topic,
@@ -68,6 +69,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         private readonly FetchRequest _request;
         private readonly FetchContext _context;
         private readonly FetchReading _reading;
+        private readonly TokenBucket? _quota;
         private readonly int _minBytes;    // capped at the size limit of the response
         private HeapHandle _deadline;
         private long _bytes;            // bytes found by the last read, plus bytes added since
@@ -87,7 +89,18 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             _request = request;
             _context = context;
             var limit = Math.Min(node.Settings.FetchMaxBytes, request.MaxBytes);
-            _reading = new FetchReading(node, request, exchange.Version, context, limit);
+            var isConsumer = request is { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 };
+            if (isConsumer && exchange.Policy.Quotas is { AreSet: true } quotas
+                && (_quota = quotas.OfFetch(exchange)) is not null)
+            {
+                // A larger response would mute the connection for longer than clients wait.
+                limit = (int)Math.Min(
+                    limit, Math.Min(_quota.PerKilosecond / 1000, limit) * quotas.BurstMs / 1000);
+            }
+            _reading = new FetchReading(node, request, exchange.Access, context, limit)
+            {
+                IsOverQuota = _quota?.WaitMs(node.Shard.Now) > 0,
+            };
             _minBytes = Math.Min(request.MinBytes, limit);
         }
 
@@ -163,6 +176,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         {
             if (_bytes >= _minBytes
                 || _reading.HasOlderSegment
+                || _reading.IsOverQuota
                 || _request.MaxWaitMs <= 0
                 || !_context.Parts.Exists(static part => part.Partition is not null))
             {
@@ -210,6 +224,11 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         private void Respond()
         {
             _context.Parts.ForEach(static part => part.DropIfTruncated());
+            if (_quota is not null)
+            {
+                var bytes = _context.Parts.Sum(static part => (long)part.Records.SizeBytes);
+                _exchange.Policy.Quotas!.Charge(_exchange, _quota, bytes);
+            }
             _exchange.Respond(_context.ToResponse(_node, _exchange, _request));
             _context.Release();
         }

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Authorization;
 using Testbed.Node.Replication;
 using Testbed.Node.Settings;
 using Testbed.Wire;
@@ -15,11 +16,11 @@ namespace Testbed.Node.Requests.Fetching;
 /// </summary>
 /// <param name="node">The node whose replicas are read.</param>
 /// <param name="request">The fetch request.</param>
-/// <param name="version">The API version of the request.</param>
+/// <param name="access">The sender and the API version of the request.</param>
 /// <param name="context">The partitions to read.</param>
 /// <param name="bytesMax">The size limit for the records of all partitions together.</param>
 internal sealed class FetchReading(
-    NodeContext node, FetchRequest request, short version, FetchContext context, long bytesMax)
+    NodeContext node, FetchRequest request, RequestAccess access, FetchContext context, long bytesMax)
 {
     private const short FirstVersionOfFollowers = 11;    // consumers may fetch from followers (KIP-392)
 
@@ -28,6 +29,9 @@ internal sealed class FetchReading(
 
     /// <summary>True if a follower sent the fetch, false for a consumer.</summary>
     public bool IsReplica => _replica >= 0;
+
+    /// <summary>True to read only the offsets, because the consumer's quota is overdrawn.</summary>
+    public bool IsOverQuota { get; init; }
 
     public bool IsReadCommitted => !IsReplica && request.IsolationLevel == IsolationLevels.ReadCommitted;
 
@@ -59,7 +63,7 @@ internal sealed class FetchReading(
                 continue;
             }
             Describe(part);
-            if (!part.HasRecordsToRead)
+            if (!part.HasRecordsToRead || IsOverQuota)
             {
                 continue;
             }
@@ -155,6 +159,11 @@ internal sealed class FetchReading(
     {
         part.Reset();
         var (topic, topicId, index) = part.Key;
+        if (!IsReplica && node.IsDenied(access, topic, topicId))
+        {
+            part.Fail(ErrorCode.TopicAuthorizationFailed);
+            return;
+        }
         part.Partition = node.Find(topic, topicId.IsZero ? null : topicId, index, out var error);
         if (part.Partition is { } partition)
         {
@@ -176,7 +185,7 @@ internal sealed class FetchReading(
 
     private ErrorCode CheckRole(Partition partition, int clientEpoch) =>
         IsReplica && !IsFollower(partition) ? ErrorCode.NotLeaderOrFollower
-        : !IsReplica && version >= FirstVersionOfFollowers ? partition.CheckReplica(clientEpoch)
+        : !IsReplica && access.Version >= FirstVersionOfFollowers ? partition.CheckReplica(clientEpoch)
         : partition.CheckLeader(clientEpoch);
 
     /// <summary>

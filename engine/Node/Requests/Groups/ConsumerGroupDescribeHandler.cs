@@ -1,8 +1,9 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
-using Testbed.Node.Requests.Reading;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -26,7 +27,8 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
         foreach (var id in request.GroupIds)
         {
             var index = response.Groups.Count;
-            response.Groups.Add(Describe(id, request.IncludeAuthorizedOperations, out var found));
+            response.Groups.Add(
+                Describe(id, exchange.Access, request.IncludeAuthorizedOperations, out var found));
             if (found is not null)
             {
                 missing++;
@@ -53,12 +55,16 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
     }
 
     private ConsumerGroupDescribeResponseDescribedGroup Describe(
-        string id, bool withOperations, out GroupPartition? found)
+        string id, RequestAccess access, bool withOperations, out GroupPartition? found)
     {
         found = null;
         if (ConsumerSettings.Obstacle(node) is { } obstacle)
         {
             return Failed(id, ErrorCode.UnsupportedVersion, obstacle);
+        }
+        if (!access.MayUse(AclResource.Group, id))
+        {
+            return Failed(id, ErrorCode.GroupAuthorizationFailed, null);
         }
         found = coordinator.FindNamed(id, out var error);
         if (found is null)
@@ -70,6 +76,14 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
             return Failed(id, ErrorCode.GroupIdNotFound, $"there is no consumer group '{id}'");
         }
         var group = members.Group;
+        var described = group.Members.Select(member => Describe(group, member)).ToList();
+        if (described.SelectMany(
+            static one => one.Assignment.TopicPartitions.Concat(one.TargetAssignment.TopicPartitions))
+            .Any(topic => node.IsDenied(access, topic.TopicName)))
+        {
+            return Failed(id, ErrorCode.TopicAuthorizationFailed,
+                "the group reads a topic that the user may not describe");
+        }
         return new ConsumerGroupDescribeResponseDescribedGroup
         {
             GroupId = id,
@@ -77,10 +91,10 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
             GroupEpoch = group.Epoch,
             AssignmentEpoch = group.AssignmentEpoch,
             AssignorName = members.Assignor,
-            Members = [.. group.Members.Select(member => Describe(group, member))],
+            Members = described,
             AuthorizedOperations = withOperations
-                ? AuthorizedOperations.Group
-                : AuthorizedOperations.NotAsked,
+                ? access.OperationsOn(AclResource.Group, id)
+                : RequestAccess.NotAsked,
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
@@ -28,6 +29,12 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         {
             Respond(later, new HeartbeatResult(ErrorCode.UnsupportedVersion, obstacle));
         }
+        else if (request.SubscribedTopicNames?.Find(
+            name => node.IsDenied(exchange.Access, name)) is { } topic)
+        {
+            Respond(later, new HeartbeatResult(
+                ErrorCode.TopicAuthorizationFailed, exchange.Access.Lacks(AclResource.Topic, topic)));
+        }
         else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config) is { } refusal)
         {
             Respond(later, refusal);
@@ -54,6 +61,9 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         RebalanceTimeoutMs = request.RebalanceTimeoutMs < 0 ? null : request.RebalanceTimeoutMs,
         Topics = request.SubscribedTopicNames,
         Pattern = request.SubscribedTopicRegex,
+        Visible = exchange.Access is { Authorizer.Index: { } acls } access
+            ? new VisibleTopics(acls, name => access.Covers(AclResource.Topic, name))
+            : null,
         Assignor = request.ServerAssignor,
         Owned = request.TopicPartitions is not { } owned ? null : new SortedSet<TopicIdPartition>(
             owned.SelectMany(static topic => topic.Partitions.Select(

@@ -1,4 +1,5 @@
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Coordinators;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -17,7 +18,11 @@ internal sealed class DeleteGroupsHandler(GroupCoordinator coordinator) : Reques
         {
             var result = new DeleteGroupsResponseDeletableGroupResult { GroupId = id };
             response.Results.Add(result);
-            if (coordinator.FindToChange(id, out var error) is not { } found)
+            if (!exchange.Access.MayUse(AclResource.Group, id))
+            {
+                result.ErrorCode = ErrorCode.GroupAuthorizationFailed;
+            }
+            else if (coordinator.FindToChange(id, out var error) is not { } found)
             {
                 result.ErrorCode = error;
             }

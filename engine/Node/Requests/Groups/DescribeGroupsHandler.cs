@@ -1,7 +1,8 @@
 using System.Linq;
+using Testbed.Client;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
-using Testbed.Node.Requests.Reading;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -22,13 +23,18 @@ internal sealed class DescribeGroupsHandler(GroupCoordinator coordinator)
         var response = new DescribeGroupsResponse();
         foreach (var id in request.Groups)
         {
+            if (!exchange.Access.MayUse(AclResource.Group, id))
+            {
+                response.Groups.Add(Missing(id, ErrorCode.GroupAuthorizationFailed, exchange.Version));
+                continue;
+            }
             var found = coordinator.Find(id, out var error);
             var reply = found?.Groups.Find(id)?.Members is ClassicMembers classic
                 ? Describe(classic.Group)
                 : Missing(id, found is null ? error : ErrorCode.None, exchange.Version);
             var isTold = request.IncludeAuthorizedOperations && reply.ErrorCode != ErrorCode.GroupIdNotFound;
             reply.AuthorizedOperations =
-                isTold ? AuthorizedOperations.Group : AuthorizedOperations.NotAsked;
+                isTold ? exchange.Access.OperationsOn(AclResource.Group, id) : RequestAccess.NotAsked;
             response.Groups.Add(reply);
         }
         exchange.Respond(response);

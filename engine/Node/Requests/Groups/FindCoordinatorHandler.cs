@@ -1,5 +1,7 @@
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Reading;
 using Testbed.Wire;
@@ -25,7 +27,6 @@ internal sealed class FindCoordinatorHandler(
 
     protected override void Handle(Exchange exchange, FindCoordinatorRequest request)
     {
-        TopicOf(request.KeyType)?.Ensure();
         var response = new FindCoordinatorResponse();
         if (exchange.Version < FirstVersionWithList)
         {
@@ -44,7 +45,18 @@ internal sealed class FindCoordinatorHandler(
 
     private FindCoordinatorResponseCoordinator Find(Exchange exchange, sbyte type, string key)
     {
-        var topic = TopicOf(type);
+        var (topic, access) = (TopicOf(type), exchange.Access);
+        var (resource, name) = type switch
+        {
+            Group => (AclResource.Group, key),
+            Transaction => (AclResource.TransactionalId, key),
+            _ => (AclResource.Cluster, Acl.ClusterName),
+        };
+        if (type is Group or Transaction or Share && !access.MayUse(resource, name))
+        {
+            return Failed(key, RequestAccess.ErrorOf(resource), access.Lacks(resource, name));
+        }
+        topic?.Ensure();
         var leader = topic is not null && node.VisibleTopic(topic.Name) is { } known
             ? known.Partitions[CoordinatorTopic.PartitionOf(key, known.Partitions.Count)].Leader
             : NodeId.None;
@@ -69,13 +81,9 @@ internal sealed class FindCoordinatorHandler(
             Share when exchange.Version >= FirstVersionWithShares => (ErrorCode.InvalidRequest, NoShares),
             _ => (ErrorCode.InvalidRequest, $"coordinator key type {type} is not supported"),
         };
-        return new FindCoordinatorResponseCoordinator
-        {
-            Key = key,
-            NodeId = -1,
-            Port = -1,
-            ErrorCode = error,
-            ErrorMessage = message,
-        };
+        return Failed(key, error, message);
     }
+
+    private static FindCoordinatorResponseCoordinator Failed(string key, ErrorCode error, string message) =>
+        new() { Key = key, NodeId = -1, Port = -1, ErrorCode = error, ErrorMessage = message };
 }

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
@@ -17,10 +18,12 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
         {
             ErrorCode = coordinator.IsLoading ? ErrorCode.CoordinatorLoadInProgress : ErrorCode.None,
         };
+        var seesAll = exchange.Access.Covers(AclResource.Cluster);
         foreach (var group in coordinator.Loaded.SelectMany(static one => one.Groups.All))
         {
             if (Matches(request.StatesFilter, group.Members.StateName)
-                && Matches(request.TypesFilter, group.Members.GroupType))
+                && Matches(request.TypesFilter, group.Members.GroupType)
+                && (seesAll || exchange.Access.Covers(AclResource.Group, group.Id)))
             {
                 response.Groups.Add(Describe(group));
             }

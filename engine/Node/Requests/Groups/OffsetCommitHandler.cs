@@ -42,13 +42,16 @@ internal sealed class OffsetCommitHandler
             var known = isById ? _node.VisibleTopic(topic.TopicId) : _node.VisibleTopic(topic.Name);
             var replies = new OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
             response.Topics.Add(replies);
+            var isDenied = _node.IsDenied(exchange.Access, topic.Name, topic.TopicId);
             foreach (var part in topic.Partitions)
             {
                 var reply = new OffsetCommitResponsePartition
                 {
                     PartitionIndex = part.PartitionIndex,
-                    ErrorCode =
-                        _coordinator.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById),
+                    ErrorCode = isDenied
+                        ? ErrorCode.TopicAuthorizationFailed
+                        : _coordinator.CheckOffset(
+                            known, part.PartitionIndex, part.CommittedMetadata, isById),
                 };
                 replies.Partitions.Add(reply);
                 if (reply.ErrorCode == ErrorCode.None)

@@ -40,7 +40,9 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
             foreach (var part in topic.Partitions)
             {
                 var partition = new TopicPartition(topic.Name, part.PartitionIndex);
-                var refusal = Refusal(partition, subscribed);
+                var refusal = node.IsDenied(exchange.Access, topic.Name)
+                    ? ErrorCode.TopicAuthorizationFailed
+                    : Refusal(partition, subscribed);
                 replies.Partitions.Add(new OffsetDeleteResponsePartition
                 {
                     PartitionIndex = part.PartitionIndex,

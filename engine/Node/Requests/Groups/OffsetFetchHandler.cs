@@ -1,7 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Wire;
@@ -30,7 +32,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         for (var i = 0; i < queries.Count; i++)
         {
             var index = i;
-            Fetch(exchange.Version, queries[i], request.RequireStable, response =>
+            Fetch(exchange.Access, queries[i], request.RequireStable, response =>
             {
                 responses[index] = response;
                 missing--;
@@ -57,12 +59,14 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     };
 
     private void Fetch(
-        short version,
+        RequestAccess access,
         OffsetFetchRequestGroup query,
         bool needsStable,
         Action<OffsetFetchResponseGroup> reply)
     {
-        if (coordinator.Find(query.GroupId, out var error) is not { } found)
+        var (version, error) = (access.Version, ErrorCode.GroupAuthorizationFailed);
+        if (!access.MayUse(AclResource.Group, query.GroupId)
+            || coordinator.Find(query.GroupId, out error) is not { } found)
         {
             reply(Failed(version, query, error));
             return;
@@ -79,7 +83,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         var response = new OffsetFetchResponseGroup
         {
             GroupId = query.GroupId,
-            Topics = Topics(version, offsets, unstable, query.Topics),
+            Topics = Topics(access, offsets, unstable, query.Topics),
         };
         found.WhenVisible(outcome => reply(
             outcome == ErrorCode.None ? response : Failed(version, query, AsRetriable(outcome))));
@@ -110,7 +114,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     };
 
     private List<OffsetFetchResponseTopics> Topics(
-        short version,
+        RequestAccess access,
         GroupOffsets offsets,
         IReadOnlyCollection<TopicPartition> unstable,
         List<OffsetFetchRequestTopics>? wanted)
@@ -119,6 +123,7 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         [
             .. offsets.All.Select(static one => one.Key).Union(unstable)
                 .GroupBy(static one => one.Topic)
+                .Where(topic => access.Covers(AclResource.Topic, topic.Key))
                 .Select(topic => new OffsetFetchRequestTopics
                 {
                     Name = topic.Key,
@@ -128,17 +133,20 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
         ];
         return wanted.ConvertAll(topic =>
         {
-            var isById = version >= FirstVersionWithTopicIds;
+            var isById = access.Version >= FirstVersionWithTopicIds;
             var name = isById ? node.Image.Topic(topic.TopicId)?.Name : topic.Name;
-            var error = name is null ? ErrorCode.UnknownTopicId : ErrorCode.None;
+            var error = name is null ? ErrorCode.UnknownTopicId
+                : node.IsDenied(access, name) ? ErrorCode.TopicAuthorizationFailed
+                : ErrorCode.None;
             return new OffsetFetchResponseTopics
             {
                 Name = topic.Name,
                 TopicId = topic.TopicId,
                 Partitions = topic.PartitionIndexes.ConvertAll(index =>
-                    unstable.Contains(new TopicPartition(name ?? "", index))
+                    error != ErrorCode.None ? Respond(index, null, error)
+                    : unstable.Contains(new TopicPartition(name!, index))
                         ? Respond(index, null, ErrorCode.UnstableOffsetCommit)
-                        : Respond(index, Find(offsets, name ?? "", index), error)),
+                        : Respond(index, Find(offsets, name!, index), error)),
             };
         });
     }

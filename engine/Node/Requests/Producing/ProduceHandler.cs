@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
+using Testbed.Client;
 using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Authorization;
 using Testbed.Node.Replication;
 using Testbed.Node.Requests.Transactions;
 using Testbed.Node.Transactions;
@@ -45,7 +47,9 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
 
     protected override void Handle(Exchange exchange, ProduceRequest request)
     {
-        if (request.TransactionalId is not null && FirstWritesOf(request, exchange.Version) is { } first)
+        if (request.TransactionalId is { } id
+            && exchange.Access.Covers(AclResource.TransactionalId, id)
+            && FirstWritesOf(request, exchange.Access) is { } first)
         {
             _ = VerifyThenAppend(exchange, request, first);
         }
@@ -56,9 +60,10 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     }
 
     /// <summary>Collects the batches that would open a transaction. Returns null if there are none.</summary>
-    private Verification? FirstWritesOf(ProduceRequest request, short version)
+    private Verification? FirstWritesOf(ProduceRequest request, in RequestAccess access)
     {
         Verification? first = null;
+        var version = access.Version;
         var isVersion2 = version >= FirstVersionThatAdds;
         foreach (var topic in request.TopicData)
         {
@@ -68,6 +73,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                     && _node.Find(topic.Name, IdOf(topic, version), part.Index, out _) is { } partition
                     && CheckPartition(partition) == ErrorCode.None
                     && !producer.IsNone
+                    && access.Covers(AclResource.Topic, partition.Name.Topic)
                     && _verifier.IsNeeded(partition, producer, isVersion2))
                 {
                     first ??= new Verification(request.TransactionalId!, producer, isVersion2);
@@ -96,14 +102,16 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     private void AppendAll(Exchange exchange, ProduceRequest request, Verification? first)
     {
         var pending = new PendingProduce(_node, exchange, _waiting, request.Acks);
-        var refusal = RequestRefusal(request);
+        var access = exchange.Access;
+        var refusal = RequestRefusal(request, access);
         foreach (var topic in request.TopicData)
         {
             pending.AddTopic(topic.Name, topic.TopicId);
             var topicId = IdOf(topic, exchange.Version);
+            var isDenied = refusal == ErrorCode.None && _node.IsDenied(access, topic.Name, topicId);
             foreach (var part in topic.PartitionData)
             {
-                var error = refusal;
+                var error = isDenied ? ErrorCode.TopicAuthorizationFailed : refusal;
                 var partition = error == ErrorCode.None
                     ? _node.Find(topic.Name, topicId, part.Index, out error)
                     : null;
@@ -121,15 +129,16 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
 
     /// <summary>
     /// Returns the error for the whole request, or None. The causes are an invalid acks value, and
-    /// transactional records without a transactional id, which Kafka treats as an authorization failure.
+    /// transactional records without a transactional id that the sender may use.
     /// </summary>
-    private static ErrorCode RequestRefusal(ProduceRequest request)
+    private static ErrorCode RequestRefusal(ProduceRequest request, in RequestAccess access)
     {
         if (request.Acks is < -1 or > 1)
         {
             return ErrorCode.InvalidRequiredAcks;
         }
-        return request.TransactionalId is null && HasTransactionalRecords(request)
+        return HasTransactionalRecords(request)
+            && (request.TransactionalId is not { } id || !access.MayUse(AclResource.TransactionalId, id))
             ? ErrorCode.TransactionalIdAuthorizationFailed
             : ErrorCode.None;
     }

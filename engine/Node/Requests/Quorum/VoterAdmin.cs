@@ -98,7 +98,7 @@ public sealed class VoterAdmin(IShard shard, MetadataQuorum quorum)
         {
             return null;
         }
-        var options = new ConnectionOptions();
+        var options = new ConnectionOptions { Security = quorum.Security };
         var connection = new BrokerConnection(shard, endpoint.Address, options);
         var probe = new ApiVersionsRequest
         {

@@ -1,3 +1,5 @@
+using Testbed.Client;
+using Testbed.Node.Authorization;
 using Testbed.Node.Requests.Quorum;
 using Testbed.Wire.Messages;
 
@@ -18,8 +20,8 @@ public sealed class DescribeClusterHandler(NodeContext node) : RequestHandler<De
             ClusterId = node.ClusterId,
             ControllerId = node.Settings.NodeId.Value,
             ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations
-                ? AuthorizedOperations.Cluster
-                : AuthorizedOperations.NotAsked,
+                ? exchange.Access.OperationsOn(AclResource.Cluster)
+                : RequestAccess.NotAsked,
         };
         var brokers = request.IncludeFencedBrokers ? node.Image.Brokers : node.Image.LiveBrokers;
         foreach (var (broker, address) in BrokerAddresses.Of(brokers, node, exchange.ListenerIndex))

@@ -15,6 +15,11 @@ namespace Testbed.Node.Requests.Reading;
 /// </summary>
 public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<DescribeConfigsRequest>
 {
+    private static AdminError TooMany { get; } = new(
+        ErrorCode.PolicyViolation,
+        $"one response has at most {Limits.ConfigEntriesPerResponse} settings of groups "
+            + "and of resources that are named repeatedly; name each once, and fewer groups at a time");
+
     protected override void Handle(Exchange exchange, DescribeConfigsRequest request)
     {
         var response = new DescribeConfigsResponse();
@@ -22,22 +27,24 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         foreach (var resource in request.Resources)
         {
             var named = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
-            var result = allowance.Admits(named)
+            var error = AdminError.Denial(exchange.Access, named)
+                ?? (allowance.Admits(named) ? null : TooMany);
+            var result = error is null
                 ? Describe(resource, exchange.Version, request)
-                : TooMany(resource);
+                : Refused(resource, error);
             allowance.OnDescribed(result.Configs.Count);
             response.Results.Add(result);
         }
         exchange.Respond(response);
     }
 
-    private static DescribeConfigsResponseResult TooMany(DescribeConfigsRequestResource resource) => new()
+    private static DescribeConfigsResponseResult Refused(
+        DescribeConfigsRequestResource resource, AdminError error) => new()
     {
         ResourceType = resource.ResourceType,
         ResourceName = resource.ResourceName,
-        ErrorCode = ErrorCode.PolicyViolation,
-        ErrorMessage = $"one response has at most {Limits.ConfigEntriesPerResponse} settings of groups "
-            + "and of resources that are named repeatedly; name each once, and fewer groups at a time",
+        ErrorCode = error.Code,
+        ErrorMessage = error.Message,
     };
 
     private DescribeConfigsResponseResult Describe(

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -26,8 +28,13 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         var limit = Math.Clamp(request.ResponsePartitionLimit, 1, node.Settings.Values.Int(LimitSetting));
         var online = new OnlineReplicas(node, exchange.ListenerIndex);
         var response = new DescribeTopicPartitionsResponse();
-        foreach (var name in Names(request))
+        foreach (var name in Names(request, exchange.Access))
         {
+            if (node.IsDenied(exchange.Access, name))
+            {
+                response.Topics.Add(new() { Name = name, ErrorCode = ErrorCode.TopicAuthorizationFailed });
+                continue;
+            }
             if (limit == 0)
             {
                 response.NextCursor = Cursor(name, 0);
@@ -35,6 +42,8 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
             }
             var first = request.Cursor?.TopicName == name ? request.Cursor.PartitionIndex : 0;
             limit = Describe(response, name, first, limit, online);
+            response.Topics[^1].TopicAuthorizedOperations =
+                exchange.Access.OperationsOn(AclResource.Topic, name);
             if (response.NextCursor is not null)
             {
                 break;
@@ -64,11 +73,12 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         }),
     };
 
-    private IEnumerable<string> Names(DescribeTopicPartitionsRequest request)
+    private IEnumerable<string> Names(DescribeTopicPartitionsRequest request, RequestAccess access)
     {
         var named = request.Topics.Count > 0
             ? request.Topics.Select(static topic => topic.Name).Distinct().Order(StringComparer.Ordinal)
-            : node.Image.Topics.Where(node.Visibility.IsVisible).Select(static topic => topic.Name);
+            : node.Image.Topics.Where(node.Visibility.IsVisible).Select(static topic => topic.Name)
+                .Where(name => access.Covers(AclResource.Topic, name));
         var from = request.Cursor?.TopicName ?? "";
         return named.Where(name => string.CompareOrdinal(name, from) >= 0).ToList();
     }
@@ -86,7 +96,6 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
             Name = name,
             TopicId = topic?.Id ?? default,
             IsInternal = TopicNames.IsInternal(name),
-            TopicAuthorizedOperations = AuthorizedOperations.Topic,
         };
         response.Topics.Add(described);
         if (topic is null)

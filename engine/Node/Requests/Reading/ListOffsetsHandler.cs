@@ -2,6 +2,7 @@ using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -34,13 +35,19 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     private async EngineTask Respond(Exchange exchange, ListOffsetsRequest request)
     {
         var response = new ListOffsetsResponse();
+        var isOfBroker = RequestGate.IsOfBroker(exchange.Access, request);
         foreach (var topic in request.Topics)
         {
             var replies = new ListOffsetsResponseTopicResponse { Name = topic.Name };
+            var isDenied = !isOfBroker && node.IsDenied(exchange.Access, topic.Name);
             foreach (var group in topic.Partitions.GroupBy(static part => part.PartitionIndex))
             {
                 var reply = new ListOffsetsResponsePartitionResponse { PartitionIndex = group.Key };
-                if (group.Count() > 1 || !IsolationLevels.Has(request.IsolationLevel))
+                if (isDenied)
+                {
+                    reply.ErrorCode = ErrorCode.TopicAuthorizationFailed;
+                }
+                else if (group.Count() > 1 || !IsolationLevels.Has(request.IsolationLevel))
                 {
                     reply.ErrorCode = ErrorCode.InvalidRequest;
                 }
@@ -52,6 +59,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 {
                     await Find(reply, topic.Name, group.First(), request);
                 }
+                reply.ProducerSnapshot = isOfBroker ? reply.ProducerSnapshot : default;
                 FitVersion(reply, exchange.Version);
                 replies.Partitions.Add(reply);
             }

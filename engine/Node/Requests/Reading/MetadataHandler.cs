@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Admin;
@@ -45,7 +47,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         AddTopics(response, exchange, request);
         if (request.IncludeClusterAuthorizedOperations)
         {
-            response.ClusterAuthorizedOperations = AuthorizedOperations.Cluster;
+            response.ClusterAuthorizedOperations = exchange.Access.OperationsOn(AclResource.Cluster);
         }
         exchange.Respond(response);
     }
@@ -79,46 +81,62 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
 
     private void AddTopics(MetadataResponse response, Exchange exchange, MetadataRequest request)
     {
-        var online = new OnlineReplicas(_node, exchange.ListenerIndex);
+        var query = new Query(request, exchange.Access, new OnlineReplicas(_node, exchange.ListenerIndex));
         var isAll = request.Topics is null || (exchange.Version == 0 && request.Topics.Count == 0);
         if (isAll)
         {
-            foreach (var topic in _node.Image.Topics.Where(_node.Visibility.IsVisible))
-            {
-                response.Topics.Add(Describe(topic, request, online));
-            }
+            response.Topics.AddRange(_node.Image.Topics
+                .Where(topic => _node.Visibility.IsVisible(topic)
+                    && query.Access.Covers(AclResource.Topic, topic.Name))
+                .Select(topic => Describe(topic, query)));
             return;
         }
         foreach (var asked in request.Topics!.DistinctBy(static topic => (topic.TopicId, topic.Name)))
         {
-            response.Topics.Add(asked.TopicId.IsZero
-                ? ByName(asked.Name!, request, online)
-                : ById(asked.TopicId, request, online));
+            var name = asked.TopicId.IsZero ? asked.Name : null;
+            response.Topics.Add(
+                _node.IsDenied(query.Access, name!, asked.TopicId)
+                    ? new()
+                    {
+                        ErrorCode = ErrorCode.TopicAuthorizationFailed,
+                        Name = name,
+                        TopicId = asked.TopicId,
+                    }
+                : name is null ? ById(asked.TopicId, query)
+                : ByName(name, query));
         }
     }
 
-    private MetadataResponseTopic ById(Uuid id, MetadataRequest request, OnlineReplicas online) =>
+    private MetadataResponseTopic ById(Uuid id, Query query) =>
         _node.VisibleTopic(id) is { } topic
-            ? Describe(topic, request, online)
+            ? Describe(topic, query)
             : new MetadataResponseTopic { ErrorCode = ErrorCode.UnknownTopicId, Name = null, TopicId = id };
 
-    private MetadataResponseTopic ByName(string name, MetadataRequest request, OnlineReplicas online)
+    private MetadataResponseTopic ByName(string name, Query query)
     {
         if (_node.VisibleTopic(name) is { } topic)
         {
-            return Describe(topic, request, online);
+            return Describe(topic, query);
         }
-        var isBad = TopicNames.Problem(name) is not null;
-        if (!isBad
-            && request.AllowAutoTopicCreation
-            && _node.Settings.IsAutoCreateEnabled
+        var error = TopicNames.Problem(name) is null
+            ? ErrorCode.UnknownTopicOrPartition
+            : ErrorCode.InvalidTopicException;
+        if (query.Request.AllowAutoTopicCreation && _node.Settings.IsAutoCreateEnabled
             && _node.Image.Topic(name) is null)
         {
-            Create(name);
+            if (!query.Access.Has(AclOperation.Create, AclResource.Cluster)
+                && !query.Access.Require(AclOperation.Create, AclResource.Topic, name))
+            {
+                error = ErrorCode.TopicAuthorizationFailed;
+            }
+            else if (error != ErrorCode.InvalidTopicException)
+            {
+                Create(name, query.Access);
+            }
         }
         return new MetadataResponseTopic
         {
-            ErrorCode = isBad ? ErrorCode.InvalidTopicException : ErrorCode.UnknownTopicOrPartition,
+            ErrorCode = error,
             Name = name,
             IsInternal = TopicNames.IsInternal(name),
         };
@@ -128,7 +146,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
     /// Starts the auto-creation of a topic. A coordinator's topic gets the settings that the coordinator
     /// needs. The topic of share groups is not created, because nothing uses it yet.
     /// </summary>
-    private void Create(string name)
+    private void Create(string name, in RequestAccess access)
     {
         if (coordinatorTopics.FirstOrDefault(topic => topic.Name == name) is { } own)
         {
@@ -136,7 +154,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         }
         else if (!TopicNames.IsInternal(name))
         {
-            admin.AutoCreation.Ask(name);
+            admin.AutoCreation.Ask(name, access);
         }
     }
 
@@ -151,17 +169,16 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
             ? new NodeId(only)
             : partition.Leader;
 
-    private MetadataResponseTopic Describe(
-        TopicImage topic, MetadataRequest request, OnlineReplicas online)
+    private MetadataResponseTopic Describe(TopicImage topic, Query query)
     {
         var described = new MetadataResponseTopic
         {
             Name = topic.Name,
             TopicId = topic.Id,
             IsInternal = TopicNames.IsInternal(topic.Name),
-            TopicAuthorizedOperations = request.IncludeTopicAuthorizedOperations
-                ? AuthorizedOperations.Topic
-                : AuthorizedOperations.NotAsked,
+            TopicAuthorizedOperations = query.Request.IncludeTopicAuthorizedOperations
+                ? query.Access.OperationsOn(AclResource.Topic, topic.Name)
+                : RequestAccess.NotAsked,
         };
         foreach (var partition in topic.Partitions.Take(_node.Visibility.PartitionCount(topic)))
         {
@@ -174,11 +191,14 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
                 LeaderEpoch = partition.LeaderEpoch.Value,
                 ReplicaNodes = new List<int>(partition.Replicas),
                 IsrNodes = new List<int>(partition.Isr),
-                OfflineReplicas = online.MissingOf(partition),
+                OfflineReplicas = query.Online.MissingOf(partition),
             });
         }
         return described;
     }
+
+    /// <summary>The values that all topics of one request share.</summary>
+    private sealed record Query(MetadataRequest Request, RequestAccess Access, OnlineReplicas Online);
 }
 
 /// <summary>

@@ -1,3 +1,4 @@
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -18,9 +19,13 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
         foreach (var topic in request.Topics)
         {
             var replies = new OffsetForLeaderEpochResponseOffsetForLeaderTopicResult { Topic = topic.Topic };
+            var isDenied = !exchange.Access.Covers(AclResource.Cluster)
+                && node.IsDenied(exchange.Access, topic.Topic);
             foreach (var part in topic.Partitions)
             {
-                replies.Partitions.Add(Respond(topic.Topic, part));
+                replies.Partitions.Add(isDenied
+                    ? new() { Partition = part.Partition, ErrorCode = ErrorCode.TopicAuthorizationFailed }
+                    : Respond(topic.Topic, part));
             }
             response.Topics.Add(replies);
         }

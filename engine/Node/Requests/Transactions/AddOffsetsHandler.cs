@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
@@ -15,7 +16,8 @@ internal sealed class AddOffsetsHandler(NodeContext node, TransactionCoordinator
 {
     private const short FirstVersionWithFenced = 2;
 
-    protected override async EngineTask<IResponse> Respond(AddOffsetsToTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        AddOffsetsToTxnRequest request, RequestAccess access)
     {
         var count = node.Image.Topic(GroupCoordinator.Topic)?.Partitions.Count
             ?? node.Settings.Values.Int("offsets.topic.num.partitions");
@@ -27,7 +29,7 @@ internal sealed class AddOffsetsHandler(NodeContext node, TransactionCoordinator
             (entry, inputs) => TransactionRules.Add(entry, sender, [partition], isVersion2: false, inputs));
         return new AddOffsetsToTxnResponse
         {
-            ErrorCode = TransactionErrors.FitFenced(decision.Error, version, FirstVersionWithFenced),
+            ErrorCode = TransactionErrors.FitFenced(decision.Error, access.Version, FirstVersionWithFenced),
         };
     }
 }

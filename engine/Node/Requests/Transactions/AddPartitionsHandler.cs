@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
@@ -42,13 +43,14 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
             : decision.Error);
     }
 
-    protected override async EngineTask<IResponse> Respond(AddPartitionsToTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        AddPartitionsToTxnRequest request, RequestAccess access)
     {
         if (request.Transactions.Count > Limits.TransactionsPerRequest)
         {
             return new AddPartitionsToTxnResponse { ErrorCode = ErrorCode.InvalidRequest };
         }
-        if (version >= FirstVersionOfBrokers)
+        if (access.Version >= FirstVersionOfBrokers)
         {
             var results = new List<AddPartitionsToTxnResponseResult>();
             foreach (var started in request.Transactions.ConvertAll(one => Decide(one, isOfBroker: true)))
@@ -56,6 +58,17 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
                 results.Add(await started);
             }
             return new AddPartitionsToTxnResponse { ResultsByTransaction = results };
+        }
+        var denied = request.V3AndBelowTopics.Select(static topic => topic.Name)
+            .Where(name => node.IsDenied(access, name))
+            .ToHashSet();
+        if (denied.Count > 0)
+        {
+            return new AddPartitionsToTxnResponse
+            {
+                ResultsByTopicV3AndBelow = Results(request.V3AndBelowTopics, one =>
+                    denied.Contains(one.Topic) ? ErrorCode.TopicAuthorizationFailed : Refusal(one, false)),
+            };
         }
         var asked = new AddPartitionsToTxnRequestTransaction
         {
@@ -68,7 +81,8 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
         foreach (var result in topics.SelectMany(static topic => topic.ResultsByPartition))
         {
             result.PartitionErrorCode =
-                TransactionErrors.FitFenced(result.PartitionErrorCode, version, FirstVersionWithFenced);
+                TransactionErrors.FitFenced(
+                    result.PartitionErrorCode, access.Version, FirstVersionWithFenced);
         }
         return new AddPartitionsToTxnResponse { ResultsByTopicV3AndBelow = topics };
     }
@@ -83,10 +97,12 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
         : ErrorCode.UnknownTopicOrPartition;
 
     private static AddPartitionsToTxnResponseResult Result(
-        AddPartitionsToTxnRequestTransaction asked, Func<TopicPartition, ErrorCode> errorOf) => new()
-    {
-        TransactionalId = asked.TransactionalId,
-        TopicResults = asked.Topics.ConvertAll(topic => new AddPartitionsToTxnResponseTopicResult
+        AddPartitionsToTxnRequestTransaction asked, Func<TopicPartition, ErrorCode> errorOf) =>
+        new() { TransactionalId = asked.TransactionalId, TopicResults = Results(asked.Topics, errorOf) };
+
+    internal static List<AddPartitionsToTxnResponseTopicResult> Results(
+        List<AddPartitionsToTxnRequestTopic> topics, Func<TopicPartition, ErrorCode> errorOf) =>
+        topics.ConvertAll(topic => new AddPartitionsToTxnResponseTopicResult
         {
             Name = topic.Name,
             ResultsByPartition = topic.Partitions.ConvertAll(index => new PartitionResult
@@ -94,6 +110,5 @@ internal sealed class AddPartitionsHandler(NodeContext node, TransactionCoordina
                 PartitionIndex = index,
                 PartitionErrorCode = errorOf(new TopicPartition(topic.Name, index)),
             }),
-        }),
-    };
+        });
 }

@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Transactions;
@@ -11,8 +12,8 @@ internal abstract class AwaitingHandler<TRequest> : RequestHandler<TRequest>
         _ = Respond(exchange, request);
 
     /// <summary>Called for each request. It continues even if the connection closes meanwhile.</summary>
-    protected abstract EngineTask<IResponse> Respond(TRequest request, short version);
+    protected abstract EngineTask<IResponse> Respond(TRequest request, RequestAccess access);
 
     private async EngineTask Respond(Exchange exchange, TRequest request) =>
-        exchange.Respond(await Respond(request, exchange.Version));
+        exchange.Respond(await Respond(request, exchange.Access));
 }

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Log;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Replication;
 using Testbed.Wire;
@@ -22,17 +23,23 @@ internal sealed class DescribeProducersHandler(NodeContext node) : RequestHandle
                 Name = topic.Name,
                 Partitions = topic.PartitionIndexes
                     .FindAll(index => seen.Add((topic.Name, index)))
-                    .ConvertAll(index => Describe(topic.Name, index)),
+                    .ConvertAll(index => Describe(exchange.Access, topic.Name, index)),
             }),
         });
     }
 
-    private DescribeProducersResponsePartitionResponse Describe(string topic, int index)
+    private DescribeProducersResponsePartitionResponse Describe(
+        in RequestAccess access, string topic, int index)
     {
         var response = new DescribeProducersResponsePartitionResponse { PartitionIndex = index };
         if (TopicNames.Problem(topic) is { } problem)
         {
             (response.ErrorCode, response.ErrorMessage) = (ErrorCode.InvalidTopicException, problem);
+            return response;
+        }
+        if (node.IsDenied(access, topic))
+        {
+            response.ErrorCode = ErrorCode.TopicAuthorizationFailed;
             return response;
         }
         var partition = node.Find(topic, null, index, out var error);

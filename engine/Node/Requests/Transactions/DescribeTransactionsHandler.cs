@@ -1,5 +1,7 @@
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
@@ -12,18 +14,28 @@ namespace Testbed.Node.Requests.Transactions;
 internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordinator)
     : AwaitingHandler<DescribeTransactionsRequest>
 {
-    protected override async EngineTask<IResponse> Respond(DescribeTransactionsRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        DescribeTransactionsRequest request, RequestAccess access)
     {
         var response = new DescribeTransactionsResponse();
-        foreach (var started in request.TransactionalIds.Distinct().Select(Describe).ToList())
+        foreach (var started in request.TransactionalIds.Distinct().Select(id => Describe(id, access))
+            .ToList())
         {
             response.TransactionStates.Add(await started);
         }
         return response;
     }
 
-    private async EngineTask<Description> Describe(string id)
+    private async EngineTask<Description> Describe(string id, RequestAccess access)
     {
+        if (!access.MayUse(AclResource.TransactionalId, id))
+        {
+            return new Description
+            {
+                TransactionalId = id,
+                ErrorCode = ErrorCode.TransactionalIdAuthorizationFailed,
+            };
+        }
         var found = coordinator.Find(id, out var error);
         var entry = found?.Table.Find(id);
         error = found is null ? error : await found.WhenVisible();
@@ -41,7 +53,7 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordin
             ProducerId = entry.Producer.Id.Value,
             ProducerEpoch = entry.Producer.Epoch,
             Topics = TopicLists.Group(
-                entry.Partitions,
+                entry.Partitions.Where(one => access.Covers(AclResource.Topic, one.Topic)),
                 static (topic, indexes) => new DescribeTransactionsResponseTopicData
                 {
                     Topic = topic,

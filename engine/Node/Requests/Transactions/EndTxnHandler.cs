@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
@@ -15,17 +16,17 @@ internal sealed class EndTxnHandler(TransactionCoordinator coordinator) : Awaiti
     private const short FirstVersionWithFenced = 2;
     private const short FirstVersionWithBump = 5;
 
-    protected override async EngineTask<IResponse> Respond(EndTxnRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(EndTxnRequest request, RequestAccess access)
     {
         var sender = new ProducerStamp(request.ProducerId, request.ProducerEpoch);
         var decision = await coordinator.Decide(
             request.TransactionalId,
-            (entry, inputs) => version >= FirstVersionWithBump
+            (entry, inputs) => access.Version >= FirstVersionWithBump
                 ? TransactionRules.EndAndBump(entry, sender, request.Committed, inputs)
                 : TransactionRules.End(entry, sender, request.Committed, inputs));
         return new EndTxnResponse
         {
-            ErrorCode = TransactionErrors.FitFenced(decision.Error, version, FirstVersionWithFenced),
+            ErrorCode = TransactionErrors.FitFenced(decision.Error, access.Version, FirstVersionWithFenced),
             ProducerId = decision.Issued.Id.Value,
             ProducerEpoch = decision.Issued.Epoch,
         };

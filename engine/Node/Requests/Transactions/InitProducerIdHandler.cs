@@ -1,4 +1,5 @@
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Admin;
 using Testbed.Node.Transactions;
@@ -19,7 +20,8 @@ internal sealed class InitProducerIdHandler(
 
     private readonly int _timeoutMaxMs = node.Settings.Values.Int("transaction.max.timeout.ms");
 
-    protected override async EngineTask<IResponse> Respond(InitProducerIdRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        InitProducerIdRequest request, RequestAccess access)
     {
         if (request.TransactionalId is "" || request.ProducerId < 0 != request.ProducerEpoch < 0)
         {
@@ -42,7 +44,8 @@ internal sealed class InitProducerIdHandler(
         var decision = await coordinator.Decide(
             id, (entry, inputs) => TransactionRules.Init(entry, sender, timeoutMs, inputs));
         return Response(
-            TransactionErrors.FitFenced(decision.Error, version, FirstVersionWithFenced), decision.Issued);
+            TransactionErrors.FitFenced(decision.Error, access.Version, FirstVersionWithFenced),
+                decision.Issued);
     }
 
     private static InitProducerIdResponse Response(ErrorCode error, ProducerStamp producer) =>

@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Node.Transactions;
@@ -16,7 +18,8 @@ namespace Testbed.Node.Requests.Transactions;
 internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoordinator coordinator)
     : AwaitingHandler<ListTransactionsRequest>
 {
-    protected override async EngineTask<IResponse> Respond(ListTransactionsRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        ListTransactionsRequest request, RequestAccess access)
     {
         var hasPattern = request.TransactionalIdPattern is { Length: > 0 };
         var pattern = hasPattern ? TopicPattern.Parse(request.TransactionalIdPattern!, out _) : null;
@@ -32,7 +35,11 @@ internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoord
         var response = new ListTransactionsResponse
         {
             UnknownStateFilters = [.. request.StateFilters.Distinct().Where(static name => !IsState(name))],
-            TransactionStates = [.. Matching(request, pattern)],
+            TransactionStates =
+            [
+                .. Matching(request, pattern)
+                    .Where(one => access.Covers(AclResource.TransactionalId, one.TransactionalId)),
+            ],
         };
         foreach (var visible in coordinator.Loaded.Select(static one => one.WhenVisible()).ToList())
         {

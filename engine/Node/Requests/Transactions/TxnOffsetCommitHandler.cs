@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Node.Groups;
 using Testbed.Node.Replication;
@@ -25,20 +26,24 @@ internal sealed class TxnOffsetCommitHandler(
     private const short FirstVersionThatAdds = 5;
     private const short FirstVersionWithTopicIds = 6;
 
-    protected override async EngineTask<IResponse> Respond(TxnOffsetCommitRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        TxnOffsetCommitRequest request, RequestAccess access)
     {
         var response = new TxnOffsetCommitResponse();
         var offsets = new Offsets();
         var good = new List<TxnOffsetCommitResponsePartition>();
-        var isById = version >= FirstVersionWithTopicIds;
+        var isById = access.Version >= FirstVersionWithTopicIds;
         foreach (var topic in request.Topics)
         {
             var known = isById ? node.VisibleTopic(topic.TopicId) : node.VisibleTopic(topic.Name);
             var replies = new TxnOffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
             response.Topics.Add(replies);
+            var isDenied = node.IsDenied(access, topic.Name, topic.TopicId);
             foreach (var part in topic.Partitions)
             {
-                var refusal = groups.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById);
+                var refusal = isDenied
+                    ? ErrorCode.TopicAuthorizationFailed
+                    : groups.CheckOffset(known, part.PartitionIndex, part.CommittedMetadata, isById);
                 replies.Partitions.Add(new() { PartitionIndex = part.PartitionIndex, ErrorCode = refusal });
                 if (refusal == ErrorCode.None)
                 {
@@ -47,7 +52,9 @@ internal sealed class TxnOffsetCommitHandler(
                 }
             }
         }
-        var error = good.Count > 0 ? FitVersion(await Commit(request, version, offsets), version) : default;
+        var error = good.Count > 0
+            ? FitVersion(await Commit(request, access.Version, offsets), access.Version)
+            : default;
         good.ForEach(reply => reply.ErrorCode = error);
         return response;
     }

@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Coordinators;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -12,7 +13,8 @@ namespace Testbed.Node.Requests.Transactions;
 /// </summary>
 internal sealed class WriteTxnMarkersHandler(MarkerWriter writer) : AwaitingHandler<WriteTxnMarkersRequest>
 {
-    protected override async EngineTask<IResponse> Respond(WriteTxnMarkersRequest request, short version)
+    protected override async EngineTask<IResponse> Respond(
+        WriteTxnMarkersRequest request, RequestAccess access)
     {
         var response = new WriteTxnMarkersResponse();
         var markers = request.Markers.Take(Limits.TransactionsPerRequest).ToList();

@@ -1,32 +1,30 @@
 using System;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Admin;
 
 /// <summary>
-/// Builds the response to a request that the controller did not complete within its timeout. Every item of
-/// the request gets REQUEST_TIMED_OUT.
+/// Builds the response to a request for the controller that has failed as a whole. Every item of the request
+/// gets the error.
 /// </summary>
-internal sealed class TimeoutResponses
+internal sealed class AdminFailures(ErrorCode error, string message)
 {
-    private const ErrorCode Error = ErrorCode.RequestTimedOut;
-
-    private TimeoutResponses(string message) => Message = message;
-
     /// <summary>Used when the timeout has expired. The request may still have taken effect.</summary>
-    public static TimeoutResponses Expired { get; } =
-        new("timed out waiting for the controller; check that a majority of controllers is reachable");
+    public static AdminFailures Expired => new(
+        ErrorCode.RequestTimedOut,
+        "timed out waiting for the controller; check that a majority of controllers is reachable");
 
     /// <summary>Used when the timeout was 0 or less, so the request was not attempted.</summary>
-    public static TimeoutResponses NotAttempted { get; } =
-        new("the request was not attempted because its timeout is 0 ms or less; use a positive timeout");
+    public static AdminFailures NotAttempted => new(
+        ErrorCode.RequestTimedOut,
+        "the request was not attempted because its timeout is 0 ms or less; use a positive timeout");
 
-    private string Message { get; }
-
-    public IResponse Respond(IRequest request, short version) => request switch
+    public IResponse Respond(IRequest request, in RequestAccess access) => request switch
     {
         CreateTopicsRequest topics => Respond(topics),
         DeleteTopicsRequest topics => Respond(topics),
@@ -35,30 +33,44 @@ internal sealed class TimeoutResponses
         AlterConfigsRequest configs => Respond(configs),
         AlterClientQuotasRequest quotas => Respond(quotas),
         AlterUserScramCredentialsRequest credentials => Respond(credentials),
-        ElectLeadersRequest elections => Respond(elections, version),
+        ElectLeadersRequest elections => Respond(elections, access.Version),
         AlterPartitionReassignmentsRequest reassignments => Respond(reassignments),
         ListPartitionReassignmentsRequest => new ListPartitionReassignmentsResponse
         {
-            ErrorCode = Error,
-            ErrorMessage = Message,
+            ErrorCode = error,
+            ErrorMessage = message,
         },
-        UpdateFeaturesRequest => new UpdateFeaturesResponse { ErrorCode = Error, ErrorMessage = Message },
-        AddRaftVoterRequest => new AddRaftVoterResponse { ErrorCode = Error, ErrorMessage = Message },
-        RemoveRaftVoterRequest => new RemoveRaftVoterResponse { ErrorCode = Error, ErrorMessage = Message },
-        UnregisterBrokerRequest => new UnregisterBrokerResponse { ErrorCode = Error, ErrorMessage = Message },
+        UpdateFeaturesRequest => new UpdateFeaturesResponse { ErrorCode = error, ErrorMessage = message },
+        AddRaftVoterRequest => new AddRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
+        RemoveRaftVoterRequest => new RemoveRaftVoterResponse { ErrorCode = error, ErrorMessage = message },
+        UnregisterBrokerRequest => new UnregisterBrokerResponse { ErrorCode = error, ErrorMessage = message },
+        DescribeQuorumRequest quorum => Respond(quorum),
+        CreateAclsRequest acls => new CreateAclsResponse
+        {
+            Results = acls.Creations.ConvertAll<CreateAclsResponseAclCreationResult>(
+                _ => new() { ErrorCode = error, ErrorMessage = message }),
+        },
+        DeleteAclsRequest acls => new DeleteAclsResponse
+        {
+            FilterResults = acls.Filters.ConvertAll<DeleteAclsResponseFilterResult>(
+                _ => new() { ErrorCode = error, ErrorMessage = message }),
+        },
+        CreateDelegationTokenRequest => DelegationTokens.Failure(access, access.Who!.Principal, error),
+        RenewDelegationTokenRequest => new RenewDelegationTokenResponse { ErrorCode = error },
+        ExpireDelegationTokenRequest => new ExpireDelegationTokenResponse { ErrorCode = error },
         _ => throw new ArgumentException($"{request.ApiKey} is not for the controller", nameof(request)),
     };
 
     public DescribeQuorumResponse Respond(DescribeQuorumRequest _) =>
-        new() { ErrorCode = Error, ErrorMessage = Message };
+        new() { ErrorCode = error, ErrorMessage = message };
 
     private CreateTopicsResponse Respond(CreateTopicsRequest request) => new()
     {
         Topics = request.Topics.ConvertAll(topic => new CreateTopicsResponseCreatableTopicResult
         {
             Name = topic.Name,
-            ErrorCode = Error,
-            ErrorMessage = Message,
+            ErrorCode = error,
+            ErrorMessage = message,
             Configs = [],
         }),
     };
@@ -76,8 +88,8 @@ internal sealed class TimeoutResponses
     {
         Name = name,
         TopicId = id,
-        ErrorCode = Error,
-        ErrorMessage = Message,
+        ErrorCode = error,
+        ErrorMessage = message,
     };
 
     private CreatePartitionsResponse Respond(CreatePartitionsRequest request) => new()
@@ -85,8 +97,8 @@ internal sealed class TimeoutResponses
         Results = request.Topics.ConvertAll(topic => new CreatePartitionsResponseTopicResult
         {
             Name = topic.Name,
-            ErrorCode = Error,
-            ErrorMessage = Message,
+            ErrorCode = error,
+            ErrorMessage = message,
         }),
     };
 
@@ -97,8 +109,8 @@ internal sealed class TimeoutResponses
             {
                 ResourceType = resource.ResourceType,
                 ResourceName = resource.ResourceName,
-                ErrorCode = Error,
-                ErrorMessage = Message,
+                ErrorCode = error,
+                ErrorMessage = message,
             }),
     };
 
@@ -108,8 +120,8 @@ internal sealed class TimeoutResponses
         {
             ResourceType = resource.ResourceType,
             ResourceName = resource.ResourceName,
-            ErrorCode = Error,
-            ErrorMessage = Message,
+            ErrorCode = error,
+            ErrorMessage = message,
         }),
     };
 
@@ -117,8 +129,8 @@ internal sealed class TimeoutResponses
     {
         Entries = request.Entries.ConvertAll(entry => new AlterClientQuotasResponseEntryData
         {
-            ErrorCode = Error,
-            ErrorMessage = Message,
+            ErrorCode = error,
+            ErrorMessage = message,
             Entity = entry.Entity.ConvertAll(static part => new AlterClientQuotasResponseEntityData
             {
                 EntityType = part.EntityType,
@@ -137,16 +149,16 @@ internal sealed class TimeoutResponses
                 .Select(user => new AlterUserScramCredentialsResponseResult
                 {
                     User = user,
-                    ErrorCode = Error,
-                    ErrorMessage = Message,
+                    ErrorCode = error,
+                    ErrorMessage = message,
                 }),
         ],
     };
 
     private AlterPartitionReassignmentsResponse Respond(AlterPartitionReassignmentsRequest request) => new()
     {
-        ErrorCode = Error,
-        ErrorMessage = Message,
+        ErrorCode = error,
+        ErrorMessage = message,
         Responses = request.Topics.ConvertAll(topic =>
             new AlterPartitionReassignmentsResponseReassignableTopicResponse
             {
@@ -155,8 +167,8 @@ internal sealed class TimeoutResponses
                     new AlterPartitionReassignmentsResponseReassignablePartitionResponse
                     {
                         PartitionIndex = partition.PartitionIndex,
-                        ErrorCode = Error,
-                        ErrorMessage = Message,
+                        ErrorCode = error,
+                        ErrorMessage = message,
                     }),
             }),
     };
@@ -164,7 +176,7 @@ internal sealed class TimeoutResponses
     /// <summary>Builds the ElectLeaders response, which has no top-level error in version 0.</summary>
     private ElectLeadersResponse Respond(ElectLeadersRequest request, short version) => new()
     {
-        ErrorCode = version > 0 ? Error : ErrorCode.None,
+        ErrorCode = version > 0 ? error : ErrorCode.None,
         ReplicaElectionResults = request.TopicPartitions?.ConvertAll(topic =>
             new ElectLeadersResponseReplicaElectionResult
             {
@@ -173,8 +185,8 @@ internal sealed class TimeoutResponses
                     new ElectLeadersResponsePartitionResult
                     {
                         PartitionId = partition,
-                        ErrorCode = Error,
-                        ErrorMessage = Message,
+                        ErrorCode = error,
+                        ErrorMessage = message,
                     }),
             }) ?? [],
     };

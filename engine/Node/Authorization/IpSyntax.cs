@@ -2,9 +2,9 @@ using System;
 using System.Globalization;
 using System.Linq;
 
-namespace Testbed.Node.Controller;
+namespace Testbed.Node.Authorization;
 
-/// <summary>Checks whether a string is an IP address, in any notation that Java accepts.</summary>
+/// <summary>Recognizes IP addresses in any notation that Java accepts.</summary>
 internal static class IpSyntax
 {
     private const int GroupCount = 8;    // 16-bit groups in an IPv6 address
@@ -13,6 +13,24 @@ internal static class IpSyntax
     {
         var isInBrackets = text.StartsWith('[') && text.EndsWith(']');
         return IsVersion6(isInBrackets ? text[1..^1] : text) || (!isInBrackets && IsVersion4(text, 1));
+    }
+
+    /// <summary>
+    /// Returns an IPv6 address as Java prints it, with all eight groups and no leading zeros, so that its
+    /// notations compare equal. Returns any other text unchanged.
+    /// </summary>
+    public static string Canonical(string text)
+    {
+        var address = text.Trim('[', ']').Split('%')[0];
+        if (!address.Contains(':') || address.Contains('.') || !IsVersion6(address))
+        {
+            return text;
+        }
+        var halves = Array.ConvertAll(
+            address.Split("::"), static half => half.Split(':', StringSplitOptions.RemoveEmptyEntries));
+        var zeros = Enumerable.Repeat("0", GroupCount - halves.Sum(static half => half.Length));
+        return string.Join(':', halves[0].Concat(zeros).Concat(halves.Skip(1).SelectMany(static half => half))
+            .Select(static group => group.TrimStart('0').PadLeft(1, '0').ToLowerInvariant()));
     }
 
     /// <summary>

@@ -1,0 +1,33 @@
+using Testbed.Foundation;
+
+namespace Testbed.Client;
+
+/// <summary>
+/// The security.protocol of outgoing connections: SSL with <see cref="Tls"/>, SASL_PLAINTEXT with
+/// <see cref="Sasl"/>, and SASL_SSL with both.
+/// </summary>
+public sealed record ConnectionSecurity
+{
+    public static ConnectionSecurity Plaintext => new();
+
+    public ITlsLayer? Tls { get; init; }
+
+    public SaslCredentials? Sasl { get; init; }
+
+    /// <summary>Starts connecting like <see cref="INetwork.Connect"/>, through TLS if it is set.</summary>
+    public void Connect(
+        IShard shard, NetworkAddress to, IConnectionHost host, long token, Instant deadline) =>
+        shard.Network.Connect(to, Tls?.Connecting(shard, host, to) ?? host, token, deadline);
+}
+
+/// <summary>Trace event: the TLS handshake or SASL login of an outgoing connection has failed.</summary>
+public readonly record struct LoginFailed(NetworkAddress Server, string Problem) : ITraceEvent
+{
+    public string Name => "login-failed";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("server", Server.ToString());
+        fields.Add("problem", Problem);
+    }
+}

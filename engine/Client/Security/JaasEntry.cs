@@ -1,0 +1,113 @@
+using System;
+using System.Collections.Generic;
+using System.Text;
+
+namespace Testbed.Client;
+
+/// <summary>
+/// The value of sasl.jaas.config. It contains passwords, so no message quotes it.
+/// <code>
+/// org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="secret";
+/// </code>
+/// </summary>
+public sealed class JaasEntry
+{
+    public const string Syntax = "it must look like: LOGIN-MODULE required name=\"value\" name=\"value\";";
+
+    /// <summary>
+    /// The option that asks for Kafka's unsigned OAuth tokens, which are for development only.
+    /// </summary>
+    public const string UnsecuredUser = "unsecuredLoginStringClaim_sub";
+
+    private const string WordEnds = "=; \t\r\n\"'";
+
+    private readonly SortedDictionary<string, string> _options = new(StringComparer.Ordinal);
+
+    private JaasEntry()
+    {
+    }
+
+    public IEnumerable<KeyValuePair<string, string>> Options => _options;
+
+    /// <summary>Returns null unless the text is one entry, which ends with a semicolon.</summary>
+    public static JaasEntry? Parse(string text)
+    {
+        if (Tokens(text) is not [{ IsSign: false }, var flag, .. var rest, { IsSign: true, Text: ";" }]
+            || flag.Text.ToUpperInvariant() is not ("REQUIRED" or "REQUISITE" or "SUFFICIENT" or "OPTIONAL"))
+        {
+            return null;
+        }
+        var entry = new JaasEntry();
+        for (var at = 0; at < rest.Count; at += 3)
+        {
+            if (rest.GetRange(at, Math.Min(3, rest.Count - at))
+                is not [{ IsSign: false } name, { IsSign: true, Text: "=" }, { IsSign: false } value])
+            {
+                return null;
+            }
+            entry._options[name.Text] = value.Text;
+        }
+        return entry;
+    }
+
+    public string? Option(string name) => _options.GetValueOrDefault(name);
+
+    /// <summary>Returns the credentials for PLAIN or SCRAM; null without a username or password.</summary>
+    public SaslCredentials? Credentials(string mechanism) =>
+        (Option("username"), Option("password")) is not ({ } user, { } password) ? null
+        : ScramMechanism.Find(mechanism) is not { } scram ? SaslCredentials.Plain(user, password)
+        : string.Equals(Option("tokenauth"), "true", StringComparison.OrdinalIgnoreCase)
+            ? SaslCredentials.DelegationToken(scram, user, password)
+            : SaslCredentials.Scram(scram, user, password);
+
+    /// <summary>Splits the text into words, quoted texts and signs; null if a quote is not closed.</summary>
+    private static List<(string Text, bool IsSign)>? Tokens(string text)
+    {
+        var tokens = new List<(string, bool)>();
+        for (var rest = text.AsSpan().Trim(); !rest.IsEmpty; rest = rest.TrimStart())
+        {
+            var isSign = rest[0] is '=' or ';';
+            if (rest[0] is not ('"' or '\''))
+            {
+                var length = 1;
+                while (!isSign && length < rest.Length && !WordEnds.Contains(rest[length]))
+                {
+                    length++;
+                }
+                tokens.Add((rest[..length].ToString(), isSign));
+                rest = rest[length..];
+            }
+            else if (Unquote(ref rest) is { } quoted)
+            {
+                tokens.Add((quoted, false));
+            }
+            else
+            {
+                return null;
+            }
+        }
+        return tokens;
+    }
+
+    private static string? Unquote(ref ReadOnlySpan<char> rest)
+    {
+        var text = new StringBuilder();
+        for (var at = 1; at < rest.Length; at++)
+        {
+            if (rest[at] == rest[0])
+            {
+                rest = rest[(at + 1)..];
+                return text.ToString();
+            }
+            var isEscape = rest[at] == '\\' && at + 1 < rest.Length;
+            text.Append(!isEscape ? rest[at] : rest[++at] switch
+            {
+                'n' => '\n',
+                'r' => '\r',
+                't' => '\t',
+                var other => other,
+            });
+        }
+        return null;
+    }
+}

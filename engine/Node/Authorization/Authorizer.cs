@@ -1,0 +1,71 @@
+using System;
+using System.Collections.Immutable;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Authorization;
+
+/// <summary>Decides whether a principal may perform an operation on a resource.</summary>
+/// <param name="settings">Provides super.users and allow.everyone.if.no.acl.found.</param>
+/// <param name="acls">
+/// Returns the committed ACLs, or null until the node has replayed the metadata log. Only super users are
+/// allowed before that, because a missing ACL may be a denial.
+/// </param>
+/// <param name="trace">Receives the denials.</param>
+public sealed class Authorizer(
+    SecuritySettings settings,
+    Func<ImmutableSortedDictionary<Uuid, AccessControlEntryRecord>?> acls,
+    ITrace trace)
+{
+    private const string NoTopic = "?";    // a name that only wildcards match
+
+    private object? _indexed;    // the ACLs from which the index was built
+    private AclIndex? _index;
+
+    /// <summary>An object that is replaced whenever the ACLs change; null until they are known.</summary>
+    internal AclIndex? Index
+    {
+        get
+        {
+            if (acls() is { } current && !ReferenceEquals(current, _indexed))
+            {
+                (_indexed, _index) = (current, new AclIndex(current.Values));
+            }
+            return _index;
+        }
+    }
+
+    public bool Allows(Requester who, AclOperation operation, AclResource type, string name) =>
+        settings.SuperUsers.Contains(who.Principal) || Index?.Find(who, operation, type, name) switch
+        {
+            AclIndex.Finding.Allowed => true,
+            AclIndex.Finding.NoAcl => settings.AllowsWithoutAcl,
+            _ => false,
+        };
+
+    public bool AllowsAnyTopic(Requester who, AclOperation operation) =>
+        Allows(who, operation, AclResource.Topic, NoTopic) || Index?.AllowsAnyTopic(who, operation) == true;
+
+    internal void Report(in AccessDenied denial) => trace.Emit(denial);
+}
+
+/// <summary>Trace event: a request named a resource for which its sender lacks the permission.</summary>
+public readonly record struct AccessDenied(
+    Requester Who, ApiKey Api, AclOperation Operation, AclResource Resource, string ResourceName)
+        : ITraceEvent
+{
+    public string Name => "access-denied";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("principal", Who.Principal);
+        fields.Add("host", Who.Host);
+        fields.Add("api", Api.ToString());
+        fields.Add("operation", Operation.ToString());
+        fields.Add("resource", $"{Resource}:{ResourceName}");
+    }
+}

@@ -1,0 +1,26 @@
+using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Quotas;
+
+namespace Testbed.Node.Requests.Security;
+
+/// <summary>What one listener demands of its connections. The default demands nothing.</summary>
+internal sealed record ListenerPolicy
+{
+    public string Name { get; init; } = "";
+
+    /// <summary>True if a peer must finish a TLS handshake or a SASL login first.</summary>
+    public bool IsSecure { get; init; }
+
+    public bool IsOfController { get; init; }
+
+    /// <summary>Null if the listener does not use SASL.</summary>
+    public SaslListener? Sasl { get; init; }
+
+    public Authorizer? Authorizer { get; init; }
+
+    /// <summary>Null on a controller listener, whose peers are never throttled.</summary>
+    public RequestQuotas? Quotas { get; init; }
+
+    /// <summary>Null on a controller listener.</summary>
+    public ConnectionLimits? Limits { get; init; }
+}

@@ -1,0 +1,98 @@
+using Testbed.Client;
+using Testbed.Node.Authorization;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Requests.Security;
+
+/// <summary>
+/// Checks the permissions that a request needs as a whole, before its handler sees it: on the cluster, on its
+/// transactional id and on its group. Handlers check the topics, and the items of lists of groups or ids.
+/// </summary>
+internal static class RequestGate
+{
+    private const short FirstAddPartitionsOfBrokers = 4;
+
+    /// <summary>Returns true if the request may run. Otherwise responds with the denial.</summary>
+    public static bool Admit(Exchange exchange, IRequest request)
+    {
+        if (exchange.Policy.Authorizer is null
+            || Denial(exchange.Access, request, exchange.Policy.IsOfController) is not { } denial)
+        {
+            return true;
+        }
+        exchange.Respond(denial);
+        return false;
+    }
+
+    /// <summary>Returns the response that denies the request, or null.</summary>
+    public static IResponse? Denial(in RequestAccess access, IRequest request, bool isOfController)
+    {
+        var (id, group) = (TransactionalIdOf(request, access.Version), GroupOf(request));
+        var (type, name) = !PassesCluster(access, request, isOfController)
+            ? (AclResource.Cluster, Acl.ClusterName)
+            : id is not null && !access.MayUse(AclResource.TransactionalId, id)
+                ? (AclResource.TransactionalId, id)
+            : group is not null && !access.MayUse(AclResource.Group, group) ? (AclResource.Group, group)
+            : (AclResource.Unknown, "");
+        return type == AclResource.Unknown
+            ? null
+            : new Denials(access, RequestAccess.ErrorOf(type), access.Lacks(type, name), isOfController)
+                .Respond(request);
+    }
+
+    /// <summary>
+    /// Whether the request is one that only brokers send, and its sender may act as a broker.
+    /// </summary>
+    public static bool IsOfBroker(in RequestAccess access, IRequest request) =>
+        ClaimsBroker(request, access.Version) && access.Has(AclOperation.ClusterAction, AclResource.Cluster);
+
+    private static bool ClaimsBroker(IRequest request, short version) => request switch
+    {
+        FetchRequest fetch => fetch.ReplicaId >= 0 || fetch.ReplicaState.ReplicaId >= 0,
+        ListOffsetsRequest offsets => offsets.ReplicaId >= 0,
+        OffsetForLeaderEpochRequest epochs => epochs.ReplicaId >= 0,
+        AddPartitionsToTxnRequest => version >= FirstAddPartitionsOfBrokers,
+        _ => request is WriteTxnMarkersRequest,
+    };
+
+    private static bool PassesCluster(in RequestAccess access, IRequest request, bool isOfController) =>
+        request switch
+        {
+            DescribeClusterRequest when isOfController =>
+                access.Require(AclOperation.Alter, AclResource.Cluster),
+            WriteTxnMarkersRequest when access.Has(AclOperation.Alter, AclResource.Cluster) => true,
+            InitProducerIdRequest { TransactionalId: null } =>
+                access.Authorizer?.AllowsAnyTopic(access.Who!, ApiPermissions.Of(access.Api).Topic) != false
+                || access.MayUse(AclResource.Cluster),
+            FetchRequest when isOfController => access.MayUse(AclResource.Cluster),
+            FetchRequest or AddPartitionsToTxnRequest when ClaimsBroker(request, access.Version) =>
+                access.MayUse(AclResource.Cluster),
+            _ => !ApiPermissions.Of(access.Api).IsOfCluster || access.MayUse(AclResource.Cluster),
+        };
+
+    private static string? TransactionalIdOf(IRequest request, short version) => request switch
+    {
+        InitProducerIdRequest init => init.TransactionalId,
+        AddPartitionsToTxnRequest add when version < FirstAddPartitionsOfBrokers =>
+            add.V3AndBelowTransactionalId,
+        AddOffsetsToTxnRequest add => add.TransactionalId,
+        TxnOffsetCommitRequest commit => commit.TransactionalId,
+        EndTxnRequest end => end.TransactionalId,
+        _ => null,
+    };
+
+    private static string? GroupOf(IRequest request) => request switch
+    {
+        JoinGroupRequest join => join.GroupId,
+        SyncGroupRequest sync => sync.GroupId,
+        HeartbeatRequest heartbeat => heartbeat.GroupId,
+        LeaveGroupRequest leave => leave.GroupId,
+        ConsumerGroupHeartbeatRequest heartbeat => heartbeat.GroupId,
+        OffsetCommitRequest commit => commit.GroupId,
+        OffsetDeleteRequest delete => delete.GroupId,
+        AddOffsetsToTxnRequest add => add.GroupId,
+        TxnOffsetCommitRequest commit => commit.GroupId,
+        _ => null,
+    };
+}

@@ -1,0 +1,110 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Requests.Security;
+
+/// <summary>
+/// The SASL settings of one listener, and its mechanisms PLAIN (RFC 4616) and OAUTHBEARER (RFC 7628).
+/// </summary>
+internal sealed class SaslListener(IShard shard, NodeSecurity security, ListenerSecurity listener)
+{
+    private const string UserOption = "user_";
+    private const string WrongPassword = "Authentication failed: Invalid username or password";
+    private const string BadToken = """Authentication failed: {"status":"invalid_token"}""";
+
+    private readonly JaasEntry? _plainUsers = listener.JaasOf(SaslCredentials.PlainName);
+    private readonly ScramUsers _scramUsers = new(security);
+
+    public IReadOnlyList<string> Mechanisms => listener.Mechanisms;
+
+    public int FrameMaxBytes { get; } = (int)Number(listener, "sasl.server.max.receive.size");
+
+    /// <summary>How long a failed login waits for its response, which slows down guessing.</summary>
+    public long FailureDelayMs { get; } = Number(listener, "connection.failed.authentication.delay.ms");
+
+    /// <summary>Returns the function that answers each message of one login with this mechanism.</summary>
+    public Func<string, SaslStep> Begin(string mechanism) =>
+        ScramMechanism.Find(mechanism) is { } scram ? new ScramServer(shard, scram, _scramUsers).Answer
+        : mechanism == SaslCredentials.PlainName ? CheckPassword
+        : CheckToken;
+
+    /// <summary>
+    /// Returns the length of a session that begins now; null if it does not expire (KIP-368).
+    /// </summary>
+    public long? SessionMs(string mechanism, long? credentialExpiresMs)
+    {
+        var mostMs = SettingValues.DurationOf(listener.Text(mechanism, "connections.max.reauth.ms")!);
+        return credentialExpiresMs - shard.WallMs is not { } leftMs ? (mostMs > 0 ? mostMs : null)
+            : Math.Clamp(leftMs, 1, mostMs > 0 ? mostMs : long.MaxValue);
+    }
+
+    private static long Number(ListenerSecurity listener, string setting) =>
+        long.Parse(listener.Text(setting)!, CultureInfo.InvariantCulture);
+
+    private SaslStep CheckPassword(string message)
+    {
+        if (message.Split('\0', 4) is not [var actsAs, { Length: > 0 } user, { Length: > 0 } password])
+        {
+            return SaslStep.Failure(WrongPassword, "the message is not a user name with a password");
+        }
+        // Comparing hashes takes the same time for every password.
+        var expected = _plainUsers!.Option(UserOption + user);
+        var isEqual = CryptographicOperations.FixedTimeEquals(Hash(password), Hash(expected ?? ""));
+        return expected is null ? SaslStep.Failure(WrongPassword, "the user is unknown")
+            : !isEqual ? SaslStep.Failure(WrongPassword, $"the password of {user} is wrong")
+            : SaslStep.Success(user, actsAs);
+
+        static byte[] Hash(string text) => SHA256.HashData(Encoding.UTF8.GetBytes(text));
+    }
+
+    private SaslStep CheckToken(string message)
+    {
+        const string Scheme = "auth=Bearer ";
+        var fields = message.Split('\u0001', 64);
+        if (fields[0].Split(',', 4) is not ["n", var actsAs, ""]
+            || fields.FirstOrDefault(static one => one.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+                is not { } field)
+        {
+            return SaslStep.Failure(BadToken, "the message has no bearer token");
+        }
+        var verdict = security.Provider.CheckToken(listener, field[Scheme.Length..].Trim());
+        return verdict.User is null
+            ? SaslStep.Failure(BadToken, verdict.Problem!)
+            : SaslStep.Success(
+                verdict.User, ScramText.Value(actsAs, "a")) with { ExpiresMs = verdict.ExpiresMs };
+    }
+}
+
+/// <summary>A mechanism's answer to one message: a challenge, a success or a failure.</summary>
+/// <param name="Reply">
+/// The text for the client. After a failure it does not tell whether the user exists.
+/// </param>
+internal sealed record SaslStep(string Reply)
+{
+    /// <summary>The authenticated user; null unless the login has succeeded.</summary>
+    public string? User { get; private init; }
+
+    /// <summary>Why the login has failed, for the node's log; otherwise null.</summary>
+    public string? Problem { get; private init; }
+
+    public bool IsByToken { get; init; }
+
+    /// <summary>When the credential expires, in Unix milliseconds; null if it does not.</summary>
+    public long? ExpiresMs { get; init; }
+
+    /// <summary>Fails if the client asks to act as another user, which Kafka does not allow either.</summary>
+    public static SaslStep Success(string user, string? actsAs) =>
+        string.IsNullOrEmpty(actsAs) || actsAs == user
+        ? new("") { User = user }
+        : Failure("Authentication failed: the authorization id differs from the user",
+            $"{user} asked to act as another user");
+
+    public static SaslStep Failure(string reply, string problem) => new(reply) { Problem = problem };
+}

@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Text;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Requests.Security;
+
+/// <summary>The server's side of one SCRAM login. <see cref="ScramText"/> shows the four messages.</summary>
+internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers users)
+{
+    private const int MessageMaxLength = 4096;
+
+    private SaslStep? _success;    // the result if the proof is right; null before the first message
+    private UserScramCredentialRecord? _credential;
+    private string _header = "";    // the client's final message repeats this and the nonce
+    private string _nonce = "";
+    private string _messages = "";
+
+    public SaslStep Answer(string message) =>
+        message.Length > MessageMaxLength ? Fail("the message is too long")
+        : _success is null ? Challenge(message)
+        : Verify(message);
+
+    private SaslStep Challenge(string message)
+    {
+        if (message.Split(',', 3) is not ["n" or "y", var actsAs, var first]
+            || ScramText.Value(first, "n") is not { } escaped
+            || ScramText.Value(first, "r") is not { Length: > 0 } nonce)
+        {
+            return Fail("the first message is malformed");
+        }
+        var name = ScramText.Unescape(escaped);
+        var success = SaslStep.Success(name, ScramText.Unescape(ScramText.Value(actsAs, "a") ?? ""));
+        if (string.Equals(ScramText.Value(first, "tokenauth"), "true", StringComparison.OrdinalIgnoreCase))
+        {
+            if (users.Token(name) is not { } token)
+            {
+                return Fail("the delegation token is unknown or has expired");
+            }
+            _credential = users.CredentialOf(token, scram);
+            success = SaslStep.Success(token.Owner.Split(':', 2)[^1], null)
+                with { IsByToken = true, ExpiresMs = token.ExpirationTimestamp };
+        }
+        else if ((_credential = users.Find(name, scram)) is null)
+        {
+            return Fail($"the user is unknown, or has no password for {scram.Name}");
+        }
+        nonce += ScramText.NewNonce(shard);
+        var challenge =
+            $"r={nonce},s={Convert.ToBase64String(_credential.Salt.Span)},i={_credential.Iterations}";
+        var header = Convert.ToBase64String(Encoding.UTF8.GetBytes(message[..^first.Length]));
+        (_success, _header, _nonce, _messages) = (success, header, nonce, $"{first},{challenge}");
+        return new SaslStep(challenge);
+    }
+
+    private SaslStep Verify(string message)
+    {
+        var end = message.LastIndexOf(",p=", StringComparison.Ordinal);
+        if (end < 0 || !IsRepeated(message[..end]) || ScramText.Bytes(message[end..], "p") is not { } proof)
+        {
+            return Fail("the final message is malformed, or belongs to another login");
+        }
+        var messages = $"{_messages},{message[..end]}";
+        return !scram.IsProof(proof, _credential!.StoredKey.Span, messages)
+            ? Fail($"the password of {_credential.Name} is wrong")
+            : _success!.User is null ? _success
+            : _success with
+            {
+                Reply = $"v={Convert.ToBase64String(scram.Sign(_credential.ServerKey.Span, messages))}",
+            };
+    }
+
+    /// <summary>librdkafka before 2.6.1 sends its own nonce twice, so only the end is compared.</summary>
+    private bool IsRepeated(string final) =>
+        ScramText.Value(final, "c") == _header
+        && ScramText.Value(final, "r")?.EndsWith(_nonce, StringComparison.Ordinal) == true;
+
+    private SaslStep Fail(string problem) => SaslStep.Failure(
+        "Authentication failed during authentication due to invalid credentials with SASL mechanism "
+            + $"{scram.Name}",
+        problem);
+}
+
+/// <summary>Finds the SCRAM credentials of users and of delegation tokens.</summary>
+internal sealed class ScramUsers(NodeSecurity security)
+{
+    private const int DerivedMax = 10_000;
+
+    // Deriving a credential takes milliseconds, and an unauthenticated peer can ask for it.
+    private readonly Dictionary<ScramUser, UserScramCredentialRecord> _derived = [];
+
+    public UserScramCredentialRecord? Find(string user, ScramMechanism scram) =>
+        security.Users.ScramCredentials.Find(new ScramUser(user, scram.Id));
+
+    /// <summary>Returns null if the token is unknown or has expired.</summary>
+    public DelegationTokenRecord? Token(string id) =>
+        security.Tokens.IsEnabled && security.Users.DelegationTokens.Find(id) is { } token
+            && security.Tokens.IsValid(token) ? token : null;
+
+    /// <summary>The password is the token's HMAC in base64. The random id serves as the salt.</summary>
+    public UserScramCredentialRecord CredentialOf(DelegationTokenRecord token, ScramMechanism scram)
+    {
+        var key = new ScramUser(token.TokenId, scram.Id);
+        if (!_derived.TryGetValue(key, out var derived))
+        {
+            if (_derived.Count >= DerivedMax)
+            {
+                _derived.Clear();
+            }
+            var credential = new ScramCredential($"a token of {token.Owner}", scram);
+            var (salt, password) =
+                (Encoding.UTF8.GetBytes(token.TokenId),
+                    Convert.ToBase64String(security.Tokens.HmacOf(token)));
+            _derived[key] = derived =
+                ScramAlteration.RecordOf(credential, salt, scram.Salt(password, salt, credential.Iterations));
+        }
+        return derived;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+
+namespace Testbed.Node.Settings;
+
+/// <summary>
+/// The security protocol of one listener name, and its TLS and SASL settings. They apply to the connections
+/// that the listener accepts, and to those that the node opens to this listener of other nodes.
+/// </summary>
+public sealed class ListenerSecurity(string name, SecurityProtocol protocol, SettingValues values)
+{
+    public const string Prefix = "listener.name.";
+    public const string Jaas = "sasl.jaas.config";
+
+    /// <summary>The listener's name in upper case.</summary>
+    public string Name => name;
+
+    public SecurityProtocol Protocol => protocol;
+
+    /// <summary>False for a controller listener that this node only connects to.</summary>
+    public bool IsServed { get; init; }
+
+    /// <summary>
+    /// The SASL mechanism with which this node logs in at other nodes; null if it does not.
+    /// </summary>
+    public string? LoginMechanism { get; internal set; }
+
+    /// <summary>The mechanisms that the listener offers. Kerberos is not implemented.</summary>
+    public IReadOnlyList<string> Mechanisms => field ??=
+    [
+        .. SettingValues.Split(Text("sasl.enabled.mechanisms"))
+            .Select(static one => one.ToUpperInvariant())
+            .Where(static one => one != "GSSAPI"),
+    ];
+
+    /// <summary>Returns listener.name.NAME.SETTING, in the lower case that Kafka expects.</summary>
+    public string Own(string setting) => $"{Prefix}{name.ToLowerInvariant()}.{setting}";
+
+    /// <summary>Returns listener.name.NAME.MECHANISM.SETTING.</summary>
+    public string Own(string mechanism, string setting) => Own($"{mechanism.ToLowerInvariant()}.{setting}");
+
+    /// <summary>Returns the value with the listener's prefix; null if there is none.</summary>
+    public string? OwnText(string setting) => values.Given.GetValueOrDefault(Own(setting))?.Trim();
+
+    /// <summary>
+    /// Returns the value with the listener's prefix, or else the node's value or the default.
+    /// </summary>
+    public string? Text(string setting) => OwnText(setting) ?? values.Text(setting);
+
+    /// <summary>Like <see cref="Text(string)"/>, but prefers the value with the mechanism's prefix.</summary>
+    public string? Text(string mechanism, string setting) =>
+        values.Given.GetValueOrDefault(Own(mechanism, setting))?.Trim() ?? Text(setting);
+
+    /// <summary>Returns the mechanism's sasl.jaas.config; null if it is missing or malformed.</summary>
+    public JaasEntry? JaasOf(string mechanism) =>
+        Text(mechanism, Jaas) is { } text ? JaasEntry.Parse(text) : null;
+}
+
+/// <summary>Recognizes listener.name.NAME.SETTING and listener.name.NAME.MECHANISM.SETTING.</summary>
+internal static class ListenerPrefix
+{
+    /// <summary>Returns the setting without its prefix, or the name itself if it has none.</summary>
+    public static string Remove(string name) =>
+        name.Split('.', 4) is not ["listener", "name", _, var rest] ? name
+        : rest.Split(
+            '.', 2) is ["plain" or "scram-sha-256" or "scram-sha-512" or "oauthbearer" or "gssapi", var own]
+            ? own
+            : rest;
+}

@@ -1,0 +1,178 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+
+namespace Testbed.Node.Settings;
+
+/// <summary>
+/// Builds and validates <see cref="SecuritySettings"/>. Keystores and the keys of OAuth providers are checked
+/// later, by the code that loads them.
+/// </summary>
+internal sealed class SecurityReader(
+    SettingValues values, ListenerReader protocols, List<string> warnings, List<string> errors)
+{
+    private const string Supported = SaslCredentials.Supported;
+    private const string InterBrokerProtocol = "security.inter.broker.protocol";
+    private const string InterBrokerListener = "inter.broker.listener.name";
+
+    /// <param name="brokers">The listeners for clients and other brokers.</param>
+    /// <param name="controllers">This node's controller listeners.</param>
+    /// <param name="hasPeers">False if the settings name no quorum, so that no other node can join.</param>
+    public SecuritySettings Read(List<Listener> brokers, List<Listener> controllers, bool hasPeers)
+    {
+        var all = brokers.Concat(controllers).Select(one => Listener(one.Name, isServed: true)).ToList();
+        all.FindAll(static one => one.Protocol.UsesSasl()).ForEach(CheckServer);
+        var controller = values.List("controller.listener.names") is [var first, ..]
+            ? all.Find(one => one.Name.Equals(first, StringComparison.OrdinalIgnoreCase))
+                ?? Listener(first.ToUpperInvariant(), isServed: false)
+            : null;
+        var name = InterBrokerName(all[..brokers.Count]);
+        var interBroker = brokers.Count == 0 ? null : all.Find(one => one.Name == name) ?? all[0];
+        if (hasPeers)
+        {
+            CheckLogin(interBroker, "sasl.mechanism.inter.broker.protocol");
+            CheckLogin(controller, "sasl.mechanism.controller.protocol");
+        }
+        var settings = new SecuritySettings(values)
+        {
+            Listeners = controller is { IsServed: false } ? [.. all, controller] : all,
+            InterBroker = interBroker,
+            InterBrokerName = name,
+            Controller = controller,
+        };
+        CheckAuthorizer(settings);
+        return settings;
+    }
+
+    private ListenerSecurity Listener(string name, bool isServed) =>
+        new(name, protocols.ProtocolOf(name) ?? SecurityProtocol.Plaintext, values) { IsServed = isServed };
+
+    /// <summary>
+    /// Without a setting, Kafka uses the listener PLAINTEXT. A broker whose listeners are all plaintext uses
+    /// the first one instead, as earlier releases did.
+    /// </summary>
+    private string? InterBrokerName(List<ListenerSecurity> listeners)
+    {
+        var name = values.Text(InterBrokerListener)?.ToUpperInvariant();
+        var protocol = values.Text(InterBrokerProtocol)!;
+        if (listeners.Count == 0 || (protocol == "PLAINTEXT"
+            && listeners.TrueForAll(static one => one.Protocol == SecurityProtocol.Plaintext)))
+        {
+            return name;
+        }
+        if (name is not null && values.IsGiven(InterBrokerProtocol))
+        {
+            errors.Add($"{InterBrokerListener} and {InterBrokerProtocol} are both set; keep only the first");
+        }
+        var isGiven = name is not null || values.IsGiven(InterBrokerProtocol);
+        if (listeners.Find(one => one.Name == (name ?? protocol)) is { } named)
+        {
+            return named.Name;
+        }
+        if (isGiven)
+        {
+            errors.Add($"{(name is null ? InterBrokerProtocol : InterBrokerListener)}={name ?? protocol}: "
+                + $"listeners has no such listener; set {InterBrokerListener} to one of "
+                + string.Join(", ", listeners.Select(static one => one.Name)));
+        }
+        return listeners[0].Name;
+    }
+
+    private void CheckServer(ListenerSecurity listener)
+    {
+        if (listener.Mechanisms.Count == 0 || !listener.Mechanisms.All(SaslCredentials.IsSupported))
+        {
+            errors.Add($"sasl.enabled.mechanisms={listener.Text("sasl.enabled.mechanisms")}: listener "
+                + $"{listener.Name} can offer {Supported}; Kerberos (GSSAPI) is not implemented");
+            return;
+        }
+        if (listener.Text("sasl.enabled.mechanisms")!.Contains("GSSAPI", StringComparison.OrdinalIgnoreCase))
+        {
+            warnings.Add(
+                $"listener {listener.Name} does not offer GSSAPI, because Kerberos is not implemented");
+        }
+        foreach (var mechanism in listener.Mechanisms)
+        {
+            CheckMechanism(listener, mechanism);
+        }
+    }
+
+    private void CheckMechanism(ListenerSecurity listener, string mechanism)
+    {
+        const string Handler = "sasl.server.callback.handler.class";
+        var (jaas, setting) = (listener.JaasOf(mechanism), listener.Own(mechanism, ListenerSecurity.Jaas));
+        if (jaas is null && listener.Text(mechanism, ListenerSecurity.Jaas) is not null)
+        {
+            errors.Add($"{setting} is malformed; {JaasEntry.Syntax}");
+        }
+        else if (listener.Text(mechanism, Handler) is { Length: > 0 } handler
+            && !handler.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal))
+        {
+            errors.Add($"{listener.Own(mechanism, Handler)}={handler}: Testbed cannot run Java classes; take "
+                + "the setting out, and use the built-in check of passwords or tokens");
+        }
+        else if (mechanism == SaslCredentials.PlainName
+            && jaas?.Options.Any(static one => one.Key.StartsWith("user_", StringComparison.Ordinal)) != true)
+        {
+            errors.Add($"listener {listener.Name} offers PLAIN but has no users; set {setting}=org.apache."
+                + "kafka.common.security.plain.PlainLoginModule required user_NAME=\"PASSWORD\";");
+        }
+        else if (jaas?.Option(JaasEntry.UnsecuredUser) is not null
+            && string.IsNullOrEmpty(listener.Text(mechanism, "sasl.oauthbearer.jwks.endpoint.url")))
+        {
+            warnings.Add(
+                $"listener {listener.Name} accepts unsigned tokens, so every client can log in as any "
+                + "user; outside development, set sasl.oauthbearer.jwks.endpoint.url");
+        }
+    }
+
+    /// <summary>Checks that the node can log in at this listener of other nodes.</summary>
+    private void CheckLogin(ListenerSecurity? listener, string setting)
+    {
+        if (listener?.Protocol.UsesSasl() != true)
+        {
+            return;
+        }
+        var mechanism = values.Text(setting)!.ToUpperInvariant();
+        if (!(listener.IsServed
+            ? listener.Mechanisms.Contains(mechanism)
+            : SaslCredentials.IsSupported(mechanism)))
+        {
+            errors.Add(
+                $"{setting}={mechanism}: nodes log in at listener {listener.Name} with this mechanism; "
+                + "choose one of "
+                + (listener.IsServed ? string.Join(", ", listener.Mechanisms) : Supported));
+        }
+        else if (mechanism != SaslCredentials.BearerName
+            && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
+        {
+            errors.Add(
+                $"{listener.Own(mechanism, ListenerSecurity.Jaas)} needs the username and password with "
+                + $"which this node logs in at other nodes; {JaasEntry.Syntax}");
+        }
+        listener.LoginMechanism = mechanism;
+    }
+
+    private void CheckAuthorizer(SecuritySettings settings)
+    {
+        const string Everyone = SecuritySettings.AllowEveryoneSetting;
+        if (!settings.HasAuthorizer)
+        {
+            warnings.AddRange(
+                new[] { SecuritySettings.SuperUsersSetting, Everyone }.Where(values.IsGiven).Select(
+                static name =>
+                    $"{name} is ignored, because authorizer.class.name is not set: every client may "
+                    + "do everything"));
+            return;
+        }
+        if (settings.SuperUsers.FirstOrDefault(static one => !one.Contains(':')) is { } bare)
+        {
+            errors.Add($"super.users has {bare}; write User:{bare}, and separate users by semicolons");
+        }
+        if (values.Given.TryGetValue(Everyone, out var text) && !bool.TryParse(text, out _))
+        {
+            errors.Add($"{Everyone}={text}: allowed are true and false");
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+
+namespace Testbed.Net;
+
+/// <summary>Loads the certificates, key sets and tokens that a real node's listeners need.</summary>
+/// <param name="onFailure">
+/// Called on any thread when something cannot be loaded again while the node runs.
+/// </param>
+internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProvider, IDisposable
+{
+    private const string Bearer = SaslCredentials.BearerName;
+
+    private readonly Dictionary<ListenerSecurity, TlsLayer> _tls = [];
+    private readonly Dictionary<ListenerSecurity, TokenChecker> _checkers = [];
+    private readonly Dictionary<ListenerSecurity, Refreshed<string>> _tokens = [];
+
+    /// <summary>Called once, before the node starts. Returns an error message, or null.</summary>
+    public string? Load(SecuritySettings settings) => ForEach(settings.Listeners, listener =>
+    {
+        if (listener.Protocol.UsesTls())
+        {
+            _tls[listener] = new TlsLayer(TlsSource(listener, []), listener.IsServed);
+        }
+        var oauth = new SecuritySource(setting => listener.Text(Bearer, setting));
+        if (listener.IsServed && listener.Protocol.UsesSasl() && listener.Mechanisms.Contains(Bearer))
+        {
+            var isUnsecured = listener.JaasOf(Bearer)?.Option(JaasEntry.UnsecuredUser) is not null;
+            _checkers[listener] = new TokenChecker(oauth, isUnsecured, onFailure);
+        }
+        if (listener.LoginMechanism == Bearer)
+        {
+            _tokens[listener] = TokenSource.Open(oauth, listener.JaasOf(Bearer), onFailure);
+        }
+    });
+
+    public ITlsLayer TlsOf(ListenerSecurity listener) => _tls[listener];
+
+    public TokenVerdict CheckToken(ListenerSecurity listener, string token) =>
+        _checkers[listener].Check(token);
+
+    public string? TokenFor(ListenerSecurity listener) => _tokens[listener].Value;
+
+    public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial)
+    {
+        var changed = dynamic.ToDictionary(StringComparer.Ordinal);
+        var problem = ForEach(_tls.Keys, listener =>
+        {
+            var source = TlsSource(listener, changed);
+            var loaded = _tls[listener].Load(source);
+            if (!isTrial)
+            {
+                _tls[listener].Replace(source, loaded);
+            }
+        });
+        if (problem is not null && !isTrial)
+        {
+            onFailure(problem);
+        }
+        return problem;
+    }
+
+    public void Dispose()
+    {
+        foreach (var one in _checkers.Values.Concat<IDisposable>(_tokens.Values))
+        {
+            one.Dispose();
+        }
+    }
+
+    /// <summary>With SASL, only the listener's own ssl.client.auth counts (KIP-684).</summary>
+    private static SecuritySource TlsSource(ListenerSecurity listener, Dictionary<string, string> dynamic) =>
+        new(setting => dynamic.GetValueOrDefault(listener.Own(setting))
+            ?? (setting == "ssl.client.auth" && listener.Protocol.UsesSasl()
+                ? listener.OwnText(setting)
+                : listener.Text(setting)));
+
+    /// <summary>Runs the step for every listener, and returns the first error.</summary>
+    private static string? ForEach(IEnumerable<ListenerSecurity> listeners, Action<ListenerSecurity> step)
+    {
+        string? problem = null;
+        foreach (var listener in listeners)
+        {
+            try
+            {
+                step(listener);
+            }
+            catch (SecuritySettingException error)
+            {
+                problem ??= $"listener {listener.Name}: {error.Message}";
+            }
+        }
+        return problem;
+    }
+}

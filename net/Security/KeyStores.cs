@@ -1,0 +1,123 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// Loads keystores and truststores in the formats PEM and PKCS#12. The content decides the format, not
+/// ssl.keystore.type, because Java also opens a PKCS#12 file under the default type JKS.
+/// </summary>
+internal static class KeyStores
+{
+    public const string KeystoreFile = "ssl.keystore.location";
+    public const string TruststoreFile = "ssl.truststore.location";
+
+    private static readonly Regex PemBoundary =
+        new("-----(BEGIN|END) [A-Z0-9 ]+-----", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture);
+
+    /// <summary>Returns the own certificate with its key and chain; null if no keystore is set.</summary>
+    public static SslStreamCertificateContext? Identity(SecuritySource settings)
+    {
+        var file = settings.File(KeystoreFile);
+        var inline = $"{settings["ssl.keystore.key"]}\n{settings["ssl.keystore.certificate.chain"]}".Trim();
+        if (file is null && inline.Length == 0)
+        {
+            return null;
+        }
+        var where = file is null ? "ssl.keystore.key" : $"{KeystoreFile}={settings[KeystoreFile]}";
+        var pem = file is null ? Pem(inline) : PemOf(file);
+        var chain = pem is null ? Pkcs12(settings, "keystore", file!) : Certificates(pem, where);
+        var own = pem is not null ? WithKey(pem, settings["ssl.key.password"], where)
+            : chain.FirstOrDefault(static one => one.HasPrivateKey)
+                ?? throw new SecuritySettingException($"{where} has no private key; is it the truststore?");
+        return SslStreamCertificateContext.Create(own, chain, offline: true);
+    }
+
+    /// <summary>
+    /// Returns the trusted certificates; null to trust the authorities of the operating system.
+    /// </summary>
+    public static X509Certificate2Collection? Trusted(SecuritySource settings)
+    {
+        const string Inline = "ssl.truststore.certificates";
+        return settings.File(TruststoreFile) is not { } file
+            ? (settings[Inline] is { } text ? Certificates(Pem(text), Inline) : null)
+            : PemOf(file) is { } pem ? Certificates(pem, $"{TruststoreFile}={settings[TruststoreFile]}")
+            : Pkcs12(settings, "truststore", file);
+    }
+
+    private static string? PemOf(byte[] file)
+    {
+        using var reader =
+            new StreamReader(new MemoryStream(file), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
+        return reader.ReadToEnd() is var text && PemBoundary.IsMatch(text) ? Pem(text) : null;
+    }
+
+    /// <summary>Restores the line breaks that a value of a properties file has lost.</summary>
+    private static string Pem(string text) => PemBoundary.Replace(text, "\n$0\n");
+
+    private static X509Certificate2Collection Certificates(string pem, string where)
+    {
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPem(pem);
+        }
+        catch (CryptographicException)
+        {
+            throw new SecuritySettingException($"{where} has a damaged certificate");
+        }
+        return certificates.Count > 0
+            ? certificates
+            : throw new SecuritySettingException(
+                $"{where} comes without a certificate (-----BEGIN CERTIFICATE-----)");
+    }
+
+    private static X509Certificate2 WithKey(string pem, string? password, string where)
+    {
+        var isEncrypted = pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
+        try
+        {
+            return isEncrypted
+                ? X509Certificate2.CreateFromEncryptedPem(pem, pem, password)
+                : X509Certificate2.CreateFromPem(pem, pem);
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw new SecuritySettingException(
+                $"{where} has no private key that belongs to its first certificate"
+                + (isEncrypted
+                    ? ", or ssl.key.password is wrong"
+                    : "; put the key and the certificate chain into it"));
+        }
+    }
+
+    private static X509Certificate2Collection Pkcs12(SecuritySource settings, string kind, byte[] file)
+    {
+        var path = settings[$"ssl.{kind}.location"];
+        if (file is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..])
+        {
+            throw new SecuritySettingException(
+                $"ssl.{kind}.location={path} has Java's own format (JKS), which "
+                + $"Testbed cannot read. Convert it: keytool -importkeystore -srckeystore {path} "
+                + "-destkeystore "
+                + $"{Path.ChangeExtension(path, null)}-converted.p12 -deststoretype PKCS12");
+        }
+        try
+        {
+            return X509CertificateLoader.LoadPkcs12Collection(
+                file, settings[$"ssl.{kind}.password"], loaderLimits: new() { MaxCertificates = null });
+        }
+        catch (CryptographicException)
+        {
+            throw new SecuritySettingException(
+                $"ssl.{kind}.location={path} cannot be opened: ssl.{kind}.password "
+                + "is missing or wrong, or the file is neither PKCS#12 nor PEM");
+        }
+    }
+}

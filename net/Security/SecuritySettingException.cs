@@ -1,0 +1,8 @@
+using System;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// A TLS or SASL setting cannot be used. The message names the setting and the fix, and no secret.
+/// </summary>
+public sealed class SecuritySettingException(string message) : Exception(message);

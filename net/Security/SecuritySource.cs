@@ -1,0 +1,81 @@
+using System;
+using System.IO;
+using System.Net.Http;
+using Testbed.Node.Settings;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// Reads the security settings of a listener or a client, and the files and URLs that they name.
+/// </summary>
+/// <param name="find">Returns a setting's value or default; null if it has neither.</param>
+internal sealed class SecuritySource(Func<string, string?> find)
+{
+    private static readonly TimeSpan HttpTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Returns null for a missing or empty value.</summary>
+    public string? this[string setting] => find(setting)?.Trim() is { Length: > 0 } value ? value : null;
+
+    public string[] List(string setting) => SettingValues.Split(this[setting]);
+
+    /// <summary>Reads the file that a setting names; null if the setting is missing.</summary>
+    public byte[]? File(string setting) => this[setting] is { } path ? ReadFile(setting, path) : null;
+
+    /// <summary>
+    /// Reads a file: or http(s): URL. <paramref name="prepare"/> may turn the GET into a POST.
+    /// </summary>
+    public byte[] Url(string setting, Action<HttpRequestMessage>? prepare = null)
+    {
+        var text = this[setting]!;
+        if (text.StartsWith("file:", StringComparison.OrdinalIgnoreCase))
+        {
+            return ReadFile(setting, Uri.UnescapeDataString(text["file:".Length..]));
+        }
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+        {
+            throw new SecuritySettingException($"{setting} must start with https://, http:// or file:");
+        }
+        using var http = new HttpClient
+        {
+            Timeout = HttpTimeout,
+            MaxResponseContentBufferSize = NetLimits.SecurityFileMaxBytes,
+        };
+        using var request = new HttpRequestMessage(HttpMethod.Get, url);
+        prepare?.Invoke(request);
+        try
+        {
+            using var response = http.Send(request).EnsureSuccessStatusCode();
+            return ReadAll(response.Content.ReadAsStream());
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException
+            or IOException)
+        {
+            throw new SecuritySettingException(
+                $"{setting}: {url.Scheme}://{url.Authority}{url.AbsolutePath} cannot be read: "
+                    + $"{error.Message}");
+        }
+    }
+
+    private static byte[] ReadFile(string setting, string path)
+    {
+        try
+        {
+            using var file = System.IO.File.OpenRead(path);
+            return ReadAll(file);
+        }
+        catch (Exception error) when (
+            error is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
+        {
+            throw new SecuritySettingException($"{setting}={path} cannot be read: {error.Message}");
+        }
+    }
+
+    private static byte[] ReadAll(Stream stream)
+    {
+        var bytes = stream.Length <= NetLimits.SecurityFileMaxBytes
+            ? new byte[stream.Length]
+            : throw new IOException($"it has more than {NetLimits.SecurityFileMaxBytes} bytes");
+        stream.ReadExactly(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,304 @@
+using System;
+using System.Net.Security;
+using System.Runtime.InteropServices;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// Runs TLS between a socket and the engine, on the shard's thread. It is the engine's connection and the
+/// socket's sink. The engine's output is encrypted only as fast as the socket takes it.
+/// </summary>
+internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisposable
+{
+    private const long EncryptToken = 0;
+    private const long DecryptToken = 1;
+    private const byte FirstRecordType = 20;
+    private const byte LastRecordType = 23;
+
+    private readonly ShardHost _shard;
+    private readonly SocketNetwork _network;
+    private readonly IConnection _socket;
+    private readonly Func<SslStream, TlsPeer, Task> _beginHandshake;
+    private readonly TlsTransport _transport;
+    private readonly SslStream _stream;
+    private readonly SendQueue _unsent;
+    private readonly TlsPeer _peer = new();
+    private IConnectionSink? _sink;
+    private Task? _handshake;
+    private Task<int>? _probe;    // a read of zero bytes, which ends when a record is decrypted
+    private bool _hasReceived;
+    private bool _hasDecrypted;
+    private bool _isPaused;
+    private bool _isEncryptPosted;
+    private bool _isClosed;
+
+    public TlsConnection(ShardHost shard, IConnection socket, Func<SslStream, TlsPeer, Task> handshake)
+    {
+        (_shard, _network, _socket, _beginHandshake) =
+            (shard, (SocketNetwork)shard.Network, socket, handshake);
+        _transport = new TlsTransport(shard.Buffers, socket);
+        _stream = new SslStream(_transport);
+        _unsent = new SendQueue(_network.Writer);
+        _network.Encrypted.Add(this);
+    }
+
+    public NetworkAddress Remote => _socket.Remote;
+
+    public long UnsentBytes => _unsent.UnsentBytes + _socket.UnsentBytes;
+
+    public string? PeerName => _peer.Name;
+
+    public string? TlsProblem => _peer.Problem;
+
+    /// <summary>A fatal alert "bad certificate" in an unencrypted record.</summary>
+    private static ReadOnlySpan<byte> BadCertificate => [21, 3, 3, 0, 2, 2, 42];
+
+    private bool IsEstablished => _transport.HeldBack is null;
+
+    public void Start(IConnectionSink sink)
+    {
+        _sink = sink;
+        if (!_isClosed)
+        {
+            _handshake = _beginHandshake(_stream, _peer);
+            ContinueHandshake();
+        }
+    }
+
+    public void Send(Lease lease, int start, int count) => Add(SendPiece.Of(lease, start, count));
+
+    public void SendFile(FileRange range) => Add(SendPiece.Of(range));
+
+    public void PauseReading()
+    {
+        _isPaused = true;
+        _socket.PauseReading();
+    }
+
+    public void ResumeReading()
+    {
+        _isPaused = false;
+        _shard.Post(this, DecryptToken);
+    }
+
+    public void Close(CloseReason reason)
+    {
+        if (!_isClosed && IsEstablished && reason != CloseReason.Reset)
+        {
+            Encrypt();
+            _ = _isClosed || Try(() => _stream.ShutdownAsync().GetAwaiter().GetResult());
+        }
+        End(reason);
+    }
+
+    public Memory<byte> ReceiveBuffer() => _transport.ReceiveBuffer();
+
+    public void OnReceived(int count)
+    {
+        _transport.OnReceived(count);
+        if (!_hasReceived && _transport.Unread[0] is < FirstRecordType or > LastRecordType)
+        {
+            _peer.Problem = "the peer does not speak TLS; check security.protocol";
+            End(CloseReason.Authentication);
+        }
+        else if (IsEstablished)
+        {
+            Decrypt();
+        }
+        else
+        {
+            _socket.PauseReading();
+            _network.Handshakes.Add(this);
+        }
+        _hasReceived = true;
+    }
+
+    public void OnDrained()
+    {
+        if (!_unsent.IsEmpty)
+        {
+            Encrypt();
+        }
+        else if (IsEstablished && !_isClosed)
+        {
+            _sink!.OnDrained();
+        }
+    }
+
+    /// <summary>
+    /// A peer that rejects a certificate may reset the connection, so its alert is read first.
+    /// </summary>
+    public void OnClosed(CloseReason reason)
+    {
+        ContinueHandshake();
+        _isClosed = true;
+        _network.Encrypted.Remove(this);
+        Dispose();
+        _sink!.OnClosed(_peer.Problem is null ? reason : CloseReason.Authentication);
+    }
+
+    public void Dispose()
+    {
+        _unsent.Clear();
+        _transport.ReleaseInput();
+        _stream.Dispose();
+    }
+
+    public void Run(long token)
+    {
+        if (token == EncryptToken)
+        {
+            _isEncryptPosted = false;
+            Encrypt();
+        }
+        else
+        {
+            Decrypt();
+        }
+    }
+
+    /// <summary>Called by the <see cref="HandshakeQueue"/> after bytes have arrived.</summary>
+    public void ContinueHandshake()
+    {
+        if (_isClosed || _transport.HeldBack is not { } output)
+        {
+            return;
+        }
+        _transport.Resume();
+        // SslStream sends no alert if a callback rejects the certificate. Without an alert, Kafka's clients
+        // would take the close for a network failure and retry until their timeout.
+        _transport.Send(_peer.Problem is null ? CollectionsMarshal.AsSpan(output) : BadCertificate);
+        output.Clear();
+        if (_handshake!.IsCompleted && Try(_handshake.GetAwaiter().GetResult))
+        {
+            _transport.HeldBack = null;
+            Encrypt();
+        }
+        Decrypt();
+    }
+
+    /// <summary>
+    /// Passes decrypted bytes to the engine, and lets the socket receive once all are read.
+    /// </summary>
+    private void Decrypt()
+    {
+        while (IsEstablished && !_isPaused && !_isClosed && TryRead(out var count))
+        {
+            if (count == 0)
+            {
+                Close(CloseReason.Remote);
+                return;
+            }
+            _hasDecrypted = true;
+            _sink!.OnReceived(count);
+        }
+        if (!_isPaused && !_isClosed && _transport.Unread.IsEmpty)
+        {
+            _socket.ResumeReading();
+        }
+    }
+
+    /// <summary>
+    /// Returns false if no whole record has arrived. A count of 0 means that the peer has closed.
+    /// </summary>
+    private bool TryRead(out int count)
+    {
+        count = 0;
+        try
+        {
+            _transport.Resume();
+            _probe ??= _stream.ReadAsync(Memory<byte>.Empty).AsTask();
+            if (_probe is not { IsCompleted: true } probe)
+            {
+                return false;
+            }
+            _probe = null;
+            probe.GetAwaiter().GetResult();
+            count = _stream.Read(_sink!.ReceiveBuffer().Span);
+            return true;
+        }
+        catch (Exception error) when (IsOfTls(error))
+        {
+            Fail(error);
+            return false;
+        }
+    }
+
+    private void Add(in SendPiece piece)
+    {
+        if (_isClosed || piece.Count == 0)
+        {
+            piece.Release();
+            return;
+        }
+        _unsent.Add(piece);
+        if (!_isEncryptPosted)
+        {
+            _isEncryptPosted = true;
+            _shard.Post(this, EncryptToken);
+        }
+    }
+
+    private void Encrypt()
+    {
+        var chunk = _network.Plaintext;
+        while (IsEstablished && !_isClosed && !_unsent.IsEmpty
+            && _socket.UnsentBytes < NetLimits.TlsUnsentMaxBytes)
+        {
+            chunk.ResetWrittenCount();
+            if (!_unsent.TryCopyTo(chunk, NetLimits.TlsChunkBytes))
+            {
+                _shard.Trace.Mark("net.file-unreadable");
+                End(CloseReason.Reset);
+                return;
+            }
+            try
+            {
+                _stream.Write(chunk.WrittenSpan);
+            }
+            catch (Exception error) when (IsOfTls(error))
+            {
+                Fail(error);
+            }
+        }
+    }
+
+    private bool Try(Action step)
+    {
+        try
+        {
+            step();
+            return true;
+        }
+        catch (Exception error) when (IsOfTls(error))
+        {
+            Fail(error);
+            return false;
+        }
+    }
+
+    /// <summary>SslStream reports bad input by many types of exception. None may stop the shard.</summary>
+    private static bool IsOfTls(Exception error) => error is not InvariantException;
+
+    /// <summary>
+    /// With TLS 1.3, a client learns only at its first read that its certificate is rejected.
+    /// </summary>
+    private void Fail(Exception error)
+    {
+        if (!_hasDecrypted)
+        {
+            _peer.Problem ??= IsEstablished
+                ? "the peer has ended the TLS handshake; check that it trusts this side's certificate"
+                : $"the TLS handshake has failed: {error.GetBaseException().Message}";
+        }
+        End(_hasDecrypted ? CloseReason.Reset : CloseReason.Authentication);
+    }
+
+    private void End(CloseReason reason)
+    {
+        _isClosed = true;
+        _socket.Close(reason);
+    }
+}

@@ -1,0 +1,114 @@
+using System;
+using System.Linq;
+using System.Net.Security;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+
+namespace Testbed.Net;
+
+/// <summary>
+/// Encrypts the connections of one listener or client. New connections use a keystore or truststore file as
+/// soon as it has changed, and open connections are not affected. Several shards may share one layer.
+/// </summary>
+internal sealed class TlsLayer : ITlsLayer
+{
+    private readonly Lock _lock = new();
+    private readonly bool _isServer;
+    private SecuritySource _source;
+    private TlsSettings _settings;
+    private byte[] _files;        // the content that was last loaded, or that failed to load
+    private long _checkedAtMs;
+
+    public TlsLayer(SecuritySource source, bool isServer)
+    {
+        (_source, _isServer) = (source, isServer);
+        (_files, _settings) = (ReadFiles(source), Load(source));
+    }
+
+    /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
+    public TlsSettings Load(SecuritySource source) =>
+        new TlsSettings(source) is var loaded && _isServer && loaded.Identity is null
+        ? throw new SecuritySettingException(
+            $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file")
+        : loaded;
+
+    public void Replace(SecuritySource source, TlsSettings loaded)
+    {
+        lock (_lock)
+        {
+            (_source, _settings) = (source, loaded);
+        }
+    }
+
+    public IConnectionHost Accepting(IShard shard, IConnectionHost host) => new Host(
+        (ShardHost)shard, host,
+            (stream, peer) => stream.AuthenticateAsServerAsync(Current(shard).ForServer(peer)));
+
+    public IConnectionHost Connecting(IShard shard, IConnectionHost host, NetworkAddress to) => new Host(
+        (ShardHost)shard, host,
+            (stream, peer) => stream.AuthenticateAsClientAsync(Current(shard).ForClient(to.Host, peer)));
+
+    private static byte[] ReadFiles(SecuritySource source) =>
+        [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];
+
+    private TlsSettings Current(IShard shard)
+    {
+        lock (_lock)
+        {
+            if (Environment.TickCount64 - _checkedAtMs >= NetLimits.KeystoreCheckMs)
+            {
+                _checkedAtMs = Environment.TickCount64;
+                ReloadIfChanged(shard.Trace);
+            }
+            return _settings;
+        }
+    }
+
+    private void ReloadIfChanged(ITrace trace)
+    {
+        var before = _files;
+        try
+        {
+            _files = [];
+            _files = ReadFiles(_source);
+            if (!_files.SequenceEqual(before))
+            {
+                _settings = Load(_source);
+                trace.Emit(new SecurityReloaded(null));
+            }
+        }
+        catch (SecuritySettingException error)
+        {
+            if (!_files.SequenceEqual(before))
+            {
+                trace.Emit(new SecurityReloaded(error.Message));
+            }
+        }
+    }
+
+    private sealed class Host(
+        ShardHost shard, IConnectionHost engine, Func<SslStream, TlsPeer, Task> handshake)
+        : IConnectionHost
+    {
+        public IConnectionSink OnOpened(IConnection connection, long token)
+        {
+            var encrypted = new TlsConnection(shard, connection, handshake);
+            encrypted.Start(engine.OnOpened(encrypted, token));
+            return encrypted;
+        }
+
+        public void OnConnectFailed(long token, CloseReason reason) => engine.OnConnectFailed(token, reason);
+    }
+}
+
+/// <summary>
+/// Trace event: keystores or the keys of an OAuth provider were loaded again. After a
+/// <paramref name="Problem"/>, the previous ones stay in use.
+/// </summary>
+public readonly record struct SecurityReloaded(string? Problem) : ITraceEvent
+{
+    public string Name => "security-reloaded";
+
+    public void Describe(ITraceFields fields) => fields.Add("problem", Problem ?? "");
+}

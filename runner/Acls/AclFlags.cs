@@ -1,0 +1,208 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Linq;
+using Testbed.Client;
+using static Testbed.Client.AclOperation;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Defines and validates the flags of `testbed acls`, and turns them into ACLs. They have Kafka's names.
+/// </summary>
+internal sealed class AclFlags
+{
+    private readonly (AclResource Type, Option<string[]> Flag)[] _resources =
+    [
+        (AclResource.Topic, Many("--topic", "name", "A topic, or * for all.")),
+        (AclResource.Group, Many("--group", "name", "A consumer group, or * for all.")),
+        (AclResource.TransactionalId, Many("--transactional-id", "id", "A transactional id, or * for all.")),
+        (AclResource.DelegationToken, Many("--delegation-token", "id", "A delegation token, or * for all.")),
+        (AclResource.User,
+            Many("--user-principal", "principal", "A user for whom others may create or describe tokens.")),
+    ];
+
+    private readonly (AclPermission Permission, Option<string[]> Principals,
+        Option<string[]> Hosts)[] _grants =
+    [
+        (AclPermission.Allow,
+            Many("--allow-principal", "principal",
+                "A principal to allow, such as User:alice or User:* for all."),
+            Many("--allow-host", "ip", "An address from which they are allowed. Default: all.")),
+        (AclPermission.Deny,
+            Many("--deny-principal", "principal",
+                "A principal to deny. A denial overrides every permission."),
+            Many("--deny-host", "ip", "An address from which they are denied. Default: all.")),
+    ];
+
+    private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster as a resource." };
+    private readonly Option<string[]> _operations =
+        Many("--operation", "name", "Such as Read, Write, Create, Delete, Alter or Describe. Default: All.");
+    private readonly Option<bool> _producer = new("--producer")
+    {
+        Description =
+            "Write, Describe and Create on the topics; Write and Describe on the transactional ids.",
+    };
+    private readonly Option<bool> _consumer =
+        new("--consumer") { Description = "Read and Describe on the topics; Read on the groups." };
+    private readonly Option<bool> _idempotent =
+        new("--idempotent") { Description = "With --producer: also IdempotentWrite on the cluster." };
+    private readonly Option<AclPattern> _pattern = new("--resource-pattern-type")
+    {
+        Description =
+            "literal or prefixed. To list or remove also any, and match for all ACLs that apply to a name.",
+        HelpName = "type",
+        DefaultValueFactory = _ => AclPattern.Literal,
+    };
+
+    public ClientFlags Client { get; } = new();
+
+    public Option<bool> Add { get; } = new("--add") { Description = "Adds ACLs." };
+
+    public Option<bool> Remove { get; } =
+        new("--remove") { Description = "Removes ACLs; without a principal, all ACLs of the resources." };
+
+    public Option<bool> List { get; } =
+        new("--list") { Description = "Lists the ACLs of the resources, or all ACLs." };
+
+    public Option<string[]> Principals { get; } =
+        Many("--principal", "principal", "With --list: only the ACLs of this principal.");
+
+    public Option<bool> Force { get; } = new("--force") { Description = "With --remove: does not ask." };
+
+    public Option<bool> Json { get; } =
+        new("--json") { Description = "Prints the listed, added or removed ACLs as JSON." };
+
+    public void AddTo(Command command)
+    {
+        Client.AddTo(command);
+        Option[] options =
+        [
+            Add, Remove, List, .. _resources.Select(static one => one.Flag), _cluster, _pattern,
+            .. _grants.SelectMany(static one => new[] { one.Principals, one.Hosts }),
+            _operations, _producer, _consumer, _idempotent, Principals, Force, Json,
+        ];
+        Array.ForEach(options, command.Add);
+        command.Validators.Add(Validate);
+    }
+
+    /// <summary>Returns one filter for each resource that the flags name.</summary>
+    public List<AclFilter> Resources(CommandResult result)
+    {
+        var pattern = result.GetValue(_pattern);
+        var named = _resources.SelectMany(one => Values(result, one.Flag).Select(name =>
+            new AclFilter { Resource = one.Type, Name = name, Pattern = pattern }));
+        var cluster = new AclFilter
+        {
+            Resource = AclResource.Cluster,
+            Name = Acl.ClusterName,
+            Pattern = AclPattern.Literal,
+        };
+        return result.GetValue(_cluster) || result.GetValue(_idempotent) ? [.. named, cluster] : [.. named];
+    }
+
+    /// <summary>Returns the combinations of the resources, principals, hosts and operations.</summary>
+    public List<Acl> Acls(CommandResult result) =>
+    [
+        .. from resource in Resources(result)
+           from grant in _grants
+           from principal in Values(result, grant.Principals)
+           from host in Values(result, grant.Hosts).DefaultIfEmpty(Acl.Wildcard)
+           from operation in Operations(result, resource.Resource)
+           select new Acl(resource.Resource, resource.Name!, principal, operation)
+           {
+               Pattern = resource.Pattern,
+               Host = host,
+               Permission = grant.Permission,
+           },
+    ];
+
+    public bool NamesPrincipals(CommandResult result) =>
+        _grants.Any(one => Values(result, one.Principals).Any());
+
+    private static Option<string[]> Many(string flag, string value, string description) =>
+        new(flag) { Description = description, HelpName = value };
+
+    private static IEnumerable<string> Values(CommandResult result, Option<string[]> flag) =>
+        (result.GetValue(flag) ?? []).Select(static value => value.Trim()).Distinct();
+
+    private static AclOperation Parse(string name) => Enum.GetValues<AclOperation>().FirstOrDefault(one =>
+        $"{one}".Equals(name.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase));
+
+    private static AclOperation[] Supported(AclResource type) => type switch
+    {
+        AclResource.Topic => [Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs],
+        AclResource.Group => [Read, Delete, Describe, DescribeConfigs, AlterConfigs],
+        AclResource.Cluster =>
+            [Create, Alter, Describe, ClusterAction, DescribeConfigs, AlterConfigs, IdempotentWrite],
+        AclResource.TransactionalId => [Write, Describe, TwoPhaseCommit],
+        AclResource.User => [CreateTokens, DescribeTokens],
+        _ => [Describe],
+    };
+
+    private IEnumerable<AclOperation> Operations(CommandResult result, AclResource type)
+    {
+        var (produces, consumes) = (result.GetValue(_producer), result.GetValue(_consumer));
+        AclOperation[] ofProducer = !produces ? [] : type switch
+        {
+            AclResource.Topic => [Write, Describe, Create],
+            AclResource.TransactionalId => [Write, Describe],
+            AclResource.Cluster when result.GetValue(_idempotent) => [IdempotentWrite],
+            _ => [],
+        };
+        AclOperation[] ofConsumer = !consumes ? [] : type == AclResource.Topic
+            ? [Read, Describe]
+            : type == AclResource.Group ? [Read] : [];
+        return produces || consumes
+            ? ofProducer.Union(ofConsumer)
+            : Values(result, _operations).Select(Parse).DefaultIfEmpty(All);
+    }
+
+    private void Validate(CommandResult result)
+    {
+        if (result.Children.Any(static child => child.Errors.Any())
+            || !FlagRules.RequireOne(result, Add, Remove, List))
+        {
+            return;
+        }
+        Option[] ofChanges = [.. _grants.SelectMany(static one => new[] { one.Principals, one.Hosts }),
+            _operations, _producer, _consumer];
+        Array.ForEach(ofChanges, flag => FlagRules.Allow(result, flag, Add, Remove));
+        Array.ForEach(_grants, grant => FlagRules.Allow(result, grant.Hosts, grant.Principals));
+        FlagRules.Allow(result, Principals, List);
+        FlagRules.Allow(result, _idempotent, _producer);
+        foreach (var role in new[] { _producer, _consumer })
+        {
+            FlagRules.Exclude(result, role, _operations);
+            FlagRules.Exclude(result, role, _grants[1].Principals);
+            FlagRules.Require(result, _resources[0].Flag, role);
+        }
+        FlagRules.Require(result, _resources[1].Flag, _consumer);
+        if (!result.GetValue(List) && Problem(result) is { } problem)
+        {
+            result.AddError(problem);
+        }
+    }
+
+    private string? Problem(CommandResult result)
+    {
+        var acls = Acls(result);
+        var needsPrincipal = result.GetValue(Add) || new Option[] { _operations, _producer, _consumer }.Any(
+            flag => FlagRules.IsGiven(result, flag));
+        return Resources(result).Count == 0
+            ? "name a resource: --topic, --group, --transactional-id or --cluster."
+            : needsPrincipal && !NamesPrincipals(result)
+                ? "name a principal: --allow-principal or --deny-principal."
+            : result.GetValue(Add)
+                && result.GetValue(_pattern) is not (AclPattern.Literal or AclPattern.Prefixed)
+                ? "--add needs --resource-pattern-type literal or prefixed."
+            : acls.Find(static acl => !acl.Principal.Contains(':')) is { } bare
+                ? $"the principal {bare.Principal} has no type: write User:{bare.Principal}."
+            : acls.Find(static acl => acl.Operation != All
+                && !Supported(acl.Resource).Contains(acl.Operation)) is { } odd
+                ? $"--operation: the operations on a {odd.Resource} are All, "
+                    + $"{string.Join(", ", Supported(odd.Resource))}."
+            : null;
+    }
+}

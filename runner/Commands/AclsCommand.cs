@@ -1,0 +1,140 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>
+/// `testbed acls`: adds, removes and lists ACLs, with the flags and the output of kafka-acls.sh.
+/// </summary>
+internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult parsed)
+{
+    private const long TimeoutMs = 20_000;
+
+    public static Command Build(Output output)
+    {
+        var flags = new AclFlags();
+        var command = new Command("acls", "Adds, removes and lists the ACLs that say who may do what.");
+        flags.AddTo(command);
+        command.SetAction((parsed, cancel) => new AclsCommand(flags, output, parsed).Run(cancel));
+        return command;
+    }
+
+    private async Task<int> Run(CancellationToken cancel)
+    {
+        await using var session = new ClientSession(flags.Client.Target(parsed));
+        var (resources, acls) = (flags.Resources(parsed.CommandResult), flags.Acls(parsed.CommandResult));
+        if (parsed.GetValue(flags.Add))
+        {
+            Print("Adding", await session.Change(admin => admin.Acls.Create(acls, TimeoutMs), cancel));
+        }
+        else if (parsed.GetValue(flags.Remove))
+        {
+            await Remove(session, flags.NamesPrincipals(parsed.CommandResult)
+                ? acls.ConvertAll(Exactly)
+                : resources, cancel);
+        }
+        else
+        {
+            var principals = parsed.GetValue(flags.Principals) ?? [];
+            var found = await Find(session, resources.Count > 0 ? resources : [new AclFilter()], cancel);
+            Print("Current",
+                found.FindAll(acl => principals.Length == 0 || principals.Contains(acl.Principal)));
+        }
+        return ExitCode.Ok;
+    }
+
+    private async Task Remove(ClientSession session, List<AclFilter> filters, CancellationToken cancel)
+    {
+        if (!parsed.GetValue(flags.Force) && await Find(session, filters, cancel) is [_, ..] found)
+        {
+            Lines("Matching", found).ToList().ForEach(output.Error.WriteLine);
+            await output.Error.WriteLineAsync("Remove these ACLs? (y/n)");
+            using var input = new StreamReader(output.In, leaveOpen: true);
+            var answer = await Task.Run(input.ReadLine, cancel).WaitAsync(cancel);
+            if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+            {
+                throw new CommandException("no ACL was removed; answer y, or add --force");
+            }
+        }
+        var removed = await session.Change(admin => admin.Acls.Delete(filters, TimeoutMs), cancel);
+        if (removed.Count == 0)
+        {
+            await output.Error.WriteLineAsync("no ACL matches; testbed acls --list shows all ACLs");
+        }
+        Print("Removed", removed);
+    }
+
+    private static async Task<List<Acl>> Find(
+        ClientSession session, List<AclFilter> filters, CancellationToken cancel)
+    {
+        var found = new List<Acl>();
+        foreach (var filter in filters)
+        {
+            found.AddRange(await session.Query(
+                admin => admin.Acls.Describe(filter, ClientSession.QueryTimeoutMs), cancel));
+        }
+        return [.. found.Distinct()];
+    }
+
+    private static AclFilter Exactly(Acl acl) => new()
+    {
+        Resource = acl.Resource,
+        Name = acl.Name,
+        Pattern = acl.Pattern,
+        Principal = acl.Principal,
+        Host = acl.Host,
+        Operation = acl.Operation,
+        Permission = acl.Permission,
+    };
+
+    private void Print(string verb, IReadOnlyList<Acl> acls)
+    {
+        if (!parsed.GetValue(flags.Json))
+        {
+            Lines(verb, acls).ToList().ForEach(output.WriteLine);
+            return;
+        }
+        output.WriteJson(json =>
+        {
+            json.WriteStartArray();
+            foreach (var acl in Ordered(acls))
+            {
+                json.WriteStartObject();
+                json.WriteString("resourceType", Word(acl.Resource));
+                json.WriteString("name", acl.Name);
+                json.WriteString("patternType", Word(acl.Pattern));
+                json.WriteString("principal", acl.Principal);
+                json.WriteString("host", acl.Host);
+                json.WriteString("operation", Word(acl.Operation));
+                json.WriteString("permissionType", Word(acl.Permission));
+                json.WriteEndObject();
+            }
+            json.WriteEndArray();
+        });
+    }
+
+    private static IEnumerable<string> Lines(string verb, IEnumerable<Acl> acls) => Ordered(acls)
+        .GroupBy(static acl =>
+            $"resourceType={Word(acl.Resource)}, name={acl.Name}, patternType={Word(acl.Pattern)}")
+        .SelectMany(resource => resource
+            .Select(static acl =>
+                $"\t(principal={acl.Principal}, host={acl.Host}, operation={Word(acl.Operation)}, "
+                + $"permissionType={Word(acl.Permission)})")
+            .Prepend($"{verb} ACLs for resource `ResourcePattern({resource.Key})`:")
+            .Append(""));
+
+    private static IEnumerable<Acl> Ordered(IEnumerable<Acl> acls) => acls
+        .OrderBy(static acl => acl.Resource)
+        .ThenBy(static acl => acl.Name, StringComparer.Ordinal)
+        .ThenBy(static acl => acl.Principal, StringComparer.Ordinal)
+        .ThenBy(static acl => (acl.Pattern, acl.Permission, acl.Operation));
+
+    private static string Word(Enum value) => JsonNamingPolicy.SnakeCaseUpper.ConvertName($"{value}");
+}

@@ -1,0 +1,116 @@
+using System;
+using System.IO;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Net;
+using Testbed.Node.Authorization;
+using Testbed.Node.Requests;
+
+namespace Testbed.Runner.Serving;
+
+/// <summary>
+/// Reports failed logins in the node's log, and denied operations in a file of their own. Peers cause both,
+/// so the number of lines and the size of the file are limited.
+/// </summary>
+/// <param name="console">The node's log.</param>
+/// <param name="time">The clock for the limits.</param>
+internal sealed class SecurityLog(ConsoleLog console, TimeProvider time)
+{
+    private const long FileMaxBytes = 16 * 1024 * 1024;
+    private const int LineMaxLength = 1000;
+
+    private readonly LineLimit _logins = new(time, lines: 10, TimeSpan.FromSeconds(10));
+    private readonly LineLimit _denials = new(time, lines: 1000, TimeSpan.FromSeconds(1));
+
+    public void OnEvent(ITraceEvent happened)
+    {
+        switch (happened)
+        {
+            case LoginRefused it:
+                Warn($"listener {it.Listener} has turned away {it.Host}: {it.Problem}");
+                break;
+            case LoginFailed it:
+                Warn($"this node cannot log in at {it.Server}: {it.Problem}");
+                break;
+            case SecurityReloaded it:
+                console.Say(it.Problem is null
+                    ? "a keystore or truststore has changed; new connections use it"
+                    : $"warning: {it.Problem}. The previous keys stay in use.");
+                break;
+            case AccessDenied it:
+                OnDenied(it);
+                break;
+        }
+    }
+
+    private void OnDenied(AccessDenied it)
+    {
+        var line = $"{it.Who.Principal} at {it.Who.Host} is denied {it.Operation} on {it.Resource} "
+            + $"'{it.ResourceName}' for {it.Api}";
+        if (it.Operation == AclOperation.ClusterAction)
+        {
+            Warn($"{line}. If it is a node of this cluster, add it to super.users");
+        }
+        if (console.DenialsFile is { } file && _denials.Admit(Printable(line)) is { } admitted)
+        {
+            Append(file, console.Stamp(admitted));
+        }
+    }
+
+    /// <summary>A name from a peer must not start a line of its own.</summary>
+    private static string Printable(string line) =>
+        string.Concat(
+            line.Take(LineMaxLength).Select(static letter => char.IsControl(letter) ? '?' : letter));
+
+    private void Warn(string line)
+    {
+        if (_logins.Admit(Printable(line)) is { } admitted)
+        {
+            console.Say($"warning: {admitted}");
+        }
+    }
+
+    /// <summary>
+    /// Keeps one full file with the suffix .1. Opening for each line lets other programs rotate too.
+    /// </summary>
+    private void Append(string file, string line)
+    {
+        try
+        {
+            if (new FileInfo(file) is { Exists: true, Length: >= FileMaxBytes })
+            {
+                File.Move(file, file + ".1", overwrite: true);
+            }
+            File.AppendAllText(file, line + '\n');
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException
+            or ArgumentException)
+        {
+            Warn($"authorizer.log.file cannot be written ({error.Message}): {line}");
+        }
+    }
+
+    private sealed class LineLimit(TimeProvider time, int lines, TimeSpan period)
+    {
+        private long _beganAt;
+        private int _count;
+        private long _omitted;
+
+        /// <summary>Returns the line, with the number of lines omitted before it; null to omit it.</summary>
+        public string? Admit(string line)
+        {
+            if (_count == 0 || time.GetElapsedTime(_beganAt) >= period)
+            {
+                (_beganAt, _count) = (time.GetTimestamp(), 0);
+            }
+            if (_count == lines)
+            {
+                _omitted++;
+                return null;
+            }
+            (_count, var omitted, _omitted) = (_count + 1, _omitted, 0);
+            return omitted == 0 ? line : $"{line} ({omitted} similar lines were left out)";
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Runner.Serving;
+
+namespace Testbed.Runner;
+
+/// <summary>The cluster that a command connects to, and the client settings with which it does so.</summary>
+/// <param name="Bootstrap">The brokers for the first connection.</param>
+/// <param name="Settings">The settings of Kafka's Java client, from --command-config.</param>
+internal sealed record ClusterTarget(
+    IReadOnlyList<NetworkAddress> Bootstrap, IReadOnlyDictionary<string, string> Settings)
+{
+    /// <summary>Reads a properties file, and resolves its placeholders as for a node.</summary>
+    public static IReadOnlyDictionary<string, string> ReadSettings(string flag, string? file)
+    {
+        var environment = Environment.GetEnvironmentVariables().Keys.Cast<string>()
+            .ToDictionary(static name => name, static name => Environment.GetEnvironmentVariable(name) ?? "");
+        return ConfigProviders.Resolve(file is null ? [] : PropertiesFile.Read(flag, file), environment)
+            .ToDictionary(StringComparer.Ordinal);
+    }
+}
