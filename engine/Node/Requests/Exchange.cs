@@ -152,8 +152,8 @@ public sealed class Exchange
             Disconnect();
             return;
         }
+        _connection.CloseWhenSent();
         Respond(last);
-        _connection.Close(CloseReason.Local);
     }
 
     internal void Abandon()

@@ -36,6 +36,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     private long _waitingBytes;
     private bool _isReadingPaused;
     private bool _waitsForDrain;    // the next request waits until the send buffer has drained
+    private bool _isEnding;         // closes once the send buffer has drained
     private bool _isClosed;
     private bool _isStarting;
 
@@ -133,7 +134,11 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public void OnDrained()
     {
-        if (_waitsForDrain)
+        if (_isEnding)
+        {
+            Close(CloseReason.Local);
+        }
+        else if (_waitsForDrain)
         {
             _waitsForDrain = false;
             ResumeLater();
@@ -199,7 +204,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         var left = Limits.RequestsPerTurn;
         try
         {
-            while (!_isClosed && !IsMuted && Scheduler.IsReady && _waiting.TryPeek(out var frame))
+            while (!_isClosed && !_isEnding && !IsMuted && Scheduler.IsReady
+                && _waiting.TryPeek(out var frame))
             {
                 if (left-- == 0)
                 {
@@ -243,6 +249,9 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             ResumeLater();
         }
     }
+
+    /// <summary>Starts no more requests, and closes once the queued responses are sent.</summary>
+    public void CloseWhenSent() => (_isEnding, _waitsForDrain) = (true, true);
 
     public void Close(CloseReason reason)
     {

@@ -52,8 +52,8 @@ public sealed class DynamicConfigTests
     [Fact]
     public void A_setting_that_no_broker_would_enforce_is_refused()
     {
-        Assert.Equal(ErrorCode.InvalidConfig, Alter("", "max.connections.per.ip", "0"));
-        Assert.Equal(ErrorCode.None, Alter("", "max.connections.per.ip", "5"));
+        Assert.Equal(ErrorCode.InvalidConfig, Alter("", "max.connections.per.ip.overrides", "a.example:0"));
+        Assert.Equal(ErrorCode.None, Alter("", "max.connections.per.ip.overrides", "10.0.0.1:0"));
     }
 
     private ErrorCode Produce(RawClient client) =>

@@ -40,7 +40,7 @@ internal sealed class NodeBench
         };
         foreach (var setting in settings)
         {
-            given[setting.Split('=')[0]] = setting.Split('=')[1];
+            given[setting.Split('=')[0]] = setting.Split('=', 2)[1];
         }
         var reading = NodeSettingsReader.Read(given, "n1");
         _settings = reading.Settings

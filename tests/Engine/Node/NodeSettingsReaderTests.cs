@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Boot;
 using Testbed.Node.Settings;
@@ -80,23 +81,18 @@ public sealed class NodeSettingsReaderTests
 
     /// <summary>A broker that ignored one of them would let clients do what is forbidden.</summary>
     [Theory]
-    [InlineData("authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")]
     [InlineData("create.topic.policy.class.name=com.example.Policy")]
     [InlineData("alter.config.policy.class.name=com.example.Policy")]
     [InlineData("client.quota.callback.class=com.example.Quotas")]
     [InlineData("principal.builder.class=com.example.Principals")]
-    [InlineData("security.inter.broker.protocol=SSL")]
     [InlineData("listener.name.plaintext.principal.builder.class=com.example.Principals")]
-    [InlineData("listener.name.plaintext.max.connections=0")]
-    [InlineData("max.connections=0")]
-    [InlineData("max.connections.per.ip=0")]
-    [InlineData("max.connections.per.ip.overrides=10.0.0.1:5,10.0.0.2:0")]
+    [InlineData("max.connections.per.ip.overrides=10.0.0.1:5,intruder.example:0")]
     public void A_setting_that_protects_something_and_does_nothing_here_is_an_error(string line)
     {
         var error = Assert.Single(Read(Listener, "log.dirs=d", line).Errors);
 
         Assert.StartsWith($"{line}: Testbed does not have this yet, so ", error);
-        Assert.Empty(Read(Listener, "log.dirs=d", line[..(line.IndexOf('=') + 1)] + Harmless(line)).Errors);
+        Assert.Empty(Read(Listener, "log.dirs=d", line[..(line.IndexOf('=') + 1)]).Errors);
     }
 
     [Fact]
@@ -148,7 +144,7 @@ public sealed class NodeSettingsReaderTests
             "controller.listener.names=CONTROLLER",
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
 
-        Assert.Contains("controller.listener.names: listener CONTROLLER asks for SSL", reading.Errors[0]);
+        Assert.Equal(SecurityProtocol.Ssl, reading.Settings!.Security.Controller!.Protocol);
     }
 
     [Fact]
@@ -215,7 +211,9 @@ public sealed class NodeSettingsReaderTests
     [InlineData("log.message.timestamp.type=Never", "log.message.timestamp.type", "CreateTime")]
     [InlineData("compression.gzip.level=11", "compression.gzip.level=11", "1 to 9, or -1")]
     [InlineData("listeners=9092", "listeners=9092", "PLAINTEXT://host:port")]
-    [InlineData("listeners=SSL://h:1", "SSL", "use PLAINTEXT")]
+    [InlineData("listeners=SASL_SSL://h:1", "sasl.enabled.mechanisms=GSSAPI", "SCRAM-SHA-256")]
+    [InlineData("authorizer.class.name=com.example.Ldap", "com.example.Ldap", "StandardAuthorizer")]
+    [InlineData("security.inter.broker.protocol=SSL", "protocol=SSL", "inter.broker.listener.name")]
     [InlineData("listeners=A://h:1", "A has no protocol", "listener.security.protocol.map")]
     [InlineData("listeners=PLAINTEXT://a:1,PLAINTEXT://b:2", "PLAINTEXT twice", "a name of its own")]
     [InlineData("advertised.listeners=OTHER://h:1", "OTHER", "listener.security.protocol.map")]
@@ -270,13 +268,6 @@ public sealed class NodeSettingsReaderTests
         Read(Listener, "log.dirs=d", "foo.a=1", "foo.b=2").Warnings);
 
     /// <summary>A value of the same setting that forbids nothing.</summary>
-    private static string Harmless(string line) => line switch
-    {
-        "security.inter.broker.protocol=SSL" => "PLAINTEXT",
-        "max.connections=0" or "max.connections.per.ip=0" => "10",
-        _ => "",
-    };
-
     private static SettingsReading Read(params string[] lines) =>
         NodeSettingsReader.Read(Given(lines), "this-host");
 

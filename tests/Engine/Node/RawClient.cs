@@ -69,6 +69,8 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
 
     public void OnClosed(CloseReason reason) => Closed = reason;
 
+    public void Close() => _connection?.Close(CloseReason.Local);
+
     public void Send(byte[] bytes)
     {
         var lease = _shard.Buffers.Rent(bytes.Length);

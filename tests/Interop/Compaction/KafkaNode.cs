@@ -20,9 +20,11 @@ internal sealed class KafkaNode : IAsyncDisposable
     /// <summary>The log directory.</summary>
     public string Data => _folder.Inside("kafka/data1");
 
-    public static async Task<KafkaNode> Start(params string[] settings)
+    public static Task<KafkaNode> Start(params string[] settings) => Start(KafkaPort.Free(), settings);
+
+    public static async Task<KafkaNode> Start(int port, string[] settings)
     {
-        var node = new KafkaNode(KafkaPort.Free());
+        var node = new KafkaNode(port);
         try
         {
             string[] arguments =

@@ -6,20 +6,21 @@ using Xunit;
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// One run of the scenarios against fresh brokers: one with the defaults, one with settings, and three.
+/// One run of the scenarios against fresh brokers: one with the defaults, two with settings, and three.
 /// </summary>
 public sealed class ConformanceFixture : IAsyncLifetime
 {
-    /// <summary>The areas that brokers without share groups and ACLs answer.</summary>
+    /// <summary>The areas that brokers without share groups answer.</summary>
     public static IReadOnlyList<string> Areas { get; } =
     [
         "frames", "api-versions", "metadata", "topics", "produce", "fetch", "fetch-sessions", "offsets",
         "idempotence", "configs", "admin", "security", "groups", "group-offsets", "consumer-groups",
-        Transactions, Tuned, Cluster,
+        Transactions, Tuned, Acls, Cluster,
     ];
 
     private const string Transactions = "transactions";
     private const string Tuned = "tuned";    // brings its own settings
+    private const string Acls = "acls";      // brings its own settings
     private const string Cluster = "cluster";    // asks three brokers
 
     internal IReadOnlyList<ScenarioResult> Results { get; private set; } = [];
@@ -50,13 +51,18 @@ public sealed class ConformanceFixture : IAsyncLifetime
         await using (var broker = await BrokerProcess.Start())
         {
             Served = await AskServed(broker);
-            var areas = Areas.Where(static area => area is not (Tuned or Cluster));
+            var areas = Areas.Where(static area => area is not (Tuned or Acls or Cluster));
             results = await Run(broker, broker.Bootstrap, areas.Select(Clients.ScenarioFile));
         }
+        return [.. results, .. await RunWithSettings(Tuned), .. await RunWithSettings(Acls)];
+    }
+
+    private static async Task<IReadOnlyList<ScenarioResult>> RunWithSettings(string area)
+    {
         var settings = await ClientProgram.Run(
-            Clients.ConformanceCommand(["scenario", "--settings", Clients.ScenarioFile(Tuned)]));
-        await using var tuned = await BrokerProcess.Start([.. settings.Lines]);
-        return [.. results, .. await Run(tuned, tuned.Bootstrap, [Clients.ScenarioFile(Tuned)])];
+            Clients.ConformanceCommand(["scenario", "--settings", Clients.ScenarioFile(area)]));
+        await using var broker = await BrokerProcess.Start([.. settings.Lines]);
+        return await Run(broker, broker.Bootstrap, [Clients.ScenarioFile(area)]);
     }
 
     private static async Task<IReadOnlyList<ScenarioResult>> RunCluster()

@@ -164,7 +164,7 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
             : ErrorCode.None;
         if (error != ErrorCode.None)
         {
-            return (error, -1);
+            return (error, 0);
         }
         var nowMs = shard.WallMs;
         var expiryMs = periodMs < 0 ? nowMs : nowMs + Math.Min(periodMs, token!.MaxTimestamp - nowMs);

@@ -52,6 +52,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 PartitionIndex = part.Partition,
                 ErrorCode = error,
                 HighWatermark = -1,
+                Records = RecordData.Empty,
             }),
         }),
     };

@@ -1,0 +1,71 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Node.Settings;
+using Xunit;
+
+namespace Testbed.Tests.Engine.Node.Security;
+
+/// <summary>Tests the messages about security settings. None may quote a password.</summary>
+public sealed class SecuritySettingsTests
+{
+    private const string Own = "listener.name.sasl_ssl.";
+    private const string Jaas = Own + "plain.sasl.jaas.config=";
+    private const string Quorum = "controller.quorum.voters=1@h:1";
+    private const string Authorizer = "authorizer.class.name=" + SecuritySettings.StandardAuthorizer;
+
+    [Theory]
+    [InlineData("is malformed", Jaas + "Module required user_a=\"hunter2\"")]
+    [InlineData("is malformed", Jaas + "Module required user_a=\"hunter2;")]
+    [InlineData("has no users", Jaas + "Module required password=\"hunter2\";")]
+    [InlineData("can offer PLAIN, SCRAM-SHA-256", "sasl.enabled.mechanisms=PLAIN,MD5")]
+    [InlineData("cannot run Java", Own + "plain.sasl.server.callback.handler.class=a.Ldap")]
+    [InlineData(Own + "connections.max.reauth.ms=soon", Own + "connections.max.reauth.ms=soon")]
+    [InlineData("sasl.mechanism.inter.broker.protocol=GSSAPI", Quorum)]
+    [InlineData("needs the username", Quorum, "sasl.mechanism.inter.broker.protocol=PLAIN")]
+    [InlineData("set inter.broker.listener.name to one of SASL_SSL", "inter.broker.listener.name=INTERNAL")]
+    [InlineData("C has no protocol", "listeners=SASL_SSL://h:1,C://h:2", "controller.listener.names=C")]
+    [InlineData("write User:a", Authorizer, "super.users=a")]
+    public void A_mistake_is_an_error_that_names_the_fix(string expected, params string[] lines)
+    {
+        var error = Assert.Single(Read(lines).Errors);
+
+        Assert.Contains(expected, error);
+        Assert.DoesNotContain("hunter2", error);
+    }
+
+    [Theory]
+    [InlineData("listener.name.SASL_SSL.ssl.client.auth=required", "in lower case")]
+    [InlineData("super.users=User:a", "every client may do everything")]
+    [InlineData("sasl.enabled.mechanisms=GSSAPI,PLAIN", "does not offer GSSAPI")]
+    [InlineData("ssl.provider=Fips", "ssl.provider is a setting of Kafka that Testbed does not have")]
+    public void A_setting_without_effect_gets_a_warning(string line, string expected) =>
+        Assert.Contains(expected, Assert.Single(Read(line).Warnings));
+
+    [Fact]
+    public void Brokers_use_the_listener_PLAINTEXT_by_default_as_in_Kafka() => Assert.Equal(
+        "PLAINTEXT", Read("listeners=SASL_SSL://h:1,PLAINTEXT://h:2").Settings!.Security.InterBrokerName);
+
+    [Fact]
+    public void A_JAAS_entry_may_have_quotes_escapes_and_line_breaks()
+    {
+        var entry = JaasEntry.Parse("a.Module Required\n\tone = \"x;= \\\"y\\\\\" two='z' three=true ; ")!;
+
+        Assert.Equal(
+            ["one x;= \"y\\", "three true", "two z"],
+            entry.Options.Select(static one => $"{one.Key} {one.Value}"));
+    }
+
+    private static SettingsReading Read(params string[] lines)
+    {
+        var given = new Dictionary<string, string>();
+        string[] usual =
+            ["listeners=SASL_SSL://h:1", "sasl.enabled.mechanisms=PLAIN", Jaas
+                + "M required user_a=hunter2;"];
+        foreach (var line in usual.Concat(lines))
+        {
+            given[line.Split('=')[0]] = line.Split('=', 2)[1];
+        }
+        return NodeSettingsReader.Read(given, "h");
+    }
+}
