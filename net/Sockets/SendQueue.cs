@@ -140,9 +140,9 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             var isFileNext = false;
             foreach (var piece in pieces)
             {
-                isFileNext = piece.File is not null;
-                if (isFileNext || offered >= NetLimits.SendBytesPerTurn || !TryGather(piece.BytesFrom(skip)))
+                if (offered >= NetLimits.SendBytesPerTurn || !TryGather(piece, skip))
                 {
+                    isFileNext = piece.File is not null;
                     break;
                 }
                 offered += piece.Count - skip;
@@ -159,19 +159,23 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             return ProgressOf(error, sentBytes < offered);
         }
 
-        private bool TryGather(ArraySegment<byte> bytes)
+        /// <summary>
+        /// Copies a small piece into the scratch buffer. For a file range, that one read costs less than
+        /// sendfile and the further sends around it.
+        /// </summary>
+        private bool TryGather(in SendPiece piece, int skip)
         {
-            if (bytes.Count > NetLimits.CopiedPieceMaxBytes || bytes.Count > _scratch.Length - _scratchUsed)
+            var count = piece.Count - skip;
+            if (count > NetLimits.CopiedPieceMaxBytes || count > _scratch.Length - _scratchUsed)
             {
-                return TryAddSegment(bytes);
+                return piece.File is null && TryAddSegment(piece.BytesFrom(skip));
             }
-            var copy = new ArraySegment<byte>(_scratch, _scratchUsed, bytes.Count);
-            if (!TryExtendScratch(bytes.Count) && !TryAddSegment(copy))
+            var copy = new ArraySegment<byte>(_scratch, _scratchUsed, count);
+            if (piece.Read(skip, copy) < count || (!TryExtendScratch(count) && !TryAddSegment(copy)))
             {
                 return false;
             }
-            bytes.AsSpan().CopyTo(copy);
-            _scratchUsed += bytes.Count;
+            _scratchUsed += count;
             return true;
         }
 

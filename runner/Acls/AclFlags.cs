@@ -23,16 +23,13 @@ internal sealed class AclFlags
             Many("--user-principal", "principal", "A user for whom others may create or describe tokens.")),
     ];
 
-    private readonly (AclPermission Permission, Option<string[]> Principals,
-        Option<string[]> Hosts)[] _grants =
+    private readonly Grant[] _grants =
     [
-        (AclPermission.Allow,
-            Many("--allow-principal", "principal",
-                "A principal to allow, such as User:alice or User:* for all."),
+        new(AclPermission.Allow,
+            Many("--allow-principal", "principal", "A principal to allow: User:alice, or User:* for all."),
             Many("--allow-host", "ip", "An address from which they are allowed. Default: all.")),
-        (AclPermission.Deny,
-            Many("--deny-principal", "principal",
-                "A principal to deny. A denial overrides every permission."),
+        new(AclPermission.Deny,
+            Many("--deny-principal", "principal", "A principal to deny. This overrides every permission."),
             Many("--deny-host", "ip", "An address from which they are denied. Default: all.")),
     ];
 
@@ -74,6 +71,8 @@ internal sealed class AclFlags
     public Option<bool> Json { get; } =
         new("--json") { Description = "Prints the listed, added or removed ACLs as JSON." };
 
+    private Option[] OperationFlags => [_operations, _producer, _consumer];
+
     public void AddTo(Command command)
     {
         Client.AddTo(command);
@@ -81,7 +80,7 @@ internal sealed class AclFlags
         [
             Add, Remove, List, .. _resources.Select(static one => one.Flag), _cluster, _pattern,
             .. _grants.SelectMany(static one => new[] { one.Principals, one.Hosts }),
-            _operations, _producer, _consumer, _idempotent, Principals, Force, Json,
+            .. OperationFlags, _idempotent, Principals, Force, Json,
         ];
         Array.ForEach(options, command.Add);
         command.Validators.Add(Validate);
@@ -151,9 +150,12 @@ internal sealed class AclFlags
             AclResource.Cluster when result.GetValue(_idempotent) => [IdempotentWrite],
             _ => [],
         };
-        AclOperation[] ofConsumer = !consumes ? [] : type == AclResource.Topic
-            ? [Read, Describe]
-            : type == AclResource.Group ? [Read] : [];
+        AclOperation[] ofConsumer = !consumes ? [] : type switch
+        {
+            AclResource.Topic => [Read, Describe],
+            AclResource.Group => [Read],
+            _ => [],
+        };
         return produces || consumes
             ? ofProducer.Union(ofConsumer)
             : Values(result, _operations).Select(Parse).DefaultIfEmpty(All);
@@ -166,9 +168,10 @@ internal sealed class AclFlags
         {
             return;
         }
-        Option[] ofChanges = [.. _grants.SelectMany(static one => new[] { one.Principals, one.Hosts }),
-            _operations, _producer, _consumer];
-        Array.ForEach(ofChanges, flag => FlagRules.Allow(result, flag, Add, Remove));
+        foreach (var flag in _grants.Select(static one => one.Principals).Concat(OperationFlags))
+        {
+            FlagRules.Allow(result, flag, Add, Remove);
+        }
         Array.ForEach(_grants, grant => FlagRules.Allow(result, grant.Hosts, grant.Principals));
         FlagRules.Allow(result, Principals, List);
         FlagRules.Allow(result, _idempotent, _producer);
@@ -187,22 +190,32 @@ internal sealed class AclFlags
 
     private string? Problem(CommandResult result)
     {
-        var acls = Acls(result);
-        var needsPrincipal = result.GetValue(Add) || new Option[] { _operations, _producer, _consumer }.Any(
-            flag => FlagRules.IsGiven(result, flag));
-        return Resources(result).Count == 0
-            ? "name a resource: --topic, --group, --transactional-id or --cluster."
-            : needsPrincipal && !NamesPrincipals(result)
-                ? "name a principal: --allow-principal or --deny-principal."
-            : result.GetValue(Add)
-                && result.GetValue(_pattern) is not (AclPattern.Literal or AclPattern.Prefixed)
-                ? "--add needs --resource-pattern-type literal or prefixed."
-            : acls.Find(static acl => !acl.Principal.Contains(':')) is { } bare
-                ? $"the principal {bare.Principal} has no type: write User:{bare.Principal}."
-            : acls.Find(static acl => acl.Operation != All
-                && !Supported(acl.Resource).Contains(acl.Operation)) is { } odd
-                ? $"--operation: the operations on a {odd.Resource} are All, "
-                    + $"{string.Join(", ", Supported(odd.Resource))}."
-            : null;
+        if (Resources(result).Count == 0)
+        {
+            return "name a resource: --topic, --group, --transactional-id or --cluster.";
+        }
+        if (!NamesPrincipals(result)
+            && (result.GetValue(Add) || OperationFlags.Any(flag => FlagRules.IsGiven(result, flag))))
+        {
+            return "name a principal: --allow-principal or --deny-principal.";
+        }
+        if (result.GetValue(Add)
+            && result.GetValue(_pattern) is not (AclPattern.Literal or AclPattern.Prefixed))
+        {
+            return "--add needs --resource-pattern-type literal or prefixed.";
+        }
+        return Acls(result).Select(Problem).FirstOrDefault(static problem => problem is not null);
     }
+
+    private static string? Problem(Acl acl)
+    {
+        AclOperation[] supported = [All, .. Supported(acl.Resource)];
+        return !acl.Principal.Contains(':')
+            ? $"the principal {acl.Principal} has no type: write User:{acl.Principal}."
+            : supported.Contains(acl.Operation) ? null
+            : $"--operation: the operations on a {acl.Resource} are {string.Join(", ", supported)}.";
+    }
+
+    private sealed record Grant(
+        AclPermission Permission, Option<string[]> Principals, Option<string[]> Hosts);
 }

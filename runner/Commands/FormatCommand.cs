@@ -86,8 +86,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             IgnoresFormatted = parsed.GetValue(flags.IgnoreFormatted),
             IsStandalone = isStandalone,
             InitialVoters = founders,
-            FirstRecords = [.. (parsed.GetValue(flags.AddScram) ?? [])
-                .Select(text => ScramOption.RecordOf(flags.AddScram.Name, text))],
+            FirstRecords = flags.Users(parsed),
         });
         if (problem is not null)
         {

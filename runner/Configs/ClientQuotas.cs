@@ -35,13 +35,10 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
             ? []
             : await session.Query(
                 admin => admin.Users.Describe(user.Name, ClientSession.QueryTimeoutMs), cancel);
-        Print(
-            [
-                .. described.Select(static one => one with { Entity = UserFirst(one.Entity) })
-                    .OrderBy(static one => QuotaFormatter.Described(one.Entity), StringComparer.Ordinal),
-            ],
-            [.. credentials.GroupBy(static one => one.User)
-                .OrderBy(static one => one.Key, StringComparer.Ordinal)]);
+        var quotas = described.Select(static one => one with { Entity = UserFirst(one.Entity) })
+            .OrderBy(static one => QuotaFormatter.Described(one.Entity), StringComparer.Ordinal);
+        var users = credentials.OrderBy(static one => one.User, StringComparer.Ordinal);
+        Print([.. quotas], [.. users.GroupBy(static one => one.User)]);
         return ExitCode.Ok;
     }
 
@@ -59,9 +56,10 @@ internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResul
             throw new CommandException(
                 "a SCRAM password is set for one named user, and not together with quotas", ExitCode.Usage);
         }
-        var options = changes.Select(one => one.Value is null
-            ? null
-            : new ScramOption("--add-config", one.Name, one.Value, user)).ToList();
+        var options = changes
+            .Select(
+                one => one.Value is null ? null : new ScramOption("--add-config", one.Name, one.Value, user))
+            .ToList();
         foreach (var (change, option) in changes.Zip(options))
         {
             await session.Change(

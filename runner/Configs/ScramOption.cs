@@ -26,10 +26,9 @@ internal sealed class ScramOption
     public ScramOption(string flag, string mechanism, string fields, string? user)
     {
         var usage = new CommandException(
-            $"{flag}: write SCRAM-SHA-256=[{(user is null ? "name=USER," : "")}password=PASSWORD] or the "
-                + "same with "
-                + $"SCRAM-SHA-512; iterations=N may be added, from {ScramMechanism.IterationsMin} to "
-                + $"{ScramMechanism.IterationsMax}",
+            $"{flag}: write SCRAM-SHA-256=[{(user is null ? "name=USER," : "")}password=PASSWORD], or the "
+                + "same with SCRAM-SHA-512; iterations=N may be added, "
+                + $"from {ScramMechanism.IterationsMin} to {ScramMechanism.IterationsMax}",
             ExitCode.Usage);
         foreach (var field in fields.Split(','))
         {

@@ -1,4 +1,7 @@
+using System.Collections.Generic;
 using System.CommandLine;
+using System.Linq;
+using Testbed.Wire;
 
 namespace Testbed.Runner.Serving;
 
@@ -40,6 +43,10 @@ internal sealed class FormatFlags
             + "Give each controller the same users.",
         HelpName = "credential",
     };
+
+    /// <summary>Returns the credentials of --add-scram as metadata records.</summary>
+    public List<IMetadataRecord> Users(ParseResult parsed) =>
+        [.. (parsed.GetValue(AddScram) ?? []).Select(text => ScramOption.RecordOf(AddScram.Name, text))];
 
     public void AddTo(Command command)
     {

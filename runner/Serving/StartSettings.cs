@@ -51,7 +51,7 @@ public sealed class StartSettings(
         try
         {
             var given = Override(file is null ? WithoutFile() : WithFile(file));
-            settings = ConfigProviders.Resolve(given, environment);
+            settings = JaasFile.AddTo(ConfigProviders.Resolve(given, environment), environment);
             problem = null;
             return true;
         }

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -9,13 +8,14 @@ namespace Testbed.Runner;
 /// <summary>Turns broker and network errors into messages with advice for the user.</summary>
 internal static class ClientErrors
 {
+    private const string Closed = "the connection was closed";
+
     /// <summary>Creates the failure for a cluster in which no broker responded.</summary>
     public static CommandException Unreachable(
         IReadOnlyList<NetworkAddress> bootstrap, string? detail) => new(
         $"no broker of {string.Join(',', bootstrap)} has answered: {detail ?? "no answer in time"}. "
         + "Is it running, and does --bootstrap-server name it?"
-        + (detail?.Contains("connection was", StringComparison.Ordinal) == true
-            && !detail.EndsWith("refused", StringComparison.Ordinal)
+        + (detail is Closed or "the connection was lost"
             ? " If its listener uses TLS or SASL, set security.protocol in a file for --command-config."
             : ""));
 
@@ -58,7 +58,7 @@ internal static class ClientErrors
         CloseReason.Refused => "the connection was refused",
         CloseReason.Unreachable => "the host name is unknown or no route leads there",
         CloseReason.Malformed => "the server does not speak Kafka's protocol",
-        CloseReason.Reset or CloseReason.Remote => "the connection was closed",
+        CloseReason.Reset or CloseReason.Remote => Closed,
         _ => "no answer in time",
     };
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -29,9 +30,20 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
     public static async Task Run(string what, NetworkAddress bootstrap, Process[] brokers)
     {
+        using var security = new ClientSecurity(
+            (Environment.GetEnvironmentVariable("CLIENT_CONFIG") is { } file
+                ? await File.ReadAllLinesAsync(file)
+                : [])
+                .Select(static line => line.Split('=', 2))
+                .Where(static parts => parts.Length == 2)
+                .ToDictionary(static parts => parts[0], static parts => parts[1]));
+        var options = new ClusterOptions
+        {
+            Bootstrap = [bootstrap],
+            Connections = new ConnectionOptions { Security = security.Connections },
+        };
         var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
-        host.Start(
-            shard => _ = Measure(new ClusterClient(shard, new ClusterOptions { Bootstrap = [bootstrap] })));
+        host.Start(shard => _ = Measure(new ClusterClient(shard, options)));
         if (await host.Completion is { } error)
         {
             throw new InvalidOperationException("the measurement failed", error);
@@ -77,6 +89,14 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
                     : 0;
             });
         }
+        await Load("new connection", async () =>
+        {
+            var connection = new BrokerConnection(
+                cluster.Shard, cluster.Options.Bootstrap[0], cluster.Options.Connections);
+            var outcome = await connection.Send<MetadataResponse>(new MetadataRequest(), new(PatienceMs));
+            connection.Close();
+            return outcome.HasResponse ? 1 : 0;
+        });
     }
 
     private async EngineTask Load(string name, Func<EngineTask<int>> request)
@@ -95,7 +115,8 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
             {
                 var eachUs = (ProcessorMs - usedMs) * 1_000 / count;
                 Console.WriteLine(
-                    $"{name}: {eachUs:F0} us of processor time each, {bytes / 1_000 / LoadMs} MB/s");
+                    $"{name}: {eachUs:F0} us of processor time each, {count * 1_000 / LoadMs} a second, "
+                        + $"{bytes / 1_000 / LoadMs} MB/s");
             }
         }
     }

@@ -21,7 +21,8 @@ internal static class SettingEnds
         "broker.id", "node.id", "num.partitions", "default.replication.factor",
         "socket.request.max.bytes", "message.max.bytes", "max.message.bytes", "max.connections.per.ip",
         "max.connections", "broker.session.timeout.ms", "replica.socket.timeout.ms",
-        "log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms",
+        "max.connection.creation.rate", "log.message.timestamp.before.max.ms",
+        "message.timestamp.before.max.ms",
         "log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms",
     ];
 

@@ -45,13 +45,12 @@ internal sealed class AclIndex
         Denied,
     }
 
-    public static Acl Read(AccessControlEntryRecord record) =>
-        new((AclResource)record.ResourceType, record.ResourceName, record.Principal,
-            (AclOperation)record.Operation)
+    public static Acl Read(AccessControlEntryRecord acl) =>
+        new((AclResource)acl.ResourceType, acl.ResourceName, acl.Principal, (AclOperation)acl.Operation)
         {
-            Pattern = (AclPattern)record.PatternType,
-            Host = record.Host,
-            Permission = (AclPermission)record.PermissionType,
+            Pattern = (AclPattern)acl.PatternType,
+            Host = acl.Host,
+            Permission = (AclPermission)acl.PermissionType,
         };
 
     public Finding Find(Requester who, AclOperation operation, AclResource type, string name)
@@ -82,10 +81,10 @@ internal sealed class AclIndex
 
     /// <summary>Whether some topic name is allowed and not denied (KIP-679).</summary>
     public bool AllowsAnyTopic(Requester who, AclOperation operation) => _allowingTopics.Exists(acl =>
-        Applies(acl, who, operation) && Finding.Allowed == Find(
-            who, operation, AclResource.Topic, acl.Pattern == AclPattern.Prefixed
-                ? acl.Name + '?'
-                : acl.Name));
+    {
+        var example = acl.Pattern == AclPattern.Prefixed ? acl.Name + '?' : acl.Name;
+        return Applies(acl, who, operation) && Find(who, operation, acl.Resource, example) == Finding.Allowed;
+    });
 
     /// <summary>A permission to use a resource implies describing it. A denial implies nothing.</summary>
     private static bool Applies(Acl acl, Requester who, AclOperation operation) =>

@@ -56,7 +56,7 @@ public sealed class Authorizer(
 /// <summary>Trace event: a request named a resource for which its sender lacks the permission.</summary>
 public readonly record struct AccessDenied(
     Requester Who, ApiKey Api, AclOperation Operation, AclResource Resource, string ResourceName)
-        : ITraceEvent
+    : ITraceEvent
 {
     public string Name => "access-denied";
 

@@ -91,8 +91,7 @@ internal static class Envelopes
             ? DefaultPrincipalData.Read(ref reader, 0)
             : throw reader.Malformed(MalformedReason.UnknownFrame);
         var host = Encoding.UTF8.GetString(envelope.ClientHostAddress.Span);
-        return new Requester(
-            $"{principal.Type}:{principal.Name}", host) { IsByToken = principal.TokenAuthenticated };
+        return new($"{principal.Type}:{principal.Name}", host) { IsByToken = principal.TokenAuthenticated };
     }
 
     private static byte[] Written(IBuffers buffers, Action<WireWriter> write)

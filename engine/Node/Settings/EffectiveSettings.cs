@@ -71,8 +71,8 @@ internal static class EffectiveSettings
     private static ImmutableArray<string> OfListeners { get; } =
     [
         "ssl.keystore.type", "ssl.keystore.location", "ssl.keystore.password", "ssl.key.password",
-        "ssl.keystore.key", "ssl.keystore.certificate.chain", "ssl.truststore.type",
-        "ssl.truststore.location",
+        "ssl.keystore.key", "ssl.keystore.certificate.chain",
+        "ssl.truststore.type", "ssl.truststore.location",
         "ssl.truststore.password", "ssl.truststore.certificates", "ssl.client.auth", "ssl.enabled.protocols",
         "ssl.cipher.suites", "ssl.endpoint.identification.algorithm", "ssl.principal.mapping.rules",
         "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.server.max.receive.size",

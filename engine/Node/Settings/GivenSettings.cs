@@ -67,20 +67,20 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             return;
         }
         Tell(_ofSecureListeners.FindAll(static name => !IsEffective(name)), "that Testbed does not have", "");
+        var strays = _kept.Keys
+            .Where(static name => name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal))
+            .Where(
+                name => !security.Listeners.Any(it => name.StartsWith(it.Own(""), StringComparison.Ordinal)));
         Tell(
-            [
-                .. _kept.Keys.Where(name => name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal)
-                    && !security.Listeners.Any(
-                        one => name.StartsWith(one.Own(""), StringComparison.Ordinal))),
-            ],
+            [.. strays],
             "for a listener that this node does not have",
             "; write the listener's name in lower case");
     }
 
     private static bool IsEffective(string name) =>
-        ListenerPrefix.Remove(name) is var setting && setting != name
-        ? EffectiveSettings.HasForListener(setting)
-        : EffectiveSettings.Has(name);
+        name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal)
+            ? EffectiveSettings.HasForListener(ListenerPrefix.Remove(name))
+            : EffectiveSettings.Has(name);
 
     private void Tell(List<string> names, string which, string reason)
     {
@@ -94,9 +94,8 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
 
     private void Keep(SettingDefinition definition, string name, string value)
     {
-        if (((definition with { Name = name }).Problem(value)
-            ?? ProtectiveSettings.Problem(name, value.Trim()))
-            is { } problem)
+        var named = definition with { Name = name };
+        if ((named.Problem(value) ?? ProtectiveSettings.Problem(name, value.Trim())) is { } problem)
         {
             errors.Add(problem);
             return;

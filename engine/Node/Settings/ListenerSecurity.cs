@@ -61,10 +61,11 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
 internal static class ListenerPrefix
 {
     /// <summary>Returns the setting without its prefix, or the name itself if it has none.</summary>
-    public static string Remove(string name) =>
-        name.Split('.', 4) is not ["listener", "name", _, var rest] ? name
-        : rest.Split(
-            '.', 2) is ["plain" or "scram-sha-256" or "scram-sha-512" or "oauthbearer" or "gssapi", var own]
-            ? own
-            : rest;
+    public static string Remove(string name) => name.Split('.') switch
+    {
+        ["listener", "name", _, "plain" or "oauthbearer" or "gssapi", .. var rest] => string.Join('.', rest),
+        ["listener", "name", _, "scram-sha-256" or "scram-sha-512", .. var rest] => string.Join('.', rest),
+        ["listener", "name", _, .. var rest] => string.Join('.', rest),
+        _ => name,
+    };
 }

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
+using static Testbed.Client.SaslCredentials;
 
 namespace Testbed.Node.Settings;
 
@@ -12,7 +13,6 @@ namespace Testbed.Node.Settings;
 internal sealed class SecurityReader(
     SettingValues values, ListenerReader protocols, List<string> warnings, List<string> errors)
 {
-    private const string Supported = SaslCredentials.Supported;
     private const string InterBrokerProtocol = "security.inter.broker.protocol";
     private const string InterBrokerListener = "inter.broker.listener.name";
 
@@ -81,7 +81,7 @@ internal sealed class SecurityReader(
 
     private void CheckServer(ListenerSecurity listener)
     {
-        if (listener.Mechanisms.Count == 0 || !listener.Mechanisms.All(SaslCredentials.IsSupported))
+        if (listener.Mechanisms.Count == 0 || !listener.Mechanisms.All(IsSupported))
         {
             errors.Add($"sasl.enabled.mechanisms={listener.Text("sasl.enabled.mechanisms")}: listener "
                 + $"{listener.Name} can offer {Supported}; Kerberos (GSSAPI) is not implemented");
@@ -112,7 +112,7 @@ internal sealed class SecurityReader(
             errors.Add($"{listener.Own(mechanism, Handler)}={handler}: Testbed cannot run Java classes; take "
                 + "the setting out, and use the built-in check of passwords or tokens");
         }
-        else if (mechanism == SaslCredentials.PlainName
+        else if (mechanism == PlainName
             && jaas?.Options.Any(static one => one.Key.StartsWith("user_", StringComparison.Ordinal)) != true)
         {
             errors.Add($"listener {listener.Name} offers PLAIN but has no users; set {setting}=org.apache."
@@ -121,9 +121,8 @@ internal sealed class SecurityReader(
         else if (jaas?.Option(JaasEntry.UnsecuredUser) is not null
             && string.IsNullOrEmpty(listener.Text(mechanism, "sasl.oauthbearer.jwks.endpoint.url")))
         {
-            warnings.Add(
-                $"listener {listener.Name} accepts unsigned tokens, so every client can log in as any "
-                + "user; outside development, set sasl.oauthbearer.jwks.endpoint.url");
+            warnings.Add($"listener {listener.Name} accepts unsigned tokens, so every client can log in as "
+                + "any user; outside development, set sasl.oauthbearer.jwks.endpoint.url");
         }
     }
 
@@ -135,21 +134,16 @@ internal sealed class SecurityReader(
             return;
         }
         var mechanism = values.Text(setting)!.ToUpperInvariant();
-        if (!(listener.IsServed
-            ? listener.Mechanisms.Contains(mechanism)
-            : SaslCredentials.IsSupported(mechanism)))
+        var offered = listener.IsServed ? string.Join(", ", listener.Mechanisms) : Supported;
+        if (!IsSupported(mechanism) || (listener.IsServed && !listener.Mechanisms.Contains(mechanism)))
         {
-            errors.Add(
-                $"{setting}={mechanism}: nodes log in at listener {listener.Name} with this mechanism; "
-                + "choose one of "
-                + (listener.IsServed ? string.Join(", ", listener.Mechanisms) : Supported));
+            errors.Add($"{setting}={mechanism}: nodes log in at listener {listener.Name} with this "
+                + $"mechanism; choose one of {offered}");
         }
-        else if (mechanism != SaslCredentials.BearerName
-            && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
+        else if (mechanism != BearerName && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
         {
-            errors.Add(
-                $"{listener.Own(mechanism, ListenerSecurity.Jaas)} needs the username and password with "
-                + $"which this node logs in at other nodes; {JaasEntry.Syntax}");
+            errors.Add($"{listener.Own(mechanism, ListenerSecurity.Jaas)} needs the username and password "
+                + $"with which this node logs in at other nodes; {JaasEntry.Syntax}");
         }
         listener.LoginMechanism = mechanism;
     }
@@ -159,11 +153,11 @@ internal sealed class SecurityReader(
         const string Everyone = SecuritySettings.AllowEveryoneSetting;
         if (!settings.HasAuthorizer)
         {
-            warnings.AddRange(
-                new[] { SecuritySettings.SuperUsersSetting, Everyone }.Where(values.IsGiven).Select(
-                static name =>
-                    $"{name} is ignored, because authorizer.class.name is not set: every client may "
-                    + "do everything"));
+            foreach (var name in new[] { SecuritySettings.SuperUsersSetting, Everyone }.Where(values.IsGiven))
+            {
+                warnings.Add($"{name} is ignored, because authorizer.class.name is not set: every client "
+                    + "may do everything");
+            }
             return;
         }
         if (settings.SuperUsers.FirstOrDefault(static one => !one.Contains(':')) is { } bare)

@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
 using System.Linq;
+using Testbed.Client;
 using Testbed.Node.Settings;
 using Testbed.Runner.Serving;
 using Xunit;
@@ -48,19 +50,19 @@ public sealed class KafkaVariablesTests
         """;
 
     private const string WithPasswords = Common + """
-        KAFKA_ADVERTISED_LISTENERS: SASL_PLAINTEXT_HOST://localhost:9094,SASL_PLAINTEXT://broker:19094
+        KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9094,PLAINTEXT://broker:19094
         KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker:29093
-        KAFKA_LISTENERS: CONTROLLER://:29093,SASL_PLAINTEXT_HOST://:9094,SASL_PLAINTEXT://:19094
-        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_PLAINTEXT_HOST:SASL_PLAINTEXT
-        KAFKA_OPTS: -Djava.security.auth.login.config=/etc/kafka/secrets/broker_jaas.conf
+        KAFKA_LISTENERS: CONTROLLER://:29093,HOST://:9094,PLAINTEXT://:19094
+        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: CONTROLLER:PLAINTEXT,HOST:SASL_PLAINTEXT,PLAINTEXT:SASL_SSL
+        KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL: PLAIN
         KAFKA_SASL_ENABLED_MECHANISMS: PLAIN
         """;
 
     private const string Encrypted = Common + """
-        KAFKA_ADVERTISED_LISTENERS: SSL://localhost:9093,SSL-INTERNAL://broker:19093
+        KAFKA_ADVERTISED_LISTENERS: SSL://localhost:9093,PLAINTEXT://broker:19093
         KAFKA_CONTROLLER_QUORUM_VOTERS: 1@broker:29093
-        KAFKA_LISTENERS: SSL://:9093,CONTROLLER://:29093,SSL-INTERNAL://:19093
-        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SSL:SSL,CONTROLLER:PLAINTEXT,SSL-INTERNAL:SSL
+        KAFKA_LISTENERS: SSL://:9093,CONTROLLER://:29093,PLAINTEXT://:19093
+        KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: SSL:SSL,CONTROLLER:PLAINTEXT,PLAINTEXT:SSL
         KAFKA_SSL_CLIENT_AUTH: required
         """;
 
@@ -80,11 +82,36 @@ public sealed class KafkaVariablesTests
                 + $"voters {settings.Voters.Count}");
     }
 
-    [Theory]
-    [InlineData(WithPasswords, "listener SASL_PLAINTEXT asks for SASL_PLAINTEXT")]
-    [InlineData(Encrypted, "listener SSL asks for SSL")]
-    public void A_broker_with_passwords_or_encryption_does_not_start(string variables, string expected) =>
-        Assert.Contains(Read(variables).Errors, error => error.Contains(expected));
+    [Fact]
+    public void A_broker_of_a_compose_file_encrypts_and_asks_for_certificates()
+    {
+        var listener = Read(Encrypted).Settings!.Security.InterBroker!;
+
+        Assert.Equal(
+            (SecurityProtocol.Ssl, "required"), (listener.Protocol, listener.Text("ssl.client.auth")));
+    }
+
+    [Fact]
+    public void A_broker_takes_its_users_from_the_JAAS_file_in_KAFKA_OPTS()
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "jaas.conf");
+        File.WriteAllText(file, """
+            // KafkaServer { a.PlainLoginModule required user_a="old"; };
+            KafkaServer {
+              org.apache.kafka.common.security.plain.PlainLoginModule required /* nodes */
+              username="a" password="b" user_a="p;}//w";
+            };
+            host.KafkaServer { a.PlainLoginModule required user_a=own; };
+            """);
+
+        var security = Read($"{WithPasswords}\nKAFKA_OPTS: -Xss1m -Djava.security.auth.login.config={file}")
+            .Settings!.Security;
+
+        Assert.Equal(
+            ["own", "p;}//w", null], security.Listeners.Select(one => one.JaasOf("PLAIN")?.Option("user_a")));
+        Assert.Contains(Read(WithPasswords).Errors, static error => error.Contains("has no users"));
+    }
 
     [Theory]
     [InlineData("KAFKA_LOG_DIRS: /a\nKAFKA_VERSION: 4", "log.dirs=/a")]
@@ -106,8 +133,11 @@ public sealed class KafkaVariablesTests
         Assert.False(new StartSettings("/nowhere", [], Parse(Alone)).TryCollect(out _, out _));
     }
 
-    private static SettingsReading Read(string variables) =>
-        NodeSettingsReader.Read(KafkaVariables.Read(Parse(variables)), "this-host");
+    private static SettingsReading Read(string variables)
+    {
+        Assert.True(new StartSettings(null, [], Parse(variables)).TryCollect(out var settings, out _));
+        return NodeSettingsReader.Read(settings, "this-host");
+    }
 
     private static Dictionary<string, string> Parse(string variables) =>
         variables.Split('\n', StringSplitOptions.RemoveEmptyEntries)

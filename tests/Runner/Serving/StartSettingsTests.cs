@@ -62,8 +62,7 @@ public sealed class StartSettingsTests : IDisposable
 
         variables["KAFKA_AUTHORIZER_CLASS_NAME"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
         Assert.True(new StartSettings(null, [], variables).TryCollect(out settings, out _));
-        Assert.Contains(
-            "every client could read", NodeSettingsReader.Read(settings, "here").Errors.Single());
+        Assert.True(NodeSettingsReader.Read(settings, "here").Settings!.Security.HasAuthorizer);
     }
 
     [Fact]

@@ -64,17 +64,10 @@ internal static class AclRequests
         var response = new DeleteAclsResponse();
         foreach (var one in request.Filters)
         {
-            var filter =
-                Filter(one.ResourceTypeFilter, one.PatternTypeFilter, one.Operation, one.PermissionType)
-                with
-                {
-                    Name = one.ResourceNameFilter,
-                    Principal = one.PrincipalFilter,
-                    Host = one.HostFilter,
-                };
+            var filter = Filter(one);
             var found = left > 0 ? Matching(before, filter).ToList() : null;
-            var error = !IsKnown(filter) ? UnknownValue : found is null || found.Count > left
-                ? TooMany
+            var error = !IsKnown(filter) ? UnknownValue
+                : found is null || found.Count > left ? TooMany
                 : null;
             left -= Math.Max(1, found?.Count ?? 0);
             found = error is null ? found! : [];
@@ -106,6 +99,10 @@ internal static class AclRequests
             Resources = [.. resources.Select(static acls => Described([.. acls]))],
         };
     }
+
+    private static AclFilter Filter(DeleteAclsRequestFilter one) =>
+        Filter(one.ResourceTypeFilter, one.PatternTypeFilter, one.Operation, one.PermissionType)
+            with { Name = one.ResourceNameFilter, Principal = one.PrincipalFilter, Host = one.HostFilter };
 
     private static AclFilter Filter(sbyte resource, sbyte pattern, sbyte operation, sbyte permission) => new()
     {

@@ -9,7 +9,8 @@ namespace Testbed.Node.Groups;
 internal sealed class Subscriptions(ConsumerGroup group, IGroupHost host)
 {
     private readonly SortedDictionary<string, TopicPattern> _patterns = new(StringComparer.Ordinal);
-    // By pattern.
+
+    // The topics that each pattern may match.
     private readonly SortedDictionary<string, VisibleTopics> _visible = new(StringComparer.Ordinal);
 
     /// <summary>

@@ -1,6 +1,7 @@
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -18,7 +19,7 @@ internal sealed class TopicsDeleted(bool isAllowed)
         var response = new DeleteTopicsResponse();
         var entries = request.TopicNames.Select(static name => (Name: (string?)name, Id: Uuid.Zero))
             .Concat(request.Topics.Select(static topic => (topic.Name, Id: topic.TopicId)));
-        foreach (var group in entries.GroupBy(entry => KeyOf(draft, entry)).ToList())
+        foreach (var group in entries.GroupBy(entry => KeyOf(draft.Image, draft.Access, entry)).ToList())
         {
             var name = group.FirstOrDefault(static entry => entry.Name is not null).Name;
             var id = group.FirstOrDefault(static entry => !entry.Id.IsZero).Id;
@@ -33,10 +34,10 @@ internal sealed class TopicsDeleted(bool isAllowed)
     /// Returns a key for finding duplicates: the id of the topic that an entry identifies by name or by id.
     /// An invalid entry, or one for an unknown or forbidden topic, is its own key.
     /// </summary>
-    private static (string? Name, Uuid Id) KeyOf(MetadataDraft draft, (string? Name, Uuid Id) entry) =>
-        (entry.Name is null || entry.Id.IsZero) && Find(draft.Image, entry) is { } topic
-            && (draft.Access.Covers(AclResource.Cluster)
-                || draft.Access.Covers(AclResource.Topic, topic.Name))
+    private static (string? Name, Uuid Id) KeyOf(
+        MetadataImage image, RequestAccess access, (string? Name, Uuid Id) entry) =>
+        (entry.Name is null || entry.Id.IsZero) && Find(image, entry) is { } topic
+            && (access.Covers(AclResource.Cluster) || access.Covers(AclResource.Topic, topic.Name))
                 ? (null, topic.Id)
                 : entry;
 

@@ -95,8 +95,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 && (_quota = quotas.OfFetch(exchange)) is not null)
             {
                 // A larger response would mute the connection for longer than clients wait.
-                limit = (int)Math.Min(
-                    limit, Math.Min(_quota.PerKilosecond / 1000, limit) * quotas.BurstMs / 1000);
+                var perSecond = Math.Min(_quota.PerKilosecond / 1000, limit);
+                limit = (int)Math.Min(limit, perSecond * quotas.BurstMs / 1000);
             }
             _reading = new FetchReading(node, request, exchange.Access, context, limit)
             {

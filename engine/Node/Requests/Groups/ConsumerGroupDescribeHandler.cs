@@ -77,12 +77,11 @@ internal sealed class ConsumerGroupDescribeHandler(NodeContext node, GroupCoordi
         }
         var group = members.Group;
         var described = group.Members.Select(member => Describe(group, member)).ToList();
-        if (described.SelectMany(
-            static one => one.Assignment.TopicPartitions.Concat(one.TargetAssignment.TopicPartitions))
-            .Any(topic => node.IsDenied(access, topic.TopicName)))
+        var topics = described.SelectMany(static one => new[] { one.Assignment, one.TargetAssignment })
+            .SelectMany(static assignment => assignment.TopicPartitions);
+        if (topics.Any(topic => node.IsDenied(access, topic.TopicName)))
         {
-            return Failed(id, ErrorCode.TopicAuthorizationFailed,
-                "the group reads a topic that the user may not describe");
+            return Failed(id, ErrorCode.TopicAuthorizationFailed, "the user may not describe all its topics");
         }
         return new ConsumerGroupDescribeResponseDescribedGroup
         {

@@ -19,7 +19,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
 
     protected override void Handle(Exchange exchange, ConsumerGroupHeartbeatRequest request)
     {
-        var later = new DeferredResponse(exchange);
+        var (later, access) = (new DeferredResponse(exchange), exchange.Access);
         if (exchange.Version < FirstVersionWithOwnIds
             && request is { MemberId: "", MemberEpoch: HeartbeatCommand.Joins })
         {
@@ -29,11 +29,9 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         {
             Respond(later, new HeartbeatResult(ErrorCode.UnsupportedVersion, obstacle));
         }
-        else if (request.SubscribedTopicNames?.Find(
-            name => node.IsDenied(exchange.Access, name)) is { } topic)
+        else if (request.SubscribedTopicNames?.Find(name => node.IsDenied(access, name)) is { } topic)
         {
-            Respond(later, new HeartbeatResult(
-                ErrorCode.TopicAuthorizationFailed, exchange.Access.Lacks(AclResource.Topic, topic)));
+            Respond(later, new(ErrorCode.TopicAuthorizationFailed, access.Lacks(AclResource.Topic, topic)));
         }
         else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config) is { } refusal)
         {

@@ -75,11 +75,7 @@ internal sealed class NodeSecurity : IMetadataWatcher
 
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
-        if (_startImage is not null && _quorum is { } quorum
-            && _node.Image.AppliedEnd >= Offset.Max(
-                quorum.HighWatermark, Offset.Min(_logEndAtStart, quorum.LogEnd))
-            && _node.Metadata.Controller != NodeId.None
-            && _node.Image.FeatureLevel(Features.MetadataVersion) > 0)
+        if (_startImage is not null && _quorum is not null && IsReplayed(_quorum))
         {
             OnCaughtUp();
         }
@@ -97,6 +93,12 @@ internal sealed class NodeSecurity : IMetadataWatcher
         changes.Aggregate(OwnConfig, static (config, change) =>
             change.Value is null ? config.Remove(change.Name) : config.SetItem(change.Name, change.Value)),
         isTrial: true);
+
+    private bool IsReplayed(MetadataQuorum quorum) =>
+        _node.Metadata.Controller != NodeId.None
+        && _node.Image.FeatureLevel(Features.MetadataVersion) > 0
+        && _node.Image.AppliedEnd >= quorum.HighWatermark
+        && _node.Image.AppliedEnd >= Offset.Min(_logEndAtStart, quorum.LogEnd);
 
     private ConnectionSecurity Outgoing(ListenerSecurity? listener) => new()
     {

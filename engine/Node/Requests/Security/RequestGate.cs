@@ -26,18 +26,17 @@ internal static class RequestGate
     }
 
     /// <summary>Returns the response that denies the request, or null.</summary>
-    public static IResponse? Denial(in RequestAccess access, IRequest request, bool isOfController)
+    public static IResponse? Denial(RequestAccess access, IRequest request, bool isOfController)
     {
         var (id, group) = (TransactionalIdOf(request, access.Version), GroupOf(request));
-        var (type, name) = !PassesCluster(access, request, isOfController)
-            ? (AclResource.Cluster, Acl.ClusterName)
-            : id is not null && !access.MayUse(AclResource.TransactionalId, id)
-                ? (AclResource.TransactionalId, id)
-            : group is not null && !access.MayUse(AclResource.Group, group) ? (AclResource.Group, group)
-            : (AclResource.Unknown, "");
-        return type == AclResource.Unknown
-            ? null
-            : new Denials(access, RequestAccess.ErrorOf(type), access.Lacks(type, name), isOfController)
+        return !PassesCluster(access, request, isOfController) ? Deny(AclResource.Cluster, Acl.ClusterName)
+            : Check(AclResource.TransactionalId, id) ?? Check(AclResource.Group, group);
+
+        IResponse? Check(AclResource type, string? name) =>
+            name is null || access.MayUse(type, name) ? null : Deny(type, name);
+
+        IResponse Deny(AclResource type, string name) =>
+            new Denials(access, RequestAccess.ErrorOf(type), access.Lacks(type, name), isOfController)
                 .Respond(request);
     }
 

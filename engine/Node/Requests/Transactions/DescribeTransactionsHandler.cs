@@ -18,8 +18,8 @@ internal sealed class DescribeTransactionsHandler(TransactionCoordinator coordin
         DescribeTransactionsRequest request, RequestAccess access)
     {
         var response = new DescribeTransactionsResponse();
-        foreach (var started in request.TransactionalIds.Distinct().Select(id => Describe(id, access))
-            .ToList())
+        var ids = request.TransactionalIds.Distinct().ToList();
+        foreach (var started in ids.ConvertAll(id => Describe(id, access)))
         {
             response.TransactionStates.Add(await started);
         }

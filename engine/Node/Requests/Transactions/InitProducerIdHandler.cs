@@ -43,9 +43,8 @@ internal sealed class InitProducerIdHandler(
             : new ProducerStamp(request.ProducerId, request.ProducerEpoch);
         var decision = await coordinator.Decide(
             id, (entry, inputs) => TransactionRules.Init(entry, sender, timeoutMs, inputs));
-        return Response(
-            TransactionErrors.FitFenced(decision.Error, access.Version, FirstVersionWithFenced),
-                decision.Issued);
+        var error = TransactionErrors.FitFenced(decision.Error, access.Version, FirstVersionWithFenced);
+        return Response(error, decision.Issued);
     }
 
     private static InitProducerIdResponse Response(ErrorCode error, ProducerStamp producer) =>

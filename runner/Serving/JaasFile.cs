@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text.RegularExpressions;
+using Testbed.Client;
+using Testbed.Node.Settings;
+
+namespace Testbed.Runner.Serving;
+
+/// <summary>
+/// Turns the JAAS file that KAFKA_OPTS names into settings. As in Kafka, a listener's sasl.jaas.config takes
+/// precedence over the section NAME.KafkaServer, and that section over KafkaServer.
+/// </summary>
+internal static class JaasFile
+{
+    private const string Flag = "-Djava.security.auth.login.config=";
+    private const string Quoted = """
+        "(\\.|[^"\\])*"|'(\\.|[^'\\])*'
+        """;
+    private const RegexOptions Options =
+        RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture | RegexOptions.Singleline;
+
+    private static readonly Regex Comment = new($@"(?<kept>{Quoted})|//[^\n]*|/\*.*?\*/", Options);
+    private static readonly Regex Section =
+        new($@"(?<name>[\w.-]+)\s*\{{(?<body>({Quoted}|[^}}""'])*)\}}", Options);
+    private static readonly Regex Entry = new($@"(?<module>[\w.]+)({Quoted}|[^;""'])*;", Options);
+
+    /// <summary>
+    /// Returns the settings, with the file's entries for each SASL listener that lacks its own.
+    /// </summary>
+    public static IReadOnlyList<KeyValuePair<string, string>> AddTo(
+        IReadOnlyList<KeyValuePair<string, string>> given, IReadOnlyDictionary<string, string> environment)
+    {
+        var settings = given.ToDictionary(StringComparer.Ordinal);
+        var listeners = SaslListeners(settings).ToList();
+        var flag = environment.GetValueOrDefault("KAFKA_OPTS", "").Split(' ')
+            .LastOrDefault(static one => one.StartsWith(Flag, StringComparison.Ordinal));
+        if (flag is null || listeners.Count == 0)
+        {
+            return given;
+        }
+        var sections = Section.Matches(Comment.Replace(Read(flag[Flag.Length..]), "${kept} "));
+        var added =
+            from listener in listeners
+            let section =
+                sections.FirstOrDefault(one => one.Groups["name"].Value == $"{listener}.KafkaServer")
+                ?? sections.FirstOrDefault(static one => one.Groups["name"].Value == "KafkaServer")
+            from Match entry in Entry.Matches(section?.Groups["body"].Value ?? "")
+            from mechanism in MechanismsOf(entry.Groups["module"].Value)
+            let name = $"{ListenerSecurity.Prefix}{listener}.{mechanism}.{ListenerSecurity.Jaas}"
+            where settings.TryAdd(name, entry.Value)
+            select KeyValuePair.Create(name, entry.Value);
+        return [.. given, .. added];
+    }
+
+    private static IEnumerable<string> SaslListeners(Dictionary<string, string> settings)
+    {
+        string[] List(string name) =>
+            SettingValues.Split(
+                settings.GetValueOrDefault(name) ?? BrokerSettingTable.NothingGiven.Text(name));
+        var used = List("listeners").Concat(List("controller.listener.names"))
+            .Select(static one => one.Split(':')[0].ToLowerInvariant());
+        return List("listener.security.protocol.map")
+            .Select(static one => one.Split(':'))
+            .Where(static one => SecurityProtocols.Parse(one[^1])?.UsesSasl() == true)
+            .Select(static one => one[0].ToLowerInvariant())
+            .Intersect(used);
+    }
+
+    private static string[] MechanismsOf(string module) => module.Split('.')[^1] switch
+    {
+        "PlainLoginModule" => ["plain"],
+        "ScramLoginModule" => ["scram-sha-256", "scram-sha-512"],
+        "OAuthBearerLoginModule" => ["oauthbearer"],
+        _ => [],
+    };
+
+    private static string Read(string path)
+    {
+        try
+        {
+            return PropertiesFile.Decode(File.ReadAllBytes(path));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException
+            or ArgumentException)
+        {
+            throw new CommandException(
+                $"KAFKA_OPTS names the JAAS file {path}, which cannot be read: {error.Message}");
+        }
+    }
+}
