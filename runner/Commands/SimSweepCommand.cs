@@ -106,7 +106,7 @@ internal sealed class SimSweepCommand
         Programs = Programs(parsed.GetValue(_twice)),
         Required = _plan.Seconds(parsed) < SecondsForMarks
             ? []
-            : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed)),
+            : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed), _plan.Security(parsed)),
     };
 
     private static IReadOnlyList<WorkerProgram> Programs(bool isTwice) =>

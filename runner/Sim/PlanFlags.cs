@@ -50,9 +50,17 @@ internal sealed class PlanFlags
         CustomParser = static result => ReadWord<TransactionShare>(result, "--transactions"),
     };
 
+    private readonly Option<SecurityShare?> _security = new("--security")
+    {
+        Description = "The share of seeds with logins, ACLs and quotas. Default: some, which is a sixth.",
+        HelpName = "none|some|all",
+        CustomParser = static result => ReadWord<SecurityShare>(result, "--security"),
+    };
+
     public void AddTo(Command command)
     {
         command.Add(_transactions);
+        command.Add(_security);
         command.Add(_orders);
         command.Add(_replicas);
         command.Add(_mode);
@@ -67,12 +75,15 @@ internal sealed class PlanFlags
         FlagRules.Allow(result, _replicas, seed);
         FlagRules.Allow(result, _orders, seed);
         FlagRules.Allow(result, _transactions, seed);
+        FlagRules.Allow(result, _security, seed);
     }
 
     public SearchMode? Mode(ParseResult parsed) => parsed.GetValue(_mode);
 
     public TransactionShare Transactions(ParseResult parsed) =>
         parsed.GetValue(_transactions) ?? TransactionShare.Some;
+
+    public SecurityShare Security(ParseResult parsed) => parsed.GetValue(_security) ?? SecurityShare.Some;
 
     /// <summary>Returns --seconds; null if the seed determines the duration.</summary>
     public long? Seconds(ParseResult parsed) => parsed.GetValue(_seconds);
@@ -83,8 +94,8 @@ internal sealed class PlanFlags
         var (mode, seconds) = (Mode(parsed), Seconds(parsed));
         var replicasMax = parsed.GetValue(_replicas);
         var orders = parsed.GetValue(_orders) ?? OrderShare.Half;
-        var transactions = Transactions(parsed);
-        return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions);
+        var (transactions, security) = (Transactions(parsed), Security(parsed));
+        return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions, security);
     }
 
     /// <summary>Formats the given flags, for appending after the seed in a command line.</summary>
@@ -96,7 +107,8 @@ internal sealed class PlanFlags
         var orders = parsed.GetValue(_orders) is { } share ? $" --orders {NameOf(share)}" : "";
         var transactions =
             parsed.GetValue(_transactions) is { } some ? $" --transactions {NameOf(some)}" : "";
-        return mode + seconds + replicas + orders + transactions;
+        var security = parsed.GetValue(_security) is { } secure ? $" --security {NameOf(secure)}" : "";
+        return mode + seconds + replicas + orders + transactions + security;
     }
 
     private static T? ReadWord<T>(ArgumentResult result, string flag)

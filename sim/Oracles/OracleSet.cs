@@ -131,6 +131,9 @@ public sealed class OracleSet
     /// </summary>
     public void SkipTransactionChecks() => Transactions.IsSkipped = true;
 
+    /// <summary>Null unless the plan has security.</summary>
+    internal AccessOracles? Access { get; set; }
+
     internal TransactionSteps Transactions { get; }
 
     internal TransactionsEnd TransactionsEnd { get; }
@@ -141,6 +144,7 @@ public sealed class OracleSet
     /// <summary>Call when a node has applied metadata records or loaded a metadata snapshot.</summary>
     public void OnMetadata(NodeId node, MetadataImage image)
     {
+        Access?.Versions.OnMetadata(_world, node, image);
         _stops.OnApplied(_world, node);
         _decisions.Check(_world, node, image);
         _images.Check(_world, node, image);

@@ -21,6 +21,8 @@ namespace Testbed.Sim.Plans;
 [JsonDerivedType(typeof(TransformerPlan), "transformer")]
 [JsonDerivedType(typeof(CommittedReaderPlan), "committed-reader")]
 [JsonDerivedType(typeof(VersionChangerPlan), "version-changer")]
+[JsonDerivedType(typeof(AccessAdminPlan), "access-admin")]
+[JsonDerivedType(typeof(TenantPlan), "tenant")]
 public abstract record ClientPlan
 {
     /// <summary>The client's node id, from 101 to 1000.</summary>

@@ -26,13 +26,14 @@ internal static class NodeProperties
             [
                 new("node.id", $"{node.Id}"),
                 new("log.dirs", string.Join(',', node.Disks)),
-                .. plan.Nodes.Count == 1 ? Alone(node) : InCluster(plan, node),
+                .. plan.Nodes.Count == 1 ? Alone(plan, node) : InCluster(plan, node),
+                .. SecurityProperties.Of(plan, node),
                 .. settings,
             ],
             HostOf(node));
 
-    private static IEnumerable<KeyValuePair<string, string>> Alone(NodePlan node) =>
-        [new("listeners", $"PLAINTEXT://{HostOf(node)}:{Port}")];
+    private static IEnumerable<KeyValuePair<string, string>> Alone(Plan plan, NodePlan node) =>
+        [new("listeners", BrokerListener(plan, node))];
 
     private static IEnumerable<KeyValuePair<string, string>> InCluster(Plan plan, NodePlan node)
     {
@@ -41,7 +42,7 @@ internal static class NodeProperties
         var listeners = new List<string>();
         if (node.IsBroker)
         {
-            listeners.Add($"PLAINTEXT://{HostOf(node)}:{Port}");
+            listeners.Add(BrokerListener(plan, node));
         }
         if (node.IsController)
         {
@@ -56,6 +57,9 @@ internal static class NodeProperties
             new("controller.quorum.voters", string.Join(',', voters)),
         ];
     }
+
+    private static string BrokerListener(Plan plan, NodePlan node) =>
+        $"{(plan.Security is null ? "PLAINTEXT" : SecurityProperties.Listener)}://{HostOf(node)}:{Port}";
 
     private static string HostOf(NodePlan node) => SimNode.HostOf(new NodeId(node.Id));
 }

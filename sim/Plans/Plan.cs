@@ -48,6 +48,9 @@ public sealed record Plan
     /// <summary>How events are reordered; null to run them in time order.</summary>
     public OrderPlan? Order { get; init; }
 
+    /// <summary>How nodes and clients log in; null for plaintext listeners without ACLs.</summary>
+    public SecurityPlan? Security { get; init; }
+
     public required IReadOnlyList<NodePlan> Nodes { get; init; }
 
     public IReadOnlyList<TopicPlan> Topics { get; init; } = [];
@@ -84,6 +87,10 @@ public sealed record Plan
     /// </summary>
     internal bool IsRecreated(TopicPlan topic) =>
         Clients.Any(client => client is TopicLifePlan && client.Topic == topic.Name);
+
+    /// <summary>Whether tenants use the topic. Its records are not in the clients' histories.</summary>
+    internal bool IsOfTenants(TopicPlan topic) =>
+        Clients.Any(client => client is AccessPlan && client.Topic == topic.Name);
 
     /// <summary>Whether transactions write the topic, so that its offsets have gaps for consumers.</summary>
     internal bool IsTransactional(string topic) =>

@@ -25,7 +25,7 @@ internal sealed class BrokerMachine : IWork
     private Testbed.Node.Node? _running;
     private IShard? _runningOn;    // the incarnation that _running belongs to
 
-    public BrokerMachine(Cluster cluster, NodePlan own)
+    public BrokerMachine(Cluster cluster, NodePlan own, ScramFormat? format)
     {
         _cluster = cluster;
         _world = cluster.World;
@@ -38,7 +38,8 @@ internal sealed class BrokerMachine : IWork
             DriftPpm = own.DriftPpm,
         };
         Node = _world.AddNode(new NodeId(own.Id), shard => _ = Run(shard), options);
-        _ = Settings();    // reports invalid settings as a plan error before the run starts
+        var settings = Settings();    // reports invalid settings as a plan error before the run starts
+        format?.Apply(_world, Node, settings);
     }
 
     public SimNode Node { get; }
@@ -73,7 +74,8 @@ internal sealed class BrokerMachine : IWork
 
     private async EngineTask Run(IShard shard)
     {
-        var node = new Testbed.Node.Node(shard, Settings());
+        var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
+        var node = new Testbed.Node.Node(shard, Settings(), tokens);
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));
         var problem = node.Listen();
         if (problem is null)

@@ -26,9 +26,11 @@ internal sealed class Cluster
         Plan = plan;
         Oracles = oracles;
         _budget = new LossBudget(this);
+        var scram = plan.Security is { } security ? SimUsers.ScramOf(security.Mechanism) : null;
+        var format = scram is null ? null : new ScramFormat(scram);
         foreach (var node in plan.Nodes)
         {
-            _machines.Add(node.Id, new BrokerMachine(this, node));
+            _machines.Add(node.Id, new BrokerMachine(this, node, format));
         }
     }
 

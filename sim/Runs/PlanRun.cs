@@ -46,6 +46,7 @@ public sealed class PlanRun : IPlanRun
             NewQueue = () => (IEventQueue?)_queue ?? new TimeOrderedQueue(),
         });
         _oracles = OracleSet.AddTo(World, plan.IsSynced, plan.Controllers, plan.UnsyncedLimit);
+        _oracles.Access = plan.Security is null ? null : new AccessOracles(World, plan);
         _cluster = new Cluster(World, plan, _oracles);
         _expected = new ExpectedState(World, plan, _oracles);
         _programs = new ClientPrograms(_cluster, _expected);
@@ -128,7 +129,7 @@ public sealed class PlanRun : IPlanRun
             return;
         }
         var readers = new List<int>();
-        foreach (var topic in _plan.Topics.Where(topic => !_plan.IsRecreated(topic)))
+        foreach (var topic in _plan.Topics.Where(topic => !_plan.IsRecreated(topic) && !_plan.IsOfTenants(topic)))
         {
             var id = PlanCheck.FirstReader + readers.Count;
             readers.Add(id);

@@ -77,6 +77,23 @@ public static class RequiredMarks
         new("client.transactional-offsets-refused", 2_000),
     ];
 
+    /// <summary>The counts are for sweeps in which a sixth of the seeds have security.</summary>
+    private static ImmutableArray<RequiredMark> WithSecurity { get; } =
+    [
+        new("client.access-allowed", 500),
+        new("client.access-denied", 500),
+        new("client.acl-created", 500),
+        new("client.acl-deleted", 500),
+        new("client.login-refused", 500),
+        new("client.login-skipped", 500),
+        new("client.password-set", 500),
+        new("client.quota-set", 500),
+        new("client.reauthenticated", 500),
+        new("client.throttled", 500),
+        new("client.password-deleted", 1_000),
+        new("client.session-outlasted", 2_000),
+    ];
+
     private static ImmutableArray<RequiredMark> InDamage { get; } =
     [
         new("node.replica-lost", 500),
@@ -92,13 +109,17 @@ public static class RequiredMarks
 
     /// <param name="mode">How the sweep chooses faults; null if the modes alternate.</param>
     /// <param name="transactions">The share of plans that have transactions.</param>
+    /// <param name="security">The share of plans that have security.</param>
     public static IReadOnlyList<RequiredMark> Of(
-        SearchMode? mode, TransactionShare transactions = TransactionShare.Some) =>
+        SearchMode? mode,
+        TransactionShare transactions = TransactionShare.Some,
+        SecurityShare security = SecurityShare.Some) =>
     [
         .. FaultKinds.OfSweeps(isDamaging: mode == SearchMode.Damage)
             .Select(kind => new RequiredMark(kind.Mark, mode == SearchMode.Edge ? 1_000 : 500)),
         .. Always,
         .. transactions == TransactionShare.None ? [] : WithTransactions,
+        .. security == SecurityShare.None ? [] : WithSecurity,
         .. mode switch { null => InPortfolio, SearchMode.Damage => InDamage, _ => [] },
     ];
 }

@@ -7,9 +7,9 @@ using Testbed.Sim.Plans;
 namespace Testbed.Sim.Shrink;
 
 /// <summary>
-/// Minimizes a failing plan while it still fails in the same way. It first turns event reordering off. Then
-/// it tries fewer faults, topics, clients and nodes, a shorter duration, default values, and small round
-/// numbers. It repeats these steps until none helps.
+/// Minimizes a failing plan while it still fails in the same way. It first turns event reordering and
+/// security off. Then it tries fewer faults, topics, clients and nodes, a shorter duration, default values,
+/// and small round numbers. It repeats these steps until none helps.
 /// </summary>
 /// <remarks>
 /// Lists are reduced as in delta debugging (Zeller and Hildebrandt, 2002): remove all elements, then halves,
@@ -47,6 +47,7 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
         {
             before = PlanText.Write(_smallest);
             Try(_smallest with { Order = null });
+            Try(WithoutSecurity(_smallest));
             Thin(static plan => plan.Order?.Picks ?? [], static (plan, rest) =>
                 plan with { Order = plan.Order! with { Picks = rest } });
             Thin(static plan => plan.Faults, static (plan, rest) => plan with { Faults = rest });
@@ -66,6 +67,9 @@ public sealed class Shrinker(Func<Plan, string?> run, int runsMax)
 
     /// <summary>Stops trying further plans. The smallest plan found so far becomes the result.</summary>
     public void Stop() => _isStopped = true;
+
+    private static Plan WithoutSecurity(Plan plan) => WithClients(
+        plan with { Security = null }, [.. plan.Clients.Where(static client => client is not AccessPlan)]);
 
     /// <summary>Replaces the topics and drops the clients of removed topics.</summary>
     private static Plan WithTopics(Plan plan, IReadOnlyList<TopicPlan> topics) => WithClients(

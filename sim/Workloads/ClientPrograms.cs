@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
@@ -51,6 +52,12 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
             case StrangerPlan plan:
                 _ = new ForeignVoterProgram(
                     Context(shard), plan, [.. cluster.Controllers], cluster.ControllerAddresses).Run();
+                break;
+            case AccessAdminPlan plan:
+                _ = new AccessAdminProgram(Context(shard), plan, cluster.Plan, cluster.Oracles.Access!).Run();
+                break;
+            case TenantPlan plan:
+                _ = new TenantProgram(Context(shard), plan, cluster.Plan, cluster.Oracles.Access!).Run();
                 break;
             default:
                 StartTransactional(client, shard);
@@ -109,8 +116,19 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         new ClusterClient(shard, new ClusterOptions
         {
             Bootstrap = cluster.Bootstrap,
+            Connections = new ConnectionOptions { Security = SecurityOf(shard.Id.Node) },
             RequestTimeoutMs = requestTimeoutMs,
             AllowAutoTopicCreation = false,    // the expected state has only the plan's topics
         }),
         expected.History.AddClient($"client {shard.Id.Node} since {expected.Now} s"));
+
+    private ConnectionSecurity SecurityOf(NodeId client)
+    {
+        var isApp = cluster.Plan.Clients.Any(
+            one => one.Id == client.Value && one is ProducerPlan or ConsumerPlan);
+        var user = isApp ? SimUsers.App : SimUsers.Admin;
+        return cluster.Plan.Security is { } security
+            ? new ConnectionSecurity { Sasl = SimUsers.Credentials(security.Mechanism, user) }
+            : ConnectionSecurity.Plaintext;
+    }
 }

@@ -56,6 +56,9 @@ public sealed class ExpectedState
 
     internal ExpectedTransactions Transactions { get; }
 
+    /// <summary>The number of the newest password that the admin has tried to set, by user.</summary>
+    internal SortedDictionary<string, int> PasswordGenerations { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The work of each group of transformers, by group id.</summary>
     internal SortedDictionary<string, ExactlyOnce> Transformations { get; } = new(StringComparer.Ordinal);
 

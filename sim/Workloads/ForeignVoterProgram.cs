@@ -29,7 +29,7 @@ internal sealed class ForeignVoterProgram(
     private readonly List<BrokerConnection> _connections =
     [
         .. addresses.Select(address =>
-            new BrokerConnection(client.Shard, address, new ConnectionOptions())),
+            new BrokerConnection(client.Shard, address, client.Cluster.Options.Connections)),
     ];
 
     public async EngineTask Run()

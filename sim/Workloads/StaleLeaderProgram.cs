@@ -24,7 +24,7 @@ internal sealed class StaleLeaderProgram(
     private readonly List<BrokerConnection> _controllers =
     [
         .. controllers.Select(address =>
-            new BrokerConnection(client.Shard, address, new ConnectionOptions())),
+            new BrokerConnection(client.Shard, address, client.Cluster.Options.Connections)),
     ];
 
     public async EngineTask Run()

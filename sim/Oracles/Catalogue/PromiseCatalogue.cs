@@ -12,7 +12,7 @@ public static class PromiseCatalogue
     [
         .. LogPromiseRows.Rows, .. FetchPromiseRows.Rows, .. TransactionPromiseRows.Rows,
         .. ReplicationPromiseRows.Rows,
-        .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. RunPromiseRows.Rows,
+        .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows, .. RunPromiseRows.Rows,
         .. ClientPromiseRows.Rows,
     ];
 

@@ -2,20 +2,11 @@ using System.Collections.Immutable;
 
 namespace Testbed.Sim.Oracles;
 
-/// <summary>Guarantees about quotas, the simulator itself, and assertions and exceptions in nodes.</summary>
+/// <summary>Guarantees about the simulator itself, and about assertions and exceptions in nodes.</summary>
 internal static class RunPromiseRows
 {
     public static ImmutableArray<PromiseRow> Rows { get; } =
     [
-        PromiseRow.Waits(
-            "Q1",
-            "A client gets no more than its quota, and one without a quota is never slowed down.",
-            "quotas"),
-        PromiseRow.Waits(
-            "Q2",
-            "Replication and controllers are not slowed down by the quotas of clients.",
-            "quotas"),
-        PromiseRow.Waits("Q3", "Quotas affect only timing.", "quotas"),
         PromiseRow.Tests("H1", "The same seed produces the same run, event by event.", "PlanRunTests"),
         PromiseRow.Tests(
             "H2",

@@ -10,6 +10,7 @@ public static class PlanDraw
     private const int ShortestMs = 4_000;
     private const int LongestMs = 20_000;
     private const int CalmOneIn = 6;    // 1 in N plans with a consumer group gets no faults
+    private const int SecureOneIn = 6;
 
     private static ReadOnlySpan<SearchMode> Portfolio =>
         [SearchMode.Fixed, SearchMode.Swarm, SearchMode.Edge];
@@ -26,13 +27,15 @@ public static class PlanDraw
     /// </param>
     /// <param name="orders">The share of plans that reorder events.</param>
     /// <param name="transactions">The share of plans that have transactions.</param>
+    /// <param name="security">The share of plans that have security.</param>
     public static Plan Of(
         ulong seed,
         SearchMode? mode = null,
         long? durationMs = null,
         int? replicasMax = null,
         OrderShare orders = OrderShare.Half,
-        TransactionShare transactions = TransactionShare.Some)
+        TransactionShare transactions = TransactionShare.Some,
+        SecurityShare security = SecurityShare.Some)
     {
         var random = Stream(seed, "plan");
         var drawnMs = random.Between(ShortestMs, LongestMs);
@@ -59,9 +62,12 @@ public static class PlanDraw
             shape = TransactionDraw.AddTo(shape, replicas);
         }
         var faults = FaultSchedule.Draw(shape).Concat(TransactionFaults.Draw(shape));
-        return Stream(seed, "calm").Chance(1, CalmOneIn) && shape.Clients.OfType<GroupMemberPlan>().Any()
+        var plan = Stream(seed, "calm").Chance(1, CalmOneIn) && shape.Clients.OfType<GroupMemberPlan>().Any()
             ? Calm(shape)
             : shape with { Faults = [.. faults.OrderBy(static fault => fault.AtMs)] };
+        var isSecure = security == SecurityShare.All
+            || (security == SecurityShare.Some && Stream(seed, "has-security").Chance(1, SecureOneIn));
+        return isSecure ? SecurityDraw.AddTo(plan, replicas) : plan;
     }
 
     /// <summary>

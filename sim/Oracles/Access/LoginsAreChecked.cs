@@ -1,0 +1,73 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Controller;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks promise A1: a broker accepts exactly the passwords that match a credential it has, and serves no
+/// request outside a session.
+/// </summary>
+internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions versions) : IOracle
+{
+    public const string PromiseId = "A1";
+
+    // By salt and password, because deriving a key takes milliseconds.
+    private readonly SortedDictionary<string, byte[]> _storedKeys = new(StringComparer.Ordinal);
+
+    /// <summary>The passwords of super users never change, so brokers must always accept them.</summary>
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is LoginFailed { Server.Port: NodeProperties.Port } failed
+            && !world.Damage.IsAny && !IsTenant(node))
+        {
+            Fail(node, $"{failed.Server} refused the right password of a super user: {failed.Problem}");
+        }
+    }
+
+    /// <summary>Call when a login with this generation of the password has succeeded or failed.</summary>
+    public void OnLogin(TenantCall call, int generation, bool isAccepted)
+    {
+        var user = call.Tenant.User;
+        var isExplained = SimUsers.ScramOf(call.Tenant.Mechanism) is { } scram
+            ? versions.Since(call.Broker, call.SentAt)
+                .Exists(version => Matches(version, scram, user, generation) == isAccepted)
+            : isAccepted == (generation == 0);
+        if (!isExplained)
+        {
+            Fail(call.Broker, isAccepted
+                ? $"{user} logged in with a password that matches none of the broker's credentials"
+                : $"{user} could not log in with the right password");
+        }
+    }
+
+    /// <summary>Call when a broker has answered a request that it had to reject.</summary>
+    public void OnServed(TenantCall call, string when) =>
+        Fail(call.Broker, $"the broker served a request of client {call.Tenant.Id} {when}");
+
+    private bool IsTenant(NodeId node) =>
+        plan.Clients.Any(client => client is TenantPlan && client.Id == node.Value);
+
+    private bool Matches(AccessVersion version, ScramMechanism scram, string user, int generation)
+    {
+        if (!version.Security.ScramCredentials.TryGetValue(new ScramUser(user, scram.Id), out var stored))
+        {
+            return false;
+        }
+        var password = SimUsers.Password(user, generation);
+        var name = $"{Convert.ToHexString(stored.Salt.Span)} {password}";
+        if (!_storedKeys.TryGetValue(name, out var key))
+        {
+            key = scram.StoredKey(scram.Salt(password, stored.Salt.Span, stored.Iterations));
+            _storedKeys.Add(name, key);
+        }
+        return stored.StoredKey.Span.SequenceEqual(key);
+    }
+
+    private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
+}

@@ -1,0 +1,122 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Node.Requests;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Oracles;
+
+/// <summary>
+/// Checks promise Q1. If clients use more than their quota and one burst in any period, the throttle time
+/// covers the excess, and the connection is muted for that time. A client without a quota is not throttled.
+/// </summary>
+/// <remarks>
+/// Only periods in which the broker kept running with the same quota count, because a restart or a change
+/// refills the account. Requests without a response do not count, so the excess is a lower bound.
+/// </remarks>
+internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions) : IOracle
+{
+    public const string PromiseId = "Q1";
+
+    private const double ClockError = 1.002;       // twice the largest drift of a clock
+    private const double RoundingMs = 2;
+    private const double RequestMs = 0.1;          // the simulated work of one request
+    private const double TimeThrottleMsMax = 1_000;    // one quota window
+    private const int UsesMax = 200;               // a period has at most so many requests
+
+    private readonly List<Use> _uses = [];    // in the order of their responses
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is not ClientThrottled throttled)
+        {
+            return;
+        }
+
+        // A fetch keeps the quota that it had before it waited.
+        var (user, isFetch) = (throttled.Principal.Split(':')[^1], throttled.Api == ApiKey.Fetch);
+        var bytesKey = isFetch ? QuotaRules.Fetched
+            : throttled.Api == ApiKey.Produce ? QuotaRules.Produced
+            : QuotaRules.Time;
+        if (!versions.Since(node, isFetch ? default : time).Exists(version =>
+            (QuotaRules.Find(version, bytesKey, user, throttled.ClientId)
+                ?? QuotaRules.Find(version, QuotaRules.Time, user, throttled.ClientId)) is not null))
+        {
+            Fail(node, $"{throttled.Api} of {user} was throttled, although no quota applies to it");
+        }
+    }
+
+    /// <summary>Call for each response. <paramref name="key"/> names the quota for the bytes.</summary>
+    public void OnResponse(TenantCall call, string? key, long bytes, int throttleMs)
+    {
+        var use = new Use(call, world.Now, key, bytes);
+        _uses.Add(use);
+        Check(use, QuotaRules.Time, throttleMs);
+        if (key is not null)
+        {
+            Check(use, key, throttleMs);
+        }
+    }
+
+    /// <summary>Call when the request after a throttled one has a response, on the same connection.</summary>
+    public void OnNextResponse(TenantCall throttled, int throttleMs)
+    {
+        var passedMs = world.Now.MsSince(throttled.SentAt);
+        if (passedMs * ClockError + RoundingMs < throttleMs)
+        {
+            Fail(throttled.Broker, $"{throttled.Tenant.User} was throttled for {throttleMs} ms, but the "
+                + $"connection's next request was answered within {passedMs} ms");
+        }
+    }
+
+    /// <summary>Checks each period that begins with an earlier request and ends now.</summary>
+    private void Check(Use last, string key, int throttleMs)
+    {
+        var (call, isTime) = (last.Call, key == QuotaRules.Time);
+        if (Unchanged(call, key) is not var (quota, since) || since >= call.SentAt)
+        {
+            return;
+        }
+        var perMs = isTime ? quota.Value / 100 : quota.Value / 1_000;
+        var earlier = _uses.TakeLast(UsesMax).Where(use => use.Call.Broker == call.Broker
+            && use.Call.SentAt > since && use.AnsweredAt <= call.SentAt && (isTime || use.Key == key)
+            && QuotaOf(versions.Since(call.Broker, world.Now)[^1], key, use.Call) == quota);
+        var used = 0.0;
+        foreach (var use in earlier.Append(last).OrderByDescending(static use => use.Call.SentAt))
+        {
+            // The time of a request is charged after its throttle time is set.
+            used += !isTime ? use.Bytes : ReferenceEquals(use, last) ? 0 : RequestMs;
+            var periodMs = world.Now.MsSince(use.Call.SentAt);
+            var owedMs = used / perMs - periodMs * ClockError - plan.Security!.BurstSeconds * 1_000;
+            if ((isTime ? Math.Min(owedMs, TimeThrottleMsMax) : owedMs) > throttleMs + RoundingMs)
+            {
+                Fail(call.Broker, $"{call.Tenant.User} exceeded its {key} by {(long)owedMs} ms' worth within "
+                    + $"{periodMs} ms, but was throttled for only {throttleMs} ms");
+                return;
+            }
+        }
+    }
+
+    /// <summary>Returns the sender's quota, and since when the broker's process has had it.</summary>
+    private (AppliedQuota Quota, Instant Since)? Unchanged(TenantCall call, string key)
+    {
+        var all = versions.Since(call.Broker, default);
+        if (all is not [.., var newest] || QuotaOf(newest, key, call) is not { } quota)
+        {
+            return null;
+        }
+        var other = all.FindLastIndex(
+            version => version.Incarnation != newest.Incarnation || QuotaOf(version, key, call) != quota);
+        return (quota, all[other + 1].From);
+    }
+
+    private static AppliedQuota? QuotaOf(AccessVersion version, string key, TenantCall call) =>
+        QuotaRules.Find(version, key, call.Tenant.User, call.Tenant.ClientId);
+
+    private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
+
+    private sealed record Use(TenantCall Call, Instant AnsweredAt, string? Key, long Bytes);
+}

@@ -1,0 +1,60 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Boot;
+using Testbed.Node.Controller;
+using Testbed.Node.Quorum;
+using Testbed.Node.Settings;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Sim.Runs;
+
+/// <summary>
+/// Formats the disks of new nodes with the super users' SCRAM credentials, as `testbed format --add-scram`
+/// does. Each format runs in a separate simulation, so that no fault can interrupt it.
+/// </summary>
+internal sealed class ScramFormat(ScramMechanism scram)
+{
+    private const long FormatMsMax = 60_000;
+
+    private readonly IReadOnlyList<IMetadataRecord> _credentials =
+        [.. SimUsers.SuperUsers.Select(user => CredentialOf(scram, user))];
+
+    /// <summary>Call before the node's first unit of work.</summary>
+    public void Apply(World world, SimNode node, NodeSettings settings)
+    {
+        var scratch = new World(~world.Seed);
+        var options = new NodeOptions { DiskNames = [.. node.Disks.Select(static disk => disk.Name)] };
+        string? problem = "the format has not finished";
+        var formatted = scratch.AddNode(node.Id, shard => _ = Format(shard), options);
+        scratch.RunForMs(FormatMsMax);
+        if (problem is not null)
+        {
+            throw new InvariantException($"node {node.Id} cannot be formatted: {problem}");
+        }
+        foreach (var (from, to) in formatted.Disks.Zip(node.Disks))
+        {
+            foreach (var name in from.FilePaths().Where(static path => !path.Contains('/')))
+            {
+                to.Tree.Put(to.Tree.Root, name, from.Contents(name)!);
+            }
+            if (from.CopyOf(MetadataQuorum.Directory) is { } files)
+            {
+                to.Tree.Replace(MetadataQuorum.Directory, files, world.Now);
+            }
+        }
+
+        async EngineTask Format(IShard shard) =>
+            problem = await NodeFormat.Run(shard, settings, new() { FirstRecords = _credentials });
+    }
+
+    private static IMetadataRecord CredentialOf(ScramMechanism scram, string user)
+    {
+        var (credential, salt) = (new ScramCredential(user, scram), Encoding.UTF8.GetBytes($"salt of {user}"));
+        var salted = scram.Salt(SimUsers.Password(user), salt, credential.Iterations);
+        return ScramAlteration.RecordOf(credential, salt, salted);
+    }
+}

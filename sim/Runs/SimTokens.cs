@@ -1,0 +1,27 @@
+using System.Collections.Generic;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Runs;
+
+/// <summary>
+/// Issues and checks the bearer tokens of simulated nodes, in place of an OAuth provider. A token expires a
+/// day after each check, so that clock faults cannot invalidate it.
+/// </summary>
+internal sealed class SimTokens(IShard shard) : ISecurityProvider
+{
+    private const long LifetimeMs = 86_400_000;
+
+    public ITlsLayer TlsOf(ListenerSecurity listener) =>
+        throw new InvariantException($"listener {listener.Name} uses TLS, which is not simulated");
+
+    public TokenVerdict CheckToken(ListenerSecurity listener, string token) =>
+        token.Split('.') is [var user, _] && token == SimUsers.Token(user)
+            ? new TokenVerdict(user, shard.WallMs + LifetimeMs, null)
+            : TokenVerdict.Rejected("the simulator has not issued the token");
+
+    public string? TokenFor(ListenerSecurity listener) => SimUsers.Token(SimUsers.Node);
+
+    public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial) => null;
+}

@@ -1,0 +1,115 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Sim.Oracles;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Sim.Workloads;
+
+/// <summary>
+/// The workload of a restricted user. It opens one connection after another, mostly to the leader of its
+/// topic. Most connections are a <see cref="TenantSession"/>. The others send a request without a login.
+/// </summary>
+internal sealed class TenantProgram(
+    ClientContext client, TenantPlan plan, Plan whole, AccessOracles oracles)
+{
+    private const int TimeoutMs = 2_000;
+    private const long ExpiryWaitMsMax = 2_000;
+
+    private readonly Prng _random = client.Shard.Random("workload");
+
+    // Credentials are kept, because they remember their salted password.
+    private readonly SortedDictionary<int, SaslCredentials> _credentials = [];
+
+    private int NewestGeneration => SimUsers.ScramOf(plan.Mechanism) is null
+        ? 0
+        : client.Expected.PasswordGenerations.GetValueOrDefault(plan.User);
+
+    public async EngineTask Run()
+    {
+        await client.Topics.Create(client.Expected.Topic(plan.Topic).Plan);
+        while (client.Expected.IsWorkTime)
+        {
+            await client.Shard.Delay(_random.Between(1, plan.PauseMsMax));
+            var call = new TenantCall(plan, ChooseBroker(), client.Expected.Now);
+            await (_random.Chance(1, 8) ? Intrude(call) : Work(call));
+        }
+    }
+
+    private NodeId ChooseBroker()
+    {
+        var brokers = whole.Nodes.Where(static node => node.IsBroker).ToList();
+        var partitions = client.Expected.Oracles.NewestMetadata.Topic(plan.Topic)?.Partitions;
+        var leader = partitions is [var first, ..]
+            ? brokers.Find(node => node.Id == first.Leader.Value)
+            : null;
+        var isAny = leader is null || _random.Chance(1, 4);
+        return new NodeId((isAny ? brokers[_random.Below(brokers.Count)] : leader!).Id);
+    }
+
+    /// <summary>Logs in with the newest password, the previous one, or one that was never valid.</summary>
+    private async EngineTask Work(TenantCall call)
+    {
+        var generation = _random.Below(10) switch
+        {
+            0 => -1,
+            1 => Math.Max(0, NewestGeneration - 1),
+            _ => NewestGeneration,
+        };
+        var connection = Connect(call, new ConnectionSecurity { Sasl = Credentials(generation) });
+        await new TenantSession(client, call, connection, whole.Security!, oracles).Run(generation);
+        connection.Close();
+    }
+
+    /// <summary>Sends a request before a login, in the middle of one, or after the session's end.</summary>
+    private async EngineTask Intrude(TenantCall call)
+    {
+        var connection = Connect(call, ConnectionSecurity.Plaintext);
+        var login = new SaslLogin(client.Shard, Credentials(NewestGeneration));
+        var reauthMs = whole.Security!.ReauthMs;
+        var outlasts = reauthMs is > 0 and <= ExpiryWaitMsMax && _random.Chance(1, 2);
+        var next = login.Begin();
+        for (var steps = outlasts ? int.MaxValue : _random.Below(3); steps > 0 && next is not null; steps--)
+        {
+            next = await Step(connection, next) is { } response ? login.OnResponse(response) : null;
+        }
+        if (outlasts)
+        {
+            await client.Shard.Delay(reauthMs + reauthMs / 100 + 1);    // the clocks may drift apart
+        }
+        if (outlasts || next is not null)
+        {
+            var outcome = await connection.Send<MetadataResponse>(
+                new MetadataRequest { Topics = [] }, new RequestOptions(TimeoutMs));
+            if (outcome.HasResponse)
+            {
+                oracles.Logins.OnServed(call, outlasts ? "after its session expired" : "before its login");
+            }
+            client.Shard.Trace.Mark(outlasts ? "client.session-outlasted" : "client.login-skipped");
+        }
+        connection.Close();
+    }
+
+    private static async EngineTask<IResponse?> Step(BrokerConnection connection, IRequest request)
+    {
+        var terms = new RequestOptions(TimeoutMs, SaslLogin.Version, SaslLogin.Version);
+        return request is SaslHandshakeRequest
+            ? (await connection.Send<SaslHandshakeResponse>(request, terms)).Response
+            : (await connection.Send<SaslAuthenticateResponse>(request, terms)).Response;
+    }
+
+    private BrokerConnection Connect(TenantCall call, ConnectionSecurity security) => new(
+        client.Shard,
+        new NetworkAddress(SimNode.HostOf(call.Broker), NodeProperties.Port),
+        new ConnectionOptions { ClientId = plan.ClientId, Security = security });
+
+    private SaslCredentials Credentials(int generation)
+    {
+        _credentials.TryAdd(generation, SimUsers.Credentials(plan.Mechanism, plan.User, generation));
+        return _credentials[generation];
+    }
+}
