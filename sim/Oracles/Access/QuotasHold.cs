@@ -52,12 +52,10 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     /// <summary>Call for each response. <paramref name="key"/> names the quota for the bytes.</summary>
     public void OnResponse(TenantCall call, string? key, long bytes, int throttleMs)
     {
-        var use = new Use(call, world.Now, key, bytes);
-        _uses.Add(use);
-        Check(use, QuotaRules.Time, throttleMs);
+        Charge(call, QuotaRules.Time, RequestMs, throttleMs);
         if (key is not null)
         {
-            Check(use, key, throttleMs);
+            Charge(call, key, bytes, throttleMs);
         }
     }
 
@@ -72,23 +70,22 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
         }
     }
 
-    /// <summary>Checks each period that begins with an earlier request and ends now.</summary>
-    private void Check(Use last, string key, int throttleMs)
+    /// <summary>Records a use, and checks each period that begins with a request and ends now.</summary>
+    private void Charge(TenantCall call, string key, double amount, int throttleMs)
     {
-        var (call, isTime) = (last.Call, key == QuotaRules.Time);
         if (Unchanged(call, key) is not var (quota, since) || since >= call.SentAt)
         {
             return;
         }
+        var (last, isTime) = (new Use(call, world.Now, key, quota, amount), key == QuotaRules.Time);
         var perMs = isTime ? quota.Value / 100 : quota.Value / 1_000;
-        var earlier = _uses.TakeLast(UsesMax).Where(use => use.Call.Broker == call.Broker
-            && use.Call.SentAt > since && use.AnsweredAt <= call.SentAt && (isTime || use.Key == key)
-            && QuotaOf(versions.Since(call.Broker, world.Now)[^1], key, use.Call) == quota);
-        var used = 0.0;
+        var earlier = _uses.TakeLast(UsesMax).Where(use => use.Call.Broker == call.Broker && use.Key == key
+            && use.Quota == quota && use.Call.SentAt > since && use.AnsweredAt <= call.SentAt).ToList();
+        _uses.Add(last);
+        var used = isTime ? -amount : 0;    // a request's time is charged after its throttle time is set
         foreach (var use in earlier.Append(last).OrderByDescending(static use => use.Call.SentAt))
         {
-            // The time of a request is charged after its throttle time is set.
-            used += !isTime ? use.Bytes : ReferenceEquals(use, last) ? 0 : RequestMs;
+            used += use.Amount;
             var periodMs = world.Now.MsSince(use.Call.SentAt);
             var owedMs = used / perMs - periodMs * ClockError - plan.Security!.BurstSeconds * 1_000;
             if ((isTime ? Math.Min(owedMs, TimeThrottleMsMax) : owedMs) > throttleMs + RoundingMs)
@@ -118,5 +115,6 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
 
     private void Fail(NodeId node, string words) => world.Fail(new BrokenPromise(PromiseId, words), node);
 
-    private sealed record Use(TenantCall Call, Instant AnsweredAt, string? Key, long Bytes);
+    private sealed record Use(
+        TenantCall Call, Instant AnsweredAt, string Key, AppliedQuota Quota, double Amount);
 }
