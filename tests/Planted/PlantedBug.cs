@@ -21,6 +21,9 @@ internal sealed record PlantedBug(
     /// <summary>Whether only plans with transactions can show it.</summary>
     public bool NeedsTransactions { get; init; }
 
+    /// <summary>Whether only plans with security can show it.</summary>
+    public bool NeedsSecurity { get; init; }
+
     /// <summary>A plan that shows it at once.</summary>
     public string Witness => Path.Combine(AppContext.BaseDirectory, "Witnesses", $"{Name}.json");
 

@@ -17,6 +17,13 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     public static TheoryData<string> OfTransactions =>
         [.. PlantedTransactionBugs.All.Select(static bug => bug.Name), "producer-state-before-append"];
 
+    /// <summary>Finds an outdated quotation at once, without compiling anything.</summary>
+    [Fact]
+    public void Every_edit_quotes_text_that_occurs_once() => Assert.All(
+        PlantedBugs.Names.Cast<object[]>().SelectMany(static row => PlantedBugs.Find((string)row[0]).Edits),
+        static edit => Assert.Equal(
+            2, File.ReadAllText(Path.Combine(RepositoryFolder.Root, edit.File)).Split(edit.Before).Length));
+
     [Theory]
     [InlineData("sync-removed")]
     public Task A_bug_that_shows_often_is_found_replayed_and_shrunk(string name) => Find(name);
@@ -54,7 +61,8 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
     {
         using var program = MutatedProgram.Build(PlantedBugs.Find(name));
         var sweep = await program.Run(
-            "sim", "sweep", "--seeds", Seeds, "--transactions", "all", "--fail-fast", "--jobs", "1");
+            "sim", "sweep", "--seeds", Seeds, "--transactions", "all", "--security", "none", "--fail-fast",
+            "--jobs", "1");
         output.WriteLine(sweep.Output);
         Assert.Matches(@"seed \d+ broke", sweep.Output);
     }
@@ -69,6 +77,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
             "sim", "sweep", "--seeds", Seeds, "--fail-fast", "--failures", "found",
             "--replicas", $"{bug.Replicas}", .. mode,
             "--transactions", bug.NeedsTransactions ? "all" : "none",
+            "--security", bug.NeedsSecurity ? "all" : "none",
         ]);
         output.WriteLine(sweep.Output);
         Assert.Equal(1, sweep.ExitCode);

@@ -14,7 +14,7 @@ internal static class PlantedBugs
     private const string LogWriter = "engine/Log/Writing/LogWriter.cs";
     private const string TopicSettings = "engine/Node/Settings/TopicSettings.cs";
 
-    public static TheoryData<string> Names => NamesOf([.. OfBroker, .. OfCluster]);
+    public static TheoryData<string> Names => NamesOf([.. OfBroker, .. OfCluster, .. PlantedSecurityBugs.All]);
 
     public static TheoryData<string> BrokerNames => NamesOf(OfBroker);
 
@@ -242,7 +242,7 @@ internal static class PlantedBugs
         new("topic-not-deleted", ["deleted-topic"], [
             new(
                 "engine/Node/Requests/Admin/TopicsDeleted.cs",
-                "draft.Add(new RemoveTopicRecord { TopicId = topic!.Id });",
+                "draft.Add(new RemoveTopicRecord { TopicId = topic.Id });",
                 "topic = topic!;"),
         ]),
 
@@ -288,7 +288,7 @@ internal static class PlantedBugs
     ];
 
     public static PlantedBug Find(string name) =>
-        OfBroker.Concat(OfCluster).First(bug => bug.Name == name);
+        OfBroker.Concat(OfCluster).Concat(PlantedSecurityBugs.All).First(bug => bug.Name == name);
 
     public static TheoryData<string> NamesOf(IEnumerable<PlantedBug> bugs) =>
         [.. bugs.Select(static bug => bug.Name)];

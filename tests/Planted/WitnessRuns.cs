@@ -23,9 +23,13 @@ internal static class WitnessRuns
     public static async Task ShowAtOnce(string name, ITestOutputHelper output)
     {
         var bug = PlantedBugs.Find(name);
-        Assert.Null(new PlanRun(PlanText.Read(await File.ReadAllTextAsync(bug.Witness))).Run().Violation);
-
         using var program = MutatedProgram.Build(bug);
+        await ShowAtOnce(bug, program, output);
+    }
+
+    public static async Task ShowAtOnce(PlantedBug bug, MutatedProgram program, ITestOutputHelper output)
+    {
+        Assert.Null(new PlanRun(PlanText.Read(await File.ReadAllTextAsync(bug.Witness))).Run().Violation);
         var run = await program.Run("sim", "replay", bug.Witness);
         output.WriteLine(run.Output);
         Assert.Equal(1, run.ExitCode);

@@ -36,7 +36,7 @@ internal sealed class TenantProgram(
         {
             await client.Shard.Delay(_random.Between(1, plan.PauseMsMax));
             var call = new TenantCall(plan, ChooseBroker(), client.Expected.Now);
-            await (_random.Chance(1, 8) ? Intrude(call) : Work(call));
+            await (_random.Chance(1, 6) ? Intrude(call) : Work(call));
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class TenantProgram(
     /// <summary>Logs in with the newest password, the previous one, or one that was never valid.</summary>
     private async EngineTask Work(TenantCall call)
     {
-        var generation = _random.Below(10) switch
+        var generation = _random.Below(8) switch
         {
             0 => -1,
             1 => Math.Max(0, NewestGeneration - 1),

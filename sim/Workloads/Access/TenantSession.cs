@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -36,15 +37,17 @@ internal sealed class TenantSession(
     /// <summary>Sends requests until one fails. The password has this generation.</summary>
     public async EngineTask Run(int generation)
     {
-        var left = _random.Between(1, RequestsMax);
+        var left = _random.Between(1, _random.Chance(1, 2) ? RequestsMax : RequestsMax / 10);
         while (left-- > 0 && client.Expected.IsWorkTime && await SendTwo(generation))
         {
             await client.Shard.Delay(_random.Between(1, _plan.PauseMsMax));
         }
-        if (connection.LoginProblem is not null)
+        if (connection.LoginProblem is { } problem)
         {
+            // If a broker accepts a wrong SCRAM proof, the client rejects the broker's signature.
+            var isAccepted = problem.Contains("could not prove", StringComparison.Ordinal);
             client.Shard.Trace.Mark("client.login-refused");
-            oracles.Logins.OnLogin(login, generation, isAccepted: false);
+            oracles.Logins.OnLogin(login, generation, isAccepted);
         }
     }
 
@@ -167,8 +170,11 @@ internal sealed class TenantSession(
     }
 
     private async EngineTask<TResponse?> Send<TResponse>(IRequest request)
-        where TResponse : class, IResponse<TResponse> =>
-        (await connection.Send<TResponse>(request, new RequestOptions(TimeoutMs, 0, NamesVersionMax))).Response;
+        where TResponse : class, IResponse<TResponse>
+    {
+        var terms = new RequestOptions(TimeoutMs, VersionMax: NamesVersionMax);
+        return (await connection.Send<TResponse>(request, terms)).Response;
+    }
 
     private void Report(TenantCall call, AclOperation operation, string topic, ErrorCode error)
     {

@@ -17,7 +17,7 @@ public sealed class SimOraclesTests
         Assert.Equal((ExitCode.Ok, ""), (run.ExitCode, run.Error));
         Assert.True(run.Lines.Length > 100, $"{run.Lines.Length} lines");
         Assert.Contains(run.Lines, static line => line.StartsWith("S3 ") && line.Contains(" CleanMarker "));
-        Assert.Contains(run.Lines, static line => line.Contains(" (waits for quotas) "));
+        Assert.Contains(run.Lines, static line => line.StartsWith("Q1 ") && line.Contains(" QuotasHold "));
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class PromiseCatalogueTests
     private const string Histories = "clients' histories";
     private const string Literal = @"new BrokenPromise\(\s*""(?<id>[^""]+)""";
     private static readonly Assembly Simulator = typeof(World).Assembly;
-    private static readonly string[] Features = ["replication", "quorum", "groups", "transactions", "quotas"];
+    private static readonly string[] Features = ["replication", "quorum", "groups", "transactions"];
 
     [Fact]
     public void Every_promise_has_one_row() => Assert.Equal(

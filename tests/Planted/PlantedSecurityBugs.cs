@@ -1,0 +1,52 @@
+using System.Collections.Generic;
+using System.Linq;
+
+namespace Testbed.Tests.Planted;
+
+/// <summary>
+/// The bugs that the simulator must find in logins, ACLs and quotas. Each edit replaces a whole expression,
+/// so that <see cref="MutatedProgram.BuildSwitched"/> can compile all bugs at once.
+/// </summary>
+internal static class PlantedSecurityBugs
+{
+    private const string Requests = "engine/Node/Requests/";
+    private const string IsDenied = "node.IsDenied(access, topic, topicId)";
+    private const string IsConsumer = "request is { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 }";
+    private const string IsProof = "scram.IsProof(proof, _credential!.StoredKey.Span, messages)";
+    private const string MutesLonger = "!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil";
+
+    public static IReadOnlyList<PlantedBug> All => [.. Bugs.Select(bug => bug with { NeedsSecurity = true })];
+
+    private static IReadOnlyList<PlantedBug> Bugs { get; } =
+    [
+        // The broker accepts every SCRAM proof for a known user.
+        new("scram-proof-ignored", ["A1"], [
+            new(Requests + "Security/ScramServer.cs", IsProof, "(_credential!.Iterations > 0)"),
+        ]),
+
+        // An ACL that denies has no effect if another ACL allows.
+        new("deny-acl-ignored", ["A2"], [
+            new("engine/Node/Authorization/AclIndex.cs", "Finding.Denied", "Finding.NotAllowed"),
+        ]),
+
+        // Only the fetch that creates a session is authorized, so a consumer keeps a revoked permission.
+        new("fetch-authorized-once", ["A2"], [
+            new(Requests + "Fetching/FetchReading.cs", IsDenied, $"request.SessionEpoch <= 0 && {IsDenied}"),
+        ]),
+
+        // A follower's fetch is charged to the consumer quota of the brokers' user.
+        new("replica-fetch-throttled", ["Q2"], [
+            new(Requests + "Fetching/FetchHandler.cs", IsConsumer, "true"),
+        ]) { Replicas = 3 },
+
+        // Produced bytes are not charged to the quota.
+        new("produce-not-charged", ["Q1"], [
+            new(Requests + "Quotas/RequestQuotas.cs", "exchange.RequestBytes", "0"),
+        ]),
+
+        // The response has a throttle time, but a client that ignores it is served at once (KIP-219).
+        new("throttled-not-muted", ["Q1"], [
+            new(Requests + "ServerConnection.cs", MutesLonger, "ms < 0"),
+        ]),
+    ];
+}
