@@ -76,7 +76,11 @@ internal sealed class StaleLeaderProgram(
         var version = ApiCatalogue.Of(ApiKey.AlterPartition).HighestStableVersion;
         var writer = new WireWriter(client.Shard.Buffers);
         RequestFrame.Write(writer, new RequestHeader(), change, version);
-        var envelope = new EnvelopeRequest { RequestData = writer.Written[FrameSizeBytes..].ToArray() };
+        var envelope = new EnvelopeRequest
+        {
+            RequestData = writer.Written[FrameSizeBytes..].ToArray(),
+            RequestPrincipal = null,    // as in a broker's own request
+        };
         writer.Release();
         var outcome = await controller.Send<EnvelopeResponse>(envelope, new RequestOptions(TimeoutMs));
         if (outcome.TryResponse(out var response)

@@ -90,7 +90,7 @@ public sealed class AnyVersionTests
             Topics = [new VoteRequestTopicData { TopicName = Metadata, Partitions = [vote] }],
         }, version: 2);
         byte[] createTopics99 = [0, 19, 0, 99, 0, 0, 0, 0, 255, 255, 0];
-        var unknown = new EnvelopeRequest { RequestData = createTopics99 };
+        var unknown = new EnvelopeRequest { RequestData = createTopics99, RequestPrincipal = null };
         var refused = _bench.Ask<EnvelopeResponse>(leader, ControllerPort, unknown, version: 0);
         Assert.Equal(ErrorCode.InvalidRequest, refused!.ErrorCode);
         _bench.World.RunForMs(5_000);
