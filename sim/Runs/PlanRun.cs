@@ -129,7 +129,7 @@ public sealed class PlanRun : IPlanRun
             return;
         }
         var readers = new List<int>();
-        foreach (var topic in _plan.Topics.Where(topic => !_plan.IsRecreated(topic) && !_plan.IsOfTenants(topic)))
+        foreach (var topic in _plan.Topics.Where(one => !_plan.IsRecreated(one) && !_plan.IsOfTenants(one)))
         {
             var id = PlanCheck.FirstReader + readers.Count;
             readers.Add(id);

@@ -53,7 +53,8 @@ internal sealed class ScramFormat(ScramMechanism scram)
 
     private static IMetadataRecord CredentialOf(ScramMechanism scram, string user)
     {
-        var (credential, salt) = (new ScramCredential(user, scram), Encoding.UTF8.GetBytes($"salt of {user}"));
+        var credential = new ScramCredential(user, scram);
+        var salt = Encoding.UTF8.GetBytes($"salt of {user}");
         var salted = scram.Salt(SimUsers.Password(user), salt, credential.Iterations);
         return ScramAlteration.RecordOf(credential, salt, salted);
     }

@@ -14,11 +14,13 @@ internal static class PlantedBugs
     private const string LogWriter = "engine/Log/Writing/LogWriter.cs";
     private const string TopicSettings = "engine/Node/Settings/TopicSettings.cs";
 
-    public static TheoryData<string> Names => NamesOf([.. OfBroker, .. OfCluster, .. PlantedSecurityBugs.All]);
+    public static TheoryData<string> Names => NamesOf(All);
 
     public static TheoryData<string> BrokerNames => NamesOf(OfBroker);
 
     public static TheoryData<string> ClusterNames => NamesOf(OfCluster);
+
+    private static IReadOnlyList<PlantedBug> All => [.. OfBroker, .. OfCluster, .. PlantedSecurityBugs.All];
 
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [
@@ -287,8 +289,7 @@ internal static class PlantedBugs
         .. PlantedOrderBugs.All,
     ];
 
-    public static PlantedBug Find(string name) =>
-        OfBroker.Concat(OfCluster).Concat(PlantedSecurityBugs.All).First(bug => bug.Name == name);
+    public static PlantedBug Find(string name) => All.First(bug => bug.Name == name);
 
     public static TheoryData<string> NamesOf(IEnumerable<PlantedBug> bugs) =>
         [.. bugs.Select(static bug => bug.Name)];

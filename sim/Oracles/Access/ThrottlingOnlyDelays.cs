@@ -23,7 +23,7 @@ internal sealed class ThrottlingOnlyDelays(World world, Plan plan, AccessVersion
         }
     }
 
-    /// <summary>Call when the request after a throttled one times out, long after the throttle time.</summary>
+    /// <summary>Call when the request after a throttled one times out, long after the muting.</summary>
     public void OnNoResponse(TenantCall throttled)
     {
         if (plan.Faults.All(fault => new Instant(0).PlusMs(fault.AtMs) > world.Now))

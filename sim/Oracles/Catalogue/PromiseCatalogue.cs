@@ -12,8 +12,8 @@ public static class PromiseCatalogue
     [
         .. LogPromiseRows.Rows, .. FetchPromiseRows.Rows, .. TransactionPromiseRows.Rows,
         .. ReplicationPromiseRows.Rows,
-        .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows, .. RunPromiseRows.Rows,
-        .. ClientPromiseRows.Rows,
+        .. QuorumPromiseRows.Rows, .. GroupPromiseRows.Rows, .. AccessPromiseRows.Rows,
+        .. RunPromiseRows.Rows, .. ClientPromiseRows.Rows,
     ];
 
     /// <summary>Null when no promise has this id.</summary>

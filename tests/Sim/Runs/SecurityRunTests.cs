@@ -23,7 +23,7 @@ public sealed class SecurityRunTests
     private static readonly Plan Small = new()
     {
         Seed = 1,
-        DurationMs = 4_000,
+        DurationMs = 1_500,
         Security = new SecurityPlan { HasAuthorizer = true, ReauthMs = 200 },
         Nodes = [new NodePlan { Id = SmallPlan.Broker }],
         Topics = [new TopicPlan { Name = "shop", Configs = SmallPlan.Configs(("durability", "fsync")) }],
@@ -63,7 +63,6 @@ public sealed class SecurityRunTests
     {
         var plan = Small with
         {
-            DurationMs = 1_500,
             Security = Small.Security! with { Mechanism = mechanism },
             Nodes = [new NodePlan { Id = 1 }, new NodePlan { Id = 2, Roles = ["broker"] }],
             Clients = [Small.Clients[0], (TenantPlan)Small.Clients[1] with { Mechanism = mechanism }],
@@ -98,7 +97,7 @@ public sealed class SecurityRunTests
     public void A_broker_that_departs_from_the_plan_shows(string name, string value, string id, string words)
     {
         var node = Small.Nodes[0] with { Settings = SmallPlan.Configs((name, value)) };
-        AssertBroken(new PlanRun(Small with { Nodes = [node] }), id, words);
+        AssertBroken(new PlanRun(Small with { Nodes = [node], DurationMs = 20_000 }), id, words);
     }
 
     [Theory]
@@ -115,7 +114,7 @@ public sealed class SecurityRunTests
     [Fact]
     public void A_connection_that_stays_silent_after_throttling_shows()
     {
-        var run = new PlanRun(Small);
+        var run = new PlanRun(Small with { DurationMs = 20_000 });
         run.World.Trace.AddOracle(new SilenceAfterThrottling());
         AssertBroken(run, "Q3", "no further response");
     }
@@ -132,7 +131,7 @@ public sealed class SecurityRunTests
     {
         public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
         {
-            if (happened is ClientThrottled { ThrottleMs: > 50 and var ms })
+            if (happened is ClientThrottled { Api: ApiKey.Produce, ThrottleMs: > 50 and < 1_000 and var ms })
             {
                 var tenant = new NodeId(Tenant);
                 world.At(time.PlusMs(ms - 1), () => world.Network.Stall(node, tenant, time.PlusMs(20_000)));
