@@ -50,11 +50,12 @@ public sealed class ClientSecurity : IDisposable
             var token = _token = TokenSource.Open(settings, jaas, static _ => { });
             return SaslCredentials.Bearer(() => token.Value);
         }
-        return !SaslCredentials.IsSupported(mechanism)
-            ? throw new SecuritySettingException(
-                $"sasl.mechanism={mechanism}: supported are {SaslCredentials.Supported}")
-            : jaas?.Credentials(mechanism)
-                ?? throw new SecuritySettingException(
-                    $"sasl.jaas.config needs a username and a password; {JaasEntry.Syntax}");
+        if (!SaslCredentials.IsSupported(mechanism))
+        {
+            throw new SecuritySettingException(
+                $"sasl.mechanism={mechanism}: supported are {SaslCredentials.Supported}");
+        }
+        return jaas?.Credentials(mechanism) ?? throw new SecuritySettingException(
+            $"sasl.jaas.config needs a username and a password; {JaasEntry.Syntax}");
     }
 }

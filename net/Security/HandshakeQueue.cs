@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 
@@ -5,32 +6,61 @@ namespace Testbed.Net;
 
 /// <summary>
 /// Runs a few TLS handshake steps in each turn of the event loop, so that a flood of new connections leaves
-/// time for the established ones. A connection receives nothing while it is queued, so it is queued once.
+/// time for the established ones. The peers' addresses take turns, so that one address cannot delay the
+/// handshakes of others. A connection receives nothing while it is queued, so it is queued once.
 /// </summary>
 internal sealed class HandshakeQueue(ShardHost shard) : IWork
 {
-    private readonly Queue<TlsConnection> _waiting = new();
+    private readonly Dictionary<string, Queue<TlsConnection>> _byAddress = new(StringComparer.Ordinal);
+    private readonly Queue<Queue<TlsConnection>> _turns = new();    // the same queues; none is empty
+    private bool _isScheduled;
 
     public void Add(TlsConnection connection)
     {
-        _waiting.Enqueue(connection);
-        if (_waiting.Count == 1)
+        if (!_byAddress.TryGetValue(connection.Remote.Host, out var waiting))
         {
-            shard.SetTimer(shard.Now, this, 0);
+            _byAddress[connection.Remote.Host] = waiting = new Queue<TlsConnection>();
+            _turns.Enqueue(waiting);
         }
+        waiting.Enqueue(connection);
+        Schedule();
     }
 
     public void Run(long token)
     {
-        for (var left = NetLimits.HandshakeStepsPerTurn; left > 0
-            && _waiting.TryDequeue(out var next); left--)
+        for (var step = 0; step < NetLimits.HandshakeStepsPerTurn && _turns.Count > 0; step++)
         {
             shard.BeginUnit();
-            next.ContinueHandshake();
+            TakeNext().ContinueHandshake();
         }
-        if (_waiting.Count > 0)
+        _isScheduled = false;
+        if (_turns.Count > 0)
         {
             shard.BeginUnit();
+            Schedule();
+        }
+    }
+
+    private TlsConnection TakeNext()
+    {
+        var waiting = _turns.Dequeue();
+        var next = waiting.Dequeue();
+        if (waiting.Count > 0)
+        {
+            _turns.Enqueue(waiting);
+        }
+        else
+        {
+            _byAddress.Remove(next.Remote.Host);
+        }
+        return next;
+    }
+
+    private void Schedule()
+    {
+        if (!_isScheduled)
+        {
+            _isScheduled = true;
             shard.SetTimer(shard.Now, this, 0);
         }
     }

@@ -4,7 +4,6 @@ using System.Linq;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Testbed.Net;
@@ -36,7 +35,14 @@ internal static class KeyStores
         var own = pem is not null ? WithKey(pem, settings["ssl.key.password"], where)
             : chain.FirstOrDefault(static one => one.HasPrivateKey)
                 ?? throw new SecuritySettingException($"{where} has no private key; is it the truststore?");
-        return SslStreamCertificateContext.Create(own, chain, offline: true);
+        try
+        {
+            return SslStreamCertificateContext.Create(own, chain, offline: true);
+        }
+        catch (Exception error) when (error is CryptographicException or NotSupportedException)
+        {
+            throw new SecuritySettingException($"{where} has a key that is neither RSA nor EC");
+        }
     }
 
     /// <summary>
@@ -45,16 +51,18 @@ internal static class KeyStores
     public static X509Certificate2Collection? Trusted(SecuritySource settings)
     {
         const string Inline = "ssl.truststore.certificates";
-        return settings.File(TruststoreFile) is not { } file
-            ? (settings[Inline] is { } text ? Certificates(Pem(text), Inline) : null)
-            : PemOf(file) is { } pem ? Certificates(pem, $"{TruststoreFile}={settings[TruststoreFile]}")
+        if (settings.File(TruststoreFile) is not { } file)
+        {
+            return settings[Inline] is { } text ? Certificates(Pem(text), Inline) : null;
+        }
+        return PemOf(file) is { } pem
+            ? Certificates(pem, $"{TruststoreFile}={settings[TruststoreFile]}")
             : Pkcs12(settings, "truststore", file);
     }
 
     private static string? PemOf(byte[] file)
     {
-        using var reader =
-            new StreamReader(new MemoryStream(file), Encoding.UTF8, detectEncodingFromByteOrderMarks: true);
+        using var reader = new StreamReader(new MemoryStream(file));    // skips a byte order mark
         return reader.ReadToEnd() is var text && PemBoundary.IsMatch(text) ? Pem(text) : null;
     }
 
@@ -74,8 +82,7 @@ internal static class KeyStores
         }
         return certificates.Count > 0
             ? certificates
-            : throw new SecuritySettingException(
-                $"{where} comes without a certificate (-----BEGIN CERTIFICATE-----)");
+            : throw new SecuritySettingException($"{where} has no certificate (-----BEGIN CERTIFICATE-----)");
     }
 
     private static X509Certificate2 WithKey(string pem, string? password, string where)
@@ -89,11 +96,11 @@ internal static class KeyStores
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
+            var advice = isEncrypted
+                ? ", or ssl.key.password is wrong"
+                : "; put the key and the certificate chain into it";
             throw new SecuritySettingException(
-                $"{where} has no private key that belongs to its first certificate"
-                + (isEncrypted
-                    ? ", or ssl.key.password is wrong"
-                    : "; put the key and the certificate chain into it"));
+                $"{where} has no RSA or EC private key that belongs to its first certificate{advice}");
         }
     }
 
@@ -102,11 +109,11 @@ internal static class KeyStores
         var path = settings[$"ssl.{kind}.location"];
         if (file is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..])
         {
+            var converted = $"{Path.ChangeExtension(path, null)}-converted.p12";
             throw new SecuritySettingException(
-                $"ssl.{kind}.location={path} has Java's own format (JKS), which "
-                + $"Testbed cannot read. Convert it: keytool -importkeystore -srckeystore {path} "
-                + "-destkeystore "
-                + $"{Path.ChangeExtension(path, null)}-converted.p12 -deststoretype PKCS12");
+                $"ssl.{kind}.location={path} has Java's own format (JKS), which Testbed cannot read. "
+                + $"Convert it: keytool -importkeystore -srckeystore {path} -destkeystore {converted} "
+                + "-deststoretype PKCS12");
         }
         try
         {

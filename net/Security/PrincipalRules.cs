@@ -36,10 +36,7 @@ internal sealed class PrincipalRules
         }
         try
         {
-            _rules.AddRange(rules.Select(static rule => rule.Groups["from"].Success
-                ? (Whole(rule.Groups["from"].Value), Replacement(rule.Groups["to"].Value),
-                    rule.Groups["case"].Value)
-                : (Whole("(?s).*"), "$0", "")));
+            _rules.AddRange(rules.Select(static rule => RuleOf(rule.Groups)));
         }
         catch (ArgumentException error)
         {
@@ -73,6 +70,10 @@ internal sealed class PrincipalRules
         })
         .FirstOrDefault(static user => user is not null);
 
+    private static (Regex From, string To, string Case) RuleOf(GroupCollection parts) => parts["from"].Success
+        ? (Whole(parts["from"].Value), Replacement(parts["to"].Value), parts["case"].Value)
+        : (Whole("(?s).*"), "$0", "");
+
     private static Regex Whole(string pattern) => new($@"\A(?:{pattern})\z", RegexOptions.None, MatchTimeout);
 
     /// <summary>
@@ -98,9 +99,9 @@ internal sealed class PrincipalRules
             _ => null,
         };
         var type = (UniversalTagNumber)attribute.PeekTag().TagValue;
-        return keyword is not null
-            && type is UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString
-            or UniversalTagNumber.IA5String or UniversalTagNumber.T61String or UniversalTagNumber.BMPString
+        var isText = type is UniversalTagNumber.UTF8String or UniversalTagNumber.PrintableString
+            or UniversalTagNumber.IA5String or UniversalTagNumber.T61String or UniversalTagNumber.BMPString;
+        return keyword is not null && isText
             ? $"{keyword}={Special.Replace(attribute.ReadCharacterString(type), @"\$0")}"
             : $"{keyword ?? id}=#{Convert.ToHexStringLower(attribute.ReadEncodedValue().Span)}";
     }

@@ -47,12 +47,12 @@ internal sealed class SecuritySource(Func<string, string?> find)
             using var response = http.Send(request).EnsureSuccessStatusCode();
             return ReadAll(response.Content.ReadAsStream());
         }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException
-            or IOException)
+        catch (Exception error) when (
+            error is HttpRequestException or OperationCanceledException or IOException)
         {
-            throw new SecuritySettingException(
-                $"{setting}: {url.Scheme}://{url.Authority}{url.AbsolutePath} cannot be read: "
-                    + $"{error.Message}");
+            // The URL's user and query may contain a secret.
+            var shown = $"{url.Scheme}://{url.Authority}{url.AbsolutePath}";
+            throw new SecuritySettingException($"{setting}: {shown} cannot be read: {error.Message}");
         }
     }
 

@@ -36,8 +36,8 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
 
     public TlsConnection(ShardHost shard, IConnection socket, Func<SslStream, TlsPeer, Task> handshake)
     {
-        (_shard, _network, _socket, _beginHandshake) =
-            (shard, (SocketNetwork)shard.Network, socket, handshake);
+        (_shard, _socket, _beginHandshake) = (shard, socket, handshake);
+        _network = (SocketNetwork)shard.Network;
         _transport = new TlsTransport(shard.Buffers, socket);
         _stream = new SslStream(_transport);
         _unsent = new SendQueue(_network.Writer);
@@ -168,7 +168,8 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         }
         _transport.Resume();
         // SslStream sends no alert if a callback rejects the certificate. Without an alert, Kafka's clients
-        // would take the close for a network failure and retry until their timeout.
+        // would take the close for a network failure and retry until their timeout. With TLS 1.3 they expect
+        // an encrypted alert and report a bad record, which also ends their attempt.
         _transport.Send(_peer.Problem is null ? CollectionsMarshal.AsSpan(output) : BadCertificate);
         output.Clear();
         if (_handshake!.IsCompleted && Try(_handshake.GetAwaiter().GetResult))

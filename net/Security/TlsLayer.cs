@@ -27,11 +27,16 @@ internal sealed class TlsLayer : ITlsLayer
     }
 
     /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
-    public TlsSettings Load(SecuritySource source) =>
-        new TlsSettings(source) is var loaded && _isServer && loaded.Identity is null
-        ? throw new SecuritySettingException(
-            $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file")
-        : loaded;
+    public TlsSettings Load(SecuritySource source)
+    {
+        var loaded = new TlsSettings(source);
+        if (_isServer && loaded.Identity is null)
+        {
+            throw new SecuritySettingException(
+                $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file");
+        }
+        return loaded;
+    }
 
     public void Replace(SecuritySource source, TlsSettings loaded)
     {
@@ -42,12 +47,14 @@ internal sealed class TlsLayer : ITlsLayer
     }
 
     public IConnectionHost Accepting(IShard shard, IConnectionHost host) => new Host(
-        (ShardHost)shard, host,
-            (stream, peer) => stream.AuthenticateAsServerAsync(Current(shard).ForServer(peer)));
+        (ShardHost)shard,
+        host,
+        (stream, peer) => stream.AuthenticateAsServerAsync(Current(shard).ForServer(peer)));
 
     public IConnectionHost Connecting(IShard shard, IConnectionHost host, NetworkAddress to) => new Host(
-        (ShardHost)shard, host,
-            (stream, peer) => stream.AuthenticateAsClientAsync(Current(shard).ForClient(to.Host, peer)));
+        (ShardHost)shard,
+        host,
+        (stream, peer) => stream.AuthenticateAsClientAsync(Current(shard).ForClient(to.Host, peer)));
 
     private static byte[] ReadFiles(SecuritySource source) =>
         [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];

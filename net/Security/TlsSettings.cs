@@ -26,8 +26,9 @@ internal sealed class TlsSettings
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
     public TlsSettings(SecuritySource settings)
     {
-        (Identity, _trusted, _rules) =
-            (KeyStores.Identity(settings), KeyStores.Trusted(settings), new(settings));
+        Identity = KeyStores.Identity(settings);
+        _trusted = KeyStores.Trusted(settings);
+        _rules = new PrincipalRules(settings);
         _clientAuth = settings["ssl.client.auth"]?.ToLowerInvariant() ?? "none";
         if (_clientAuth is not ("none" or "requested" or "required"))
         {
@@ -35,22 +36,11 @@ internal sealed class TlsSettings
                 $"ssl.client.auth={_clientAuth}: allowed are none, requested and required");
         }
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
-        var protocols = settings.List("ssl.enabled.protocols");
-        _protocols = (protocols.Contains("TLSv1.2") ? SslProtocols.Tls12 : SslProtocols.None)
-            | (protocols.Contains("TLSv1.3") ? SslProtocols.Tls13 : SslProtocols.None);
-        if (_protocols == SslProtocols.None && protocols.Length > 0)
+        var suites = Array.ConvertAll(settings.List("ssl.cipher.suites"), SuiteOf);
+        _protocols = ProtocolsOf(settings.List("ssl.enabled.protocols"), suites);
+        if (suites.Length > 0 && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
         {
-            throw new SecuritySettingException(
-                "ssl.enabled.protocols must have TLSv1.2 or TLSv1.3; older ones are not offered");
-        }
-        if (settings.List("ssl.cipher.suites") is [_, ..] suites && !OperatingSystem.IsWindows()
-            && !OperatingSystem.IsAndroid())
-        {
-            _ciphers = new CipherSuitesPolicy(
-                suites.Select(static name => Enum.TryParse<TlsCipherSuite>(name, out var suite)
-                ? suite
-                : throw new SecuritySettingException($"ssl.cipher.suites has {name}; use names such as "
-                    + "TLS_AES_128_GCM_SHA256")));
+            _ciphers = new CipherSuitesPolicy(suites);
         }
     }
 
@@ -63,6 +53,8 @@ internal sealed class TlsSettings
         EnabledSslProtocols = _protocols,
         CipherSuitesPolicy = _ciphers,
         AllowRenegotiation = false,
+        // A resumed session has the client's certificate without its chain, so its check would fail.
+        AllowTlsResume = _clientAuth == "none",
         ClientCertificateRequired = _clientAuth != "none",
         CertificateChainPolicy = ChainPolicy(),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
@@ -76,10 +68,40 @@ internal sealed class TlsSettings
         EnabledSslProtocols = _protocols,
         CipherSuitesPolicy = _ciphers,
         AllowRenegotiation = false,
+        AllowTlsResume = false,
         CertificateChainPolicy = ChainPolicy(),
         RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             (peer.Problem = CheckServer(certificate as X509Certificate2, chain, host, errors)) is null,
     };
+
+    /// <summary>Leaves out a version without a cipher suite, or else every handshake would fail.</summary>
+    private static SslProtocols ProtocolsOf(string[] names, TlsCipherSuite[] suites)
+    {
+        var enabled = Enabled("TLSv1.2", SslProtocols.Tls12) | Enabled("TLSv1.3", SslProtocols.Tls13);
+        if (enabled == SslProtocols.None)
+        {
+            throw new SecuritySettingException(
+                "ssl.enabled.protocols must have TLSv1.2 or TLSv1.3, and ssl.cipher.suites must be empty or "
+                + "have a suite of that version; older versions are not offered");
+        }
+        return enabled;
+
+        SslProtocols Enabled(string name, SslProtocols version) =>
+            (names.Length == 0 || names.Contains(name))
+            && (suites.Length == 0 || suites.Any(suite => VersionOf(suite) == version))
+                ? version
+                : SslProtocols.None;
+    }
+
+    private static SslProtocols VersionOf(TlsCipherSuite suite) =>
+        suite is >= TlsCipherSuite.TLS_AES_128_GCM_SHA256 and <= TlsCipherSuite.TLS_AES_128_CCM_8_SHA256
+            ? SslProtocols.Tls13
+            : SslProtocols.Tls12;
+
+    private static TlsCipherSuite SuiteOf(string name) => Enum.TryParse<TlsCipherSuite>(name, out var suite)
+        ? suite
+        : throw new SecuritySettingException(
+            $"ssl.cipher.suites has {name}; use names such as TLS_AES_128_GCM_SHA256");
 
     /// <summary>
     /// Nothing is downloaded, because a peer must not make the shard's thread wait for a URL.
@@ -97,13 +119,18 @@ internal sealed class TlsSettings
     }
 
     private string? CheckServer(
-        X509Certificate2? certificate, X509Chain? chain, string host, SslPolicyErrors errors) =>
-        certificate is null ? "the server has no certificate"
-        : CheckChain(certificate, chain!)
-            ?? (_checksHostName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+        X509Certificate2? certificate, X509Chain? chain, string host, SslPolicyErrors errors)
+    {
+        if (certificate is null)
+        {
+            return "the server has no certificate";
+        }
+        var isOfOtherHost = _checksHostName && errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+        return CheckChain(certificate, chain!) ?? (isOfOtherHost
             ? $"the certificate of {certificate.Subject} does not name {host}; connect by one of its names, "
                 + "or add this one to its subject alternative names"
             : null);
+    }
 
     private string? CheckClient(X509Certificate2? certificate, X509Chain? chain, TlsPeer peer)
     {
@@ -113,15 +140,18 @@ internal sealed class TlsSettings
                 ? "the client has no certificate, but ssl.client.auth=required"
                 : null;
         }
+        if (CheckChain(certificate, chain!) is { } problem)
+        {
+            return problem;
+        }
         try
         {
-            return CheckChain(certificate, chain!)
-                ?? ((peer.Name = _rules.Apply(PrincipalRules.Format(certificate.SubjectName))) is null
-                    ? $"none of ssl.principal.mapping.rules matches {certificate.Subject}"
-                    : null);
+            var subject = PrincipalRules.Format(certificate.SubjectName);
+            peer.Name = _rules.Apply(subject);
+            return peer.Name is null ? $"none of ssl.principal.mapping.rules matches {subject}" : null;
         }
-        catch (Exception error) when (error is AsnContentException or ArgumentException
-            or RegexMatchTimeoutException)
+        catch (Exception error) when (
+            error is AsnContentException or ArgumentException or RegexMatchTimeoutException)
         {
             return "the subject of the client's certificate cannot be read";
         }
@@ -134,21 +164,28 @@ internal sealed class TlsSettings
     {
         var flaws =
             chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one.Status);
-        if (_trusted is not null && chain.ChainElements.Any(element =>
-            _trusted.Any(
-                one => one.RawDataMemory.Span.SequenceEqual(element.Certificate.RawDataMemory.Span))))
+        if (chain.ChainElements.Any(element => IsTrusted(element.Certificate)))
         {
             flaws &= ~WithoutRoot;
         }
-        return flaws == X509ChainStatusFlags.NoError ? null : $"the certificate of {certificate.Subject} " + (
-            (flaws & WithoutRoot) != X509ChainStatusFlags.NoError
-                ? $"is signed by {certificate.Issuer}, which is not in the truststore "
-                    + $"({KeyStores.TruststoreFile})"
-            : flaws.HasFlag(X509ChainStatusFlags.NotTimeValid)
-                ? "or of its issuer has expired or is not valid yet; its own ends at "
-                    + $"{certificate.NotAfter.ToUniversalTime():u}"
-            : $"is invalid: {flaws}");
+        if (flaws == X509ChainStatusFlags.NoError)
+        {
+            return null;
+        }
+        var own = $"the certificate of {certificate.Subject}";
+        if ((flaws & WithoutRoot) != X509ChainStatusFlags.NoError)
+        {
+            return $"{own} is signed by {certificate.Issuer}, which is not in the truststore "
+                + $"({KeyStores.TruststoreFile})";
+        }
+        return flaws.HasFlag(X509ChainStatusFlags.NotTimeValid)
+            ? $"{own} or of its issuer has expired or is not valid yet; its own ends at "
+                + $"{certificate.NotAfter.ToUniversalTime():u}"
+            : $"{own} is invalid: {flaws}";
     }
+
+    private bool IsTrusted(X509Certificate2 certificate) =>
+        _trusted?.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span)) == true;
 }
 
 /// <summary>What the check of the peer's certificate has found during one handshake.</summary>

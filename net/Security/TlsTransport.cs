@@ -35,8 +35,11 @@ internal sealed class TlsTransport(IBuffers buffers, IConnection socket) : Strea
 
     public override long Length => throw new NotSupportedException();
 
-    public override long Position { get => throw new NotSupportedException(); set =>
-        throw new NotSupportedException(); }
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
 
     /// <summary>Returns the buffer for the next receive. All earlier bytes must have been read.</summary>
     public Memory<byte> ReceiveBuffer()

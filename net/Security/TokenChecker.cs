@@ -38,8 +38,9 @@ internal sealed class TokenChecker : IDisposable
             throw new SecuritySettingException(
                 $"OAUTHBEARER needs the provider's keys; set {KeysSetting} to an https: or file: URL");
         }
-        var (issuer, audiences) = (settings["sasl.oauthbearer.expected.issuer"],
-            settings.List("sasl.oauthbearer.expected.audience"));
+        var issuer = settings["sasl.oauthbearer.expected.issuer"];
+        var audiences = settings.List("sasl.oauthbearer.expected.audience");
+        var skewSeconds = Math.Max(0, Number(settings, "sasl.oauthbearer.clock.skew.seconds"));
         _subjectClaim = settings["sasl.oauthbearer.sub.claim.name"] ?? "sub";
         _rules = new TokenValidationParameters
         {
@@ -50,8 +51,7 @@ internal sealed class TokenChecker : IDisposable
             // As in Kafka, a token for some audience is rejected unless that audience is expected.
             AudienceValidator = (named, _, _) =>
                 audiences.Length == 0 ? !named.Any() : named.Any(audiences.Contains),
-            ClockSkew =
-                TimeSpan.FromSeconds(Math.Max(0, Number(settings, "sasl.oauthbearer.clock.skew.seconds"))),
+            ClockSkew = TimeSpan.FromSeconds(skewSeconds),
         };
     }
 
@@ -61,10 +61,10 @@ internal sealed class TokenChecker : IDisposable
         var result = _handler.ValidateTokenAsync(token, _rules).GetAwaiter().GetResult();
         if (result is { IsValid: true, SecurityToken: JsonWebToken valid })
         {
-            return valid.TryGetPayloadValue(_subjectClaim, out string user)
-                && !string.IsNullOrWhiteSpace(user)
-                ? new TokenVerdict(
-                    user, new DateTimeOffset(valid.ValidTo, TimeSpan.Zero).ToUnixTimeMilliseconds(), null)
+            var expiresMs = new DateTimeOffset(valid.ValidTo, TimeSpan.Zero).ToUnixTimeMilliseconds();
+            var hasUser = valid.TryGetPayloadValue(_subjectClaim, out string user);
+            return hasUser && !string.IsNullOrWhiteSpace(user)
+                ? new TokenVerdict(user, expiresMs, null)
                 : TokenVerdict.Rejected(
                     $"the token has no claim {_subjectClaim}; check sasl.oauthbearer.sub.claim.name");
         }
@@ -75,9 +75,8 @@ internal sealed class TokenChecker : IDisposable
         return TokenVerdict.Rejected(result.Exception switch
         {
             SecurityTokenExpiredException or SecurityTokenNotYetValidException
-                or SecurityTokenNoExpirationException
-                or SecurityTokenInvalidLifetimeException =>
-                    "the token has expired, is not valid yet or has no expiry",
+                or SecurityTokenNoExpirationException or SecurityTokenInvalidLifetimeException =>
+                "the token has expired, is not valid yet or has no expiry",
             SecurityTokenInvalidAudienceException =>
                 "the token's audience is not in sasl.oauthbearer.expected.audience",
             SecurityTokenInvalidIssuerException =>

@@ -21,25 +21,26 @@ internal static class TokenSource
     private const long FileRereadMs = 5_000;
     private const long DefaultValidMs = 60_000;
 
-    public static Refreshed<string> Open(
-        SecuritySource settings, JaasEntry? jaas, Action<string> onFailure) => new(
-        () => settings[Endpoint] is not { } url
-            ? (Unsigned(jaas?.Option(JaasEntry.UnsecuredUser)), DefaultValidMs)
-            : url.StartsWith("file:", StringComparison.OrdinalIgnoreCase)
-                ? (Encoding.UTF8.GetString(settings.Url(Endpoint)).TrimStart('\uFEFF').Trim(), FileRereadMs)
-            : Request(settings, jaas),
-        onFailure);
-
-    private static string Unsigned(string? user) =>
-        new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
+    public static Refreshed<string> Open(SecuritySource settings, JaasEntry? jaas, Action<string> onFailure)
     {
-        Claims = new Dictionary<string, object>(StringComparer.Ordinal)
+        return new Refreshed<string>(Load, onFailure);
+
+        (string, long) Load() => settings[Endpoint] switch
         {
-            ["sub"] = user ?? throw new SecuritySettingException(
-                $"logging in with OAUTHBEARER needs {Endpoint}: the provider's https: URL, or a file: with a "
-                    + "token"),
-        },
-    });
+            null => (Unsigned(jaas), DefaultValidMs),
+            var url when url.StartsWith("file:", StringComparison.OrdinalIgnoreCase) =>
+                (Encoding.UTF8.GetString(settings.Url(Endpoint)).TrimStart('\uFEFF').Trim(), FileRereadMs),
+            _ => Request(settings, jaas),
+        };
+    }
+
+    private static string Unsigned(JaasEntry? jaas)
+    {
+        var user = jaas?.Option(JaasEntry.UnsecuredUser) ?? throw new SecuritySettingException(
+            $"OAUTHBEARER needs {Endpoint}: the provider's https: URL, or the file: URL of a token");
+        var claims = new Dictionary<string, object>(StringComparer.Ordinal) { ["sub"] = user };
+        return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor { Claims = claims });
+    }
 
     private static (string, long) Request(SecuritySource settings, JaasEntry? jaas)
     {
@@ -54,12 +55,11 @@ internal static class TokenSource
         {
             form.Add(new("scope", scope));
         }
+        var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}"));
         return Parse(settings.Url(Endpoint, request =>
         {
             (request.Method, request.Content) = (HttpMethod.Post, new FormUrlEncodedContent(form));
-            request.Headers.Authorization =
-                new AuthenticationHeaderValue(
-                    "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}")));
+            request.Headers.Authorization = new AuthenticationHeaderValue("Basic", basic);
         }));
     }
 

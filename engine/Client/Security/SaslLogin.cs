@@ -99,8 +99,8 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
         if (ScramText.Value(challenge, "r") is not { } nonce
             || !nonce.StartsWith(ScramText.Value(_first, "r")!, StringComparison.Ordinal)
             || ScramText.Bytes(challenge, "s") is not { } salt
-            || !int.TryParse(
-                ScramText.Value(challenge, "i"), CultureInfo.InvariantCulture, out var iterations)
+            || ScramText.Value(challenge, "i") is not { } count
+            || !int.TryParse(count, CultureInfo.InvariantCulture, out var iterations)
             || iterations is < ScramMechanism.IterationsMin or > IterationsMax)
         {
             return Fail("the broker has sent an invalid SCRAM challenge");

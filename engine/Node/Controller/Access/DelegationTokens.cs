@@ -48,9 +48,8 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
         var (id, nowMs) = (new byte[Uuid.SizeBytes], shard.WallMs);
         shard.FillSecret(id);
         id[0] &= 0x7F;    // a text that starts with a dash would look like a flag
-        var lifetimeMs = request.MaxLifetimeMs > 0
-            ? Math.Min(request.MaxLifetimeMs, _lifetimeMs)
-            : _lifetimeMs;
+        var lifetimeMs =
+            request.MaxLifetimeMs > 0 ? Math.Min(request.MaxLifetimeMs, _lifetimeMs) : _lifetimeMs;
         var token = new DelegationTokenRecord
         {
             TokenId = response.TokenId = $"{Uuid.Read(id)}",
@@ -131,19 +130,25 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
     private ErrorCode CreationRefusal(MetadataDraft draft, CreateDelegationTokenRequest request, string owner)
     {
         var (error, requester) = (Refusal(draft.Access), draft.Access.Who?.Principal);
-        return error == ErrorCode.DelegationTokenRequestNotAllowed ? error
-            : owner != requester && !draft.Access.Require(AclOperation.CreateTokens, AclResource.User, owner)
-                ? ErrorCode.DelegationTokenAuthorizationFailed
-            : Split(owner).Type != Requester.UserType
-                || request.Renewers.Exists(static one => one.PrincipalType != Requester.UserType)
-                ? ErrorCode.InvalidPrincipalType
-            : request.Renewers.Count > Limits.TokenRenewers
-                || owner.Length + request.Renewers.Sum(static one => one.PrincipalName.Length)
-                    > Limits.MemberNameMaxLength
-                || All(draft.Image).Count(token => token.Requester == requester && IsValid(token))
-                    >= Limits.TokensPerRequester
-                ? ErrorCode.PolicyViolation
-            : error;
+        if (error == ErrorCode.DelegationTokenRequestNotAllowed)
+        {
+            return error;
+        }
+        if (owner != requester && !draft.Access.Require(AclOperation.CreateTokens, AclResource.User, owner))
+        {
+            return ErrorCode.DelegationTokenAuthorizationFailed;
+        }
+        if (Split(owner).Type != Requester.UserType
+            || request.Renewers.Exists(static one => one.PrincipalType != Requester.UserType))
+        {
+            return ErrorCode.InvalidPrincipalType;
+        }
+        var namesLength = owner.Length + request.Renewers.Sum(static one => one.PrincipalName.Length);
+        var ownCount = All(draft.Image).Count(token => token.Requester == requester && IsValid(token));
+        var isTooMuch = request.Renewers.Count > Limits.TokenRenewers
+            || namesLength > Limits.MemberNameMaxLength
+            || ownCount >= Limits.TokensPerRequester;
+        return isTooMuch ? ErrorCode.PolicyViolation : error;
     }
 
     /// <summary>Lets the token expire after the period. A negative period removes it.</summary>
@@ -156,23 +161,28 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
         }
         var token = All(draft.Image)
             .FirstOrDefault(one => CryptographicOperations.FixedTimeEquals(HmacOf(one), hmac.Span));
-        var error = token is null ? ErrorCode.DelegationTokenNotFound
-            : token.Owner != draft.Access.Who!.Principal
-                && !token.Renewers.Contains(draft.Access.Who.Principal)
-                ? ErrorCode.DelegationTokenOwnerMismatch
-            : periodMs >= 0 && !IsValid(token) ? ErrorCode.DelegationTokenExpired
-            : ErrorCode.None;
-        if (error != ErrorCode.None)
+        if (token is null)
         {
-            return (error, -1);
+            return (ErrorCode.DelegationTokenNotFound, -1);
         }
-        var nowMs = shard.WallMs;
-        var expiryMs = periodMs < 0 ? nowMs : nowMs + Math.Min(periodMs, token!.MaxTimestamp - nowMs);
-        draft.Add(periodMs < 0
-            ? new RemoveDelegationTokenRecord { TokenId = token!.TokenId }
-            : new DelegationTokenRecord
+        var (principal, nowMs) = (draft.Access.Who!.Principal, shard.WallMs);
+        if (token.Owner != principal && !token.Renewers.Contains(principal))
         {
-            TokenId = token!.TokenId,
+            return (ErrorCode.DelegationTokenOwnerMismatch, -1);
+        }
+        if (periodMs < 0)
+        {
+            draft.Add(new RemoveDelegationTokenRecord { TokenId = token.TokenId });
+            return (ErrorCode.None, nowMs);
+        }
+        if (!IsValid(token))
+        {
+            return (ErrorCode.DelegationTokenExpired, -1);
+        }
+        var expiryMs = nowMs + Math.Min(periodMs, token.MaxTimestamp - nowMs);
+        draft.Add(new DelegationTokenRecord
+        {
+            TokenId = token.TokenId,
             Owner = token.Owner,
             Requester = token.Requester,
             Renewers = token.Renewers,

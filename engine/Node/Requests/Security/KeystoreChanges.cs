@@ -15,6 +15,8 @@ namespace Testbed.Node.Requests.Security;
 /// </summary>
 internal static class KeystoreChanges
 {
+    private const sbyte Delete = (sbyte)ConfigOperation.Delete;
+
     /// <summary>Returns the response that rejects the whole request, or null.</summary>
     public static IResponse? Refusal(
         NodeContext node, RequestAccess access, IncrementalAlterConfigsRequest request)
@@ -24,9 +26,7 @@ internal static class KeystoreChanges
             .Where(one => new ConfigResource((ConfigResourceType)one.ResourceType, one.ResourceName) == own)
             .SelectMany(static one => one.Configs)
             .Where(static one => one.Name.Contains(".ssl.", StringComparison.Ordinal))
-            .Select(static one => (one.Name, one.ConfigOperation == (sbyte)Controller.ConfigOperation.Delete
-                ? null
-                : one.Value))
+            .Select(static one => (one.Name, one.ConfigOperation == Delete ? null : one.Value))
             .ToList();
         return changes.Count > 0 && access.Covers(AclResource.Cluster)
             && node.Security.TryConfig(changes) is { } problem

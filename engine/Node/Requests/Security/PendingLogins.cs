@@ -26,8 +26,8 @@ internal sealed class PendingLogins : IDeadlineSink<PendingLogins.Entry>
     {
         if (_deadlines.Count >= Limits.PendingLogins)
         {
-            Close(
-                _byAddress.Values.MaxBy(static one => one.Entries.Count)!.Entries[0], "too many are waiting");
+            var busiest = _byAddress.Values.MaxBy(static one => one.Entries.Count)!;
+            Close(busiest.Entries[0], "too many are waiting");
         }
         _byAddress.TryAdd(connection.Remote.Host, new Address());
         var entry = new Entry(connection, _byAddress[connection.Remote.Host]);
@@ -41,8 +41,9 @@ internal sealed class PendingLogins : IDeadlineSink<PendingLogins.Entry>
     /// </summary>
     public void OnReceived(Entry entry, int count)
     {
-        (entry.Bytes, entry.From.Bytes, _bytes) =
-            (entry.Bytes + count, entry.From.Bytes + count, _bytes + count);
+        entry.Bytes += count;
+        entry.From.Bytes += count;
+        _bytes += count;
         while (_bytes > Limits.PendingLoginMaxBytes)
         {
             var from = _byAddress.Values.MaxBy(static one => one.Bytes)!;
@@ -66,10 +67,8 @@ internal sealed class PendingLogins : IDeadlineSink<PendingLogins.Entry>
 
     private void Close(Entry entry, string reason)
     {
-        var connection = entry.Connection;
-        _shard.Trace.Emit(
-            new LoginRefused(
-                connection.Policy.Name, connection.Remote.Host, $"the login was cut off: {reason}"));
+        var (connection, problem) = (entry.Connection, $"the login was cut off: {reason}");
+        _shard.Trace.Emit(new LoginRefused(connection.Policy.Name, connection.Remote.Host, problem));
         connection.Close(CloseReason.Timeout);
     }
 

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
-using System.Linq;
 using System.Security.Cryptography;
 using System.Text;
 using Testbed.Client;
@@ -67,18 +66,19 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
     private SaslStep CheckToken(string message)
     {
         const string Scheme = "auth=Bearer ";
+        const StringComparison IgnoringCase = StringComparison.OrdinalIgnoreCase;
         var fields = message.Split('\u0001', 64);
-        if (fields[0].Split(',', 4) is not ["n", var actsAs, ""]
-            || fields.FirstOrDefault(static one => one.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
-                is not { } field)
+        var field = Array.Find(fields, static one => one.StartsWith(Scheme, IgnoringCase));
+        if (field is null || fields[0].Split(',', 4) is not ["n", var actsAs, ""])
         {
             return SaslStep.Failure(BadToken, "the message has no bearer token");
         }
         var verdict = security.Provider.CheckToken(listener, field[Scheme.Length..].Trim());
-        return verdict.User is null
-            ? SaslStep.Failure(BadToken, verdict.Problem!)
-            : SaslStep.Success(
-                verdict.User, ScramText.Value(actsAs, "a")) with { ExpiresMs = verdict.ExpiresMs };
+        if (verdict.User is not { } user)
+        {
+            return SaslStep.Failure(BadToken, verdict.Problem!);
+        }
+        return SaslStep.Success(user, ScramText.Value(actsAs, "a")) with { ExpiresMs = verdict.ExpiresMs };
     }
 }
 
@@ -102,9 +102,10 @@ internal sealed record SaslStep(string Reply)
     /// <summary>Fails if the client asks to act as another user, which Kafka does not allow either.</summary>
     public static SaslStep Success(string user, string? actsAs) =>
         string.IsNullOrEmpty(actsAs) || actsAs == user
-        ? new("") { User = user }
-        : Failure("Authentication failed: the authorization id differs from the user",
-            $"{user} asked to act as another user");
+            ? new("") { User = user }
+            : Failure(
+                "Authentication failed: the authorization id differs from the user",
+                $"{user} asked to act as another user");
 
     public static SaslStep Failure(string reply, string problem) => new(reply) { Problem = problem };
 }

@@ -12,6 +12,8 @@ namespace Testbed.Node.Requests.Security;
 internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers users)
 {
     private const int MessageMaxLength = 4096;
+    private const string Refusal =
+        "Authentication failed during authentication due to invalid credentials with SASL mechanism ";
 
     private SaslStep? _success;    // the result if the proof is right; null before the first message
     private UserScramCredentialRecord? _credential;
@@ -78,10 +80,7 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
         ScramText.Value(final, "c") == _header
         && ScramText.Value(final, "r")?.EndsWith(_nonce, StringComparison.Ordinal) == true;
 
-    private SaslStep Fail(string problem) => SaslStep.Failure(
-        "Authentication failed during authentication due to invalid credentials with SASL mechanism "
-            + $"{scram.Name}",
-        problem);
+    private SaslStep Fail(string problem) => SaslStep.Failure(Refusal + scram.Name, problem);
 }
 
 /// <summary>Finds the SCRAM credentials of users and of delegation tokens.</summary>
@@ -111,9 +110,8 @@ internal sealed class ScramUsers(NodeSecurity security)
                 _derived.Clear();
             }
             var credential = new ScramCredential($"a token of {token.Owner}", scram);
-            var (salt, password) =
-                (Encoding.UTF8.GetBytes(token.TokenId),
-                    Convert.ToBase64String(security.Tokens.HmacOf(token)));
+            var salt = Encoding.UTF8.GetBytes(token.TokenId);
+            var password = Convert.ToBase64String(security.Tokens.HmacOf(token));
             _derived[key] = derived =
                 ScramAlteration.RecordOf(credential, salt, scram.Salt(password, salt, credential.Iterations));
         }
