@@ -162,7 +162,7 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
 
     [GeneratedRegex(
         "^broker [0-9]+ of cluster (?<cluster>[A-Za-z0-9_-]{22}) "
-            + "serves PLAINTEXT://(?<host>[0-9.]+):(?<port>[0-9]+), ",
+            + "serves [A-Z_]+://(?<host>[0-9.]+):(?<port>[0-9]+), ",
         RegexOptions.ExplicitCapture,
         10_000)]
     private static partial Regex Announcement();

@@ -1,0 +1,208 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+using Xunit;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>The TLS versions and keystore formats of a listener, and their change while it runs.</summary>
+[Collection(nameof(SecureTests))]
+public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
+{
+    private const string Listener = "REPLACED";
+    private const string Prefix = "listener.name.replaced.ssl.";
+    private const string Location = "keystore.location";
+    private const string StorePassword = "keystore.password";
+    private const string Password = "store" + Login.Secret;
+
+    private static readonly string[] Settings =
+        [Location, StorePassword, "key.password", "keystore.key", "keystore.certificate.chain"];
+
+    private readonly SecureNodes _node = fixture.Node;
+    private readonly IAdminClient _admin = new AdminClientBuilder(fixture.Node.At("PLAINTEXT").Librdkafka)
+        .SetLogHandler(static (_, _) => { })
+        .Build();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
+    {
+        await Configure();
+        _admin.Dispose();
+    }
+
+    [Theory]
+    [InlineData(SslProtocols.Tls12)]
+    [InlineData(SslProtocols.Tls13)]
+    public async Task Listener_speaks_both_versions_of_TLS(SslProtocols version)
+    {
+        using var client = await RawClient.ConnectTls(_node, "SASL_SSL", version);
+        Assert.Equal(version, client.Tls.SslProtocol);
+        Assert.True(await client.LogIn("PLAIN", $"\0alice\0{Login.PasswordOf("alice")}"));
+    }
+
+    [Fact]
+    public async Task Listener_offers_only_its_versions_and_cipher_suites()
+    {
+        using var client = await RawClient.ConnectTls(_node, "NARROW");
+        Assert.Equal(
+            TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, client.Tls.NegotiatedCipherSuite);
+        await Assert.ThrowsAsync<AuthenticationException>(
+            () => RawClient.ConnectTls(_node, "NARROW", SslProtocols.Tls13));
+    }
+
+    [Fact]
+    public async Task Replaced_file_serves_new_connections_and_a_damaged_one_is_ignored()
+    {
+        using var before = await RawClient.ConnectTls(_node, Listener);
+        _node.Write("replaced.pem", Issue("second"));
+        await Serves("second");
+        await before.Ask(RawClient.ApiVersions);
+
+        _node.Write("replaced.pem", Issue("third")[..400]);
+        await Until(async () =>
+        {
+            Assert.Equal("CN=second", await Subject());
+            return _node.Log.Contains("The previous keys stay in use");
+        });
+        _node.Write("replaced.pem", Issue("fourth"));
+        await Serves("fourth");
+    }
+
+    [Fact]
+    public async Task Dynamic_config_takes_PKCS12_and_an_encrypted_key_and_inline_PEM()
+    {
+        var encryption = new PbeParameters(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 100);
+        using var stored = Load(Issue("pkcs12"));
+        await File.WriteAllBytesAsync(_node.Inside("node.p12"), stored.ExportPkcs12(encryption, Password));
+        await Configure((Location, _node.Inside("node.p12")), (StorePassword, Password));
+        await Serves("pkcs12");
+
+        using var locked = Load(Issue("encrypted"));
+        var key = locked.GetECDsaPrivateKey()!.ExportEncryptedPkcs8PrivateKeyPem(Password, encryption);
+        var file = _node.Write("encrypted.pem", $"{key}\n{locked.ExportCertificatePem()}");
+        await Configure((Location, file), ("key.password", Password));
+        await Serves("encrypted");
+
+        // A properties file joins the lines of a value.
+        using var inline = Load(Issue("inline"));
+        await Configure(
+            (Location, ""),
+            ("keystore.key", inline.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem().Replace('\n', ' ')),
+            ("keystore.certificate.chain", inline.ExportCertificatePem().Replace('\n', ' ')));
+        await Serves("inline");
+    }
+
+    [Fact]
+    public async Task Dynamic_config_that_cannot_be_loaded_is_refused()
+    {
+        using var stored = Load(Issue("refused"));
+        var file = _node.Inside("refused.p12");
+        await File.WriteAllBytesAsync(file, stored.Export(X509ContentType.Pkcs12, Password));
+        Assert.Contains("missing or wrong", await Refusal((Location, file), (StorePassword, "no")));
+        Assert.Contains("cannot be read", await Refusal((Location, _node.Inside("missing.pem"))));
+        Assert.Contains("private key", await Refusal((Location, _node.Truststore)));
+        Assert.NotEqual("CN=refused", await Subject());
+    }
+
+    [LongClientFact(Clients.JavaTools)]
+    public async Task Keystores_of_openssl_are_set_by_Kafkas_configs_tool()
+    {
+        var (key, certificate) = (_node.Inside("openssl.key"), _node.Inside("openssl.crt"));
+        await Run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-subj", "/CN=openssl", "-keyout", key,
+            "-out", certificate, "-passout", $"pass:{Password}");
+        await Run("openssl", "pkcs12", "-export", "-inkey", key, "-in", certificate, "-passin",
+            $"pass:{Password}", "-passout", $"pass:{Password}", "-out", _node.Inside("openssl.p12"));
+        var settings = $"{Prefix}{Location}={_node.Inside("openssl.p12")},{Prefix}{StorePassword}={Password}";
+        var alter = Clients.JavaCommand(
+            "configs", _node.At("PLAINTEXT").Bootstrap, "--alter", "--broker", "1", "--add-config", settings);
+        (await ClientProgram.Run(alter)).Succeeded();
+        await Serves("openssl");
+        var described = await _node.Administer("configs", "--describe", "--broker", "1");
+        SecureFixture.AssertNoSecret(described.Text);
+
+        await Configure((Location, _node.Write("between.pem", Issue("between"))));
+        await Serves("between");
+        var pem = await File.ReadAllTextAsync(key) + await File.ReadAllTextAsync(certificate);
+        await Configure((Location, _node.Write("openssl.pem", pem)), ("key.password", Password));
+        await Serves("openssl");
+    }
+
+    [LongClientFact(Clients.JavaTools)]
+    public async Task JKS_is_refused_with_a_command_that_converts_it()
+    {
+        var (keys, trusted) = (_node.Inside("keys.jks"), _node.Inside("trusted.p12"));
+        await Run("keytool", "-genkeypair", "-keyalg", "RSA", "-dname", "CN=keytool", "-storetype", "JKS",
+            "-keystore", keys, "-storepass", Password, "-keypass", Password);
+        var refusal = await Refusal((Location, keys), (StorePassword, Password));
+        var command = refusal[refusal.IndexOf("keytool -", StringComparison.Ordinal)..].Split(' ');
+        var passwords = Encoding.UTF8.GetBytes($"{Password}\n{Password}\n{Password}\n");
+        (await ClientProgram.Run(CommandLine.Of(command[0], command[1..]), passwords)).Succeeded();
+        var converted = command[Array.IndexOf(command, "-destkeystore") + 1];
+        await Configure((Location, converted), (StorePassword, Password));
+        await Serves("keytool");
+
+        await Run("keytool", "-importcert", "-noprompt", "-file", _node.Truststore, "-keystore", trusted,
+            "-storepass", Password);
+        var login = _node.At("SASL_SSL", "PLAIN") with { Truststore = trusted };
+        var file = _node.FileOf(login, "ssl.truststore.type=PKCS12", $"ssl.truststore.password={Password}");
+        string[] list = ["topics", "--list", "--bootstrap-server", login.Bootstrap, "--command-config", file];
+        (await ClientProgram.Run(TestbedProgram.Run(list))).Succeeded();
+    }
+
+    private static X509Certificate2 Load(string pem) => X509Certificate2.CreateFromPem(pem, pem);
+
+    private static async Task Run(string program, params string[] arguments) =>
+        (await ClientProgram.Run(CommandLine.Of(program, arguments))).Succeeded();
+
+    private static async Task Until(Func<Task<bool>> holds)
+    {
+        for (var attempt = 0; !await holds(); attempt++)
+        {
+            Assert.True(attempt < 300, "the node has not noticed the change");
+            await Task.Delay(100);
+        }
+    }
+
+    private string Issue(string name) => _node.Authority.Issue($"CN={name}", _node.Hosts);
+
+    private Task Serves(string name) => Until(async () => await Subject() == $"CN={name}");
+
+    private async Task<string> Subject()
+    {
+        using var client = await RawClient.ConnectTls(_node, Listener);
+        return client.Tls.RemoteCertificate!.Subject;
+    }
+
+    /// <summary>Sets these settings of the listener, and deletes its other ones.</summary>
+    private async Task Configure(params (string Name, string Value)[] changes)
+    {
+        var values = changes.ToDictionary(static one => one.Name, static one => one.Value);
+        var entries = Settings.Select(name => new ConfigEntry
+        {
+            Name = Prefix + name,
+            Value = values.GetValueOrDefault(name),
+            IncrementalOperation =
+                values.ContainsKey(name) ? AlterConfigOpType.Set : AlterConfigOpType.Delete,
+        });
+        var broker = new ConfigResource { Type = ResourceType.Broker, Name = "1" };
+        await _admin.IncrementalAlterConfigsAsync(new() { [broker] = [.. entries] });
+    }
+
+    private async Task<string> Refusal(params (string Name, string Value)[] changes)
+    {
+        var refusal = await Assert.ThrowsAsync<IncrementalAlterConfigsException>(() => Configure(changes));
+        var reason = Assert.Single(refusal.Results).Error.Reason;
+        SecureFixture.AssertNoSecret(reason);
+        return reason;
+    }
+}
