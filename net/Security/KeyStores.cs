@@ -124,7 +124,7 @@ internal static class KeyStores
         {
             throw new SecuritySettingException(
                 $"ssl.{kind}.location={path} cannot be opened: ssl.{kind}.password "
-                + "is missing or wrong, or the file is neither PKCS#12 nor PEM");
+                + "is missing or wrong, the file is neither PKCS#12 nor PEM, or its key is not RSA or EC");
         }
     }
 }

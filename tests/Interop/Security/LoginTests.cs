@@ -67,16 +67,10 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         Check(logins, await Each(logins, 8, ConfluentLogin.Try), OfLibrdkafka);
     }
 
-    [ClientFact(Clients.JavaTools)]
+    [LongClientFact(Clients.JavaTools)]
     public async Task Java_client_logs_in_and_reauthenticates_or_is_refused()
     {
         var logins = WithValidTokens();
-        if (!LongTheoryAttribute.IsWanted)
-        {
-            // Each Java client takes much processor time, so try the cluster and one refusal of each kind.
-            logins = [.. logins.Where(static one => one.Refusal != Refusal.None || one.Name.StartsWith('3'))
-                .DistinctBy(static one => one.Refusal == Refusal.None ? one.Name : $"{one.Refusal}")];
-        }
         var renewing = fixture.Cluster.At("RENEWING", "SCRAM-SHA-256");
         var unsigned = fixture.Node.At("UNSIGNED_SASL_SSL", Login.Bearer) with { TokenUrl = null };
         logins.InsertRange(0, [renewing, unsigned]);
@@ -93,9 +87,8 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     public async Task Testbed_commands_log_in_or_are_refused()
     {
         var logins = fixture.Logins
-            .Where(static login => LongTheoryAttribute.IsWanted || (login.Refusal == Refusal.None
-                ? login.Name is "3 SSL" or "1 SASL_PLAINTEXT SCRAM-SHA-256" or "3 SASL_SSL OAUTHBEARER"
-                : login.Name is "3 SASL_SSL SCRAM-SHA-512, wrong password" or "1 SSL, expired certificate"))
+            .Where(static login => LongTheoryAttribute.IsWanted
+                || login.Name is "3 SSL" or "1 SASL_SSL OAUTHBEARER" or "1 SSL, expired certificate")
             .ToList();
         var errors = new Errors("certificate", "Authentication failed", "TOPIC_AUTHORIZATION_FAILED");
         Check(logins, await Each(logins, 2, Testbed), errors);
@@ -112,10 +105,15 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
         (await ClientProgram.Run(TestbedProgram.Run(list))).Succeeded();
     }
 
-    [LongClientFact(Clients.JavaTools)]
+    /// <summary>
+    /// Only the long test tries every login. The short one uses a certificate of an intermediate authority,
+    /// with which Java's second connection tries to resume the TLS session of its first.
+    /// </summary>
+    [ClientFact(Clients.JavaTools)]
     public async Task Kafkas_topics_tool_logs_in_or_is_refused()
     {
-        var logins = WithValidTokens();
+        var logins = WithValidTokens()
+            .FindAll(static one => LongTheoryAttribute.IsWanted || one.Name == "1 SSL");
         var outcomes = await Each(logins, 2, async login =>
         {
             var run = await ClientProgram.Run(AllowingTokens(Clients.JavaCommand(

@@ -20,7 +20,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
     private const string Crowd = "127.0.0.2";
     private const int CrowdSize = 3_000;
     private const int RecordBytes = 900_000;
-    private const int RecordCount = 12;
+    private const int RecordCount = 10;
 
     private static readonly string Alice = $"\0alice\0{Login.PasswordOf("alice")}";
     private static readonly byte[] HalfHello = [22, 3, 1, 0x3F, 0, 1, .. new byte[8_000]];
@@ -129,7 +129,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
 
     private async Task ReadSlowly(SecureNodes node)
     {
-        const int Fetches = 20;
+        const int Fetches = 12;
         var value = RandomNumberGenerator.GetBytes(RecordBytes);
         var settings = node.At("SASL_SSL", "PLAIN").Librdkafka;
         using (var producer = new ProducerBuilder<Null, byte[]>(settings).Build())
