@@ -1,9 +1,7 @@
 using System;
-using System.Collections.Generic;
 using System.Text;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Node.Controller;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Security;
@@ -81,40 +79,4 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
         && ScramText.Value(final, "r")?.EndsWith(_nonce, StringComparison.Ordinal) == true;
 
     private SaslStep Fail(string problem) => SaslStep.Failure(Refusal + scram.Name, problem);
-}
-
-/// <summary>Finds the SCRAM credentials of users and of delegation tokens.</summary>
-internal sealed class ScramUsers(NodeSecurity security)
-{
-    private const int DerivedMax = 10_000;
-
-    // Deriving a credential takes milliseconds, and an unauthenticated peer can ask for it.
-    private readonly Dictionary<ScramUser, UserScramCredentialRecord> _derived = [];
-
-    public UserScramCredentialRecord? Find(string user, ScramMechanism scram) =>
-        security.Users.ScramCredentials.Find(new ScramUser(user, scram.Id));
-
-    /// <summary>Returns null if the token is unknown or has expired.</summary>
-    public DelegationTokenRecord? Token(string id) =>
-        security.Tokens.IsEnabled && security.Users.DelegationTokens.Find(id) is { } token
-            && security.Tokens.IsValid(token) ? token : null;
-
-    /// <summary>The password is the token's HMAC in base64. The random id serves as the salt.</summary>
-    public UserScramCredentialRecord CredentialOf(DelegationTokenRecord token, ScramMechanism scram)
-    {
-        var key = new ScramUser(token.TokenId, scram.Id);
-        if (!_derived.TryGetValue(key, out var derived))
-        {
-            if (_derived.Count >= DerivedMax)
-            {
-                _derived.Clear();
-            }
-            var credential = new ScramCredential($"a token of {token.Owner}", scram);
-            var salt = Encoding.UTF8.GetBytes(token.TokenId);
-            var password = Convert.ToBase64String(security.Tokens.HmacOf(token));
-            _derived[key] = derived =
-                ScramAlteration.RecordOf(credential, salt, scram.Salt(password, salt, credential.Iterations));
-        }
-        return derived;
-    }
 }
