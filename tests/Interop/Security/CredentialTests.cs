@@ -87,7 +87,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         await Assert.ThrowsAnyAsync<IOException>(silent.Receive);
     }
 
-    [Fact]
+    [LongClientFact]
     public async Task Cluster_with_SCRAM_among_its_nodes_serves_after_a_full_restart()
     {
         await Task.WhenAll(_cluster.Nodes.Select(static node => node.Stop()));

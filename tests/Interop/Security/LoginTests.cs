@@ -88,13 +88,13 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     {
         var logins = fixture.Logins
             .Where(static login => LongTheoryAttribute.IsWanted
-                || login.Name is "3 SSL" or "1 SASL_SSL OAUTHBEARER" or "1 SSL, expired certificate")
+                || login.Name is "3 SASL_SSL OAUTHBEARER" or "1 SSL, expired certificate")
             .ToList();
         var errors = new Errors("certificate", "Authentication failed", "TOPIC_AUTHORIZATION_FAILED");
         Check(logins, await Each(logins, 2, Testbed), errors);
     }
 
-    [Fact]
+    [LongClientFact]
     public async Task Testbed_refuses_a_certificate_that_does_not_name_the_host()
     {
         var login = fixture.Node.At("NAMELESS");
