@@ -118,7 +118,7 @@ internal static class NetLimits
     /// <summary>How long all operations use the disk thread after a slow inline operation.</summary>
     public const int InlineRestMs = 1_000;
 
-    /// <summary>The number of TLS handshake steps per turn. One takes about a millisecond.</summary>
+    /// <summary>The number of TLS handshake steps per turn. One takes up to a few ms.</summary>
     public const int HandshakeStepsPerTurn = 4;
 
     /// <summary>The number of bytes that a TLS connection receives or encrypts at a time.</summary>

@@ -67,14 +67,16 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             return;
         }
         Tell(_ofSecureListeners.FindAll(static name => !IsEffective(name)), "that Testbed does not have", "");
+        var prefixes = security.Listeners.Select(static listener => listener.Own("")).ToList();
         var strays = _kept.Keys
             .Where(static name => name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal))
-            .Where(
-                name => !security.Listeners.Any(it => name.StartsWith(it.Own(""), StringComparison.Ordinal)));
+            .Where(name => !prefixes.Exists(prefix => name.StartsWith(prefix, StringComparison.Ordinal)))
+            .ToList();
+        var hasCapitals = strays.Exists(static name => name.Any(char.IsAsciiLetterUpper));
         Tell(
-            [.. strays],
+            strays,
             "for a listener that this node does not have",
-            "; write the listener's name in lower case");
+            hasCapitals ? "; write the listener's name in lower case" : "");
     }
 
     private static bool IsEffective(string name) =>
