@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>The witnesses of the bugs of quorum, replication, groups and transactions.</summary>
+/// <summary>The witnesses for quorum, replication, groups, transactions and security.</summary>
 /// <remarks>Apart from the others because classes run side by side.</remarks>
 public sealed class ClusterWitnessTests(ITestOutputHelper output)
 {

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Reflection;
 using System.Runtime.Loader;
@@ -6,9 +7,10 @@ using System.Runtime.Loader;
 namespace Testbed.Tests.Planted;
 
 /// <summary>
-/// Loads a program with a planted bug into this process, because a process for each small plan is too slow.
+/// Loads the engine with planted bugs into this process, because a process for each small plan is too slow.
 /// </summary>
-internal sealed class MutatedAssemblies(MutatedProgram program) : AssemblyLoadContext
+/// <param name="changed">The changed assemblies, by name.</param>
+internal sealed class MutatedAssemblies(IReadOnlyDictionary<string, byte[]> changed) : AssemblyLoadContext
 {
     /// <summary>Calls a copy of a static test method, so that the method uses the mutated engine.</summary>
     /// <remarks>Only types of .NET itself can be arguments and results.</remarks>
@@ -20,13 +22,11 @@ internal sealed class MutatedAssemblies(MutatedProgram program) : AssemblyLoadCo
 
     protected override Assembly? Load(AssemblyName assemblyName)
     {
-        var path = Path.Combine(program.Folder, $"{assemblyName.Name}.dll");
-        if (!File.Exists(path))
+        if (changed.TryGetValue(assemblyName.Name!, out var bytes))
         {
-            return null;
+            return LoadFromStream(new MemoryStream(bytes));
         }
-        // Loading by path would lock the file on Windows, and the folder could not be deleted.
-        using var file = File.OpenRead(path);
-        return LoadFromStream(file);
+        var path = Path.Combine(AppContext.BaseDirectory, $"{assemblyName.Name}.dll");
+        return File.Exists(path) ? LoadFromAssemblyPath(path) : null;
     }
 }

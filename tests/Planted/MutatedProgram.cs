@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
-using System.Linq;
 using System.Threading.Tasks;
 
 namespace Testbed.Tests.Planted;
@@ -10,36 +9,30 @@ namespace Testbed.Tests.Planted;
 /// <summary>The `testbed` program with a planted bug, in a temporary folder that goes with it.</summary>
 internal sealed class MutatedProgram : IDisposable
 {
-    private const string BugVariable = "TESTBED_PLANTED_BUG";
-
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(60);
 
-    private MutatedProgram(string folder) => Folder = folder;
+    private MutatedProgram(PlantedBug bug)
+    {
+        Assemblies = MutatedSources.Compile(MutatedSources.Of(bug));
+        Folder = Directory.CreateTempSubdirectory($"testbed-{bug.Name}-").FullName;
+    }
+
+    /// <summary>The changed assemblies, by name.</summary>
+    public IReadOnlyDictionary<string, byte[]> Assemblies { get; }
 
     public string Folder { get; }
 
-    /// <summary>The name of the bug that <see cref="Run"/> turns on in a program with several.</summary>
-    public string ActiveBug { get; set; } = "";
-
-    /// <summary>Builds a program with several bugs, whose edits must replace whole expressions.</summary>
-    public static MutatedProgram BuildSwitched(IEnumerable<PlantedBug> bugs)
-    {
-        var edits = bugs.SelectMany(static bug => bug.Edits.Select(edit => edit with
-        {
-            After = $"(System.Environment.GetEnvironmentVariable(\"{BugVariable}\") == \"{bug.Name}\""
-                + $" ? {edit.After} : {edit.Before})",
-        }));
-        return Build(new PlantedBug("switched", [], [.. edits]));
-    }
-
     public static MutatedProgram Build(PlantedBug bug)
     {
-        var program = new MutatedProgram(Directory.CreateTempSubdirectory($"testbed-{bug.Name}-").FullName);
+        var program = new MutatedProgram(bug);
         foreach (var file in Directory.EnumerateFiles(AppContext.BaseDirectory))
         {
             File.Copy(file, Path.Combine(program.Folder, Path.GetFileName(file)));
         }
-        MutatedSources.Compile(bug.Edits, program.Folder);
+        foreach (var (name, bytes) in program.Assemblies)
+        {
+            File.WriteAllBytes(Path.Combine(program.Folder, $"{name}.dll"), bytes);
+        }
         return program;
     }
 
@@ -56,7 +49,6 @@ internal sealed class MutatedProgram : IDisposable
     public async Task<(int ExitCode, string Output)> Run(params string[] arguments)
     {
         var command = Command(arguments);
-        command.Environment[BugVariable] = ActiveBug;
         if (arguments is ["sim", "replay", ..])
         {
             command.Environment["DOTNET_TC_CallCounting"] = "0";    // too short to gain from optimized code

@@ -28,24 +28,43 @@ internal static class MutatedSources
     private static readonly ConcurrentDictionary<(string Folder, string Assembly), CSharpCompilation> Sound =
         new();
 
-    /// <summary>
-    /// Writes the changed assemblies into <paramref name="folder"/>, over those that are there.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">A change does not fit the sources any more.</exception>
-    public static void Compile(IReadOnlyList<SourceEdit> edits, string folder)
+    /// <summary>Returns the changed files of a bug.</summary>
+    public static IEnumerable<SyntaxTree> Of(PlantedBug bug) =>
+        bug.Edits.GroupBy(static edit => edit.File).Select(static file => Change(file.Key, file));
+
+    /// <summary>Returns the assemblies that have changed files, by name.</summary>
+    public static Dictionary<string, byte[]> Compile(IEnumerable<SyntaxTree> changed)
     {
-        foreach (var room in edits.GroupBy(static edit => RoomOf(edit.File)))
+        var assemblies = new Dictionary<string, byte[]>();
+        foreach (var room in changed.GroupBy(static tree => RoomOf(tree.FilePath)))
         {
             var compilation = Sound.GetOrAdd(room.Key, Read);
-            foreach (var file in room.GroupBy(static edit => edit.File))
+            foreach (var file in room)
             {
-                var path = Path.Combine(RepositoryFolder.Root, file.Key);
+                var path = Path.Combine(RepositoryFolder.Root, file.FilePath);
                 var sound = compilation.SyntaxTrees.First(tree => tree.FilePath == path);
-                compilation = compilation.ReplaceSyntaxTree(sound, Change(sound, file));
+                compilation = compilation.ReplaceSyntaxTree(sound, file);
             }
-            using var into = File.Create(Path.Combine(folder, $"{room.Key.Assembly}.dll"));
+            using var into = new MemoryStream();
             SourceCompiler.Emit(compilation, into);
+            assemblies[room.Key.Assembly] = into.ToArray();
         }
+        return assemblies;
+    }
+
+    /// <exception cref="InvalidOperationException">An edit does not fit the file any more.</exception>
+    public static SyntaxTree Change(string file, IEnumerable<SourceEdit> edits)
+    {
+        var text = File.ReadAllText(Path.Combine(RepositoryFolder.Root, file));
+        foreach (var edit in edits)
+        {
+            if (text.Split(edit.Before).Length != 2)
+            {
+                throw new InvalidOperationException($"{file} does not have this text once:\n{edit.Before}");
+            }
+            text = text.Replace(edit.Before, edit.After, StringComparison.Ordinal);
+        }
+        return SourceCompiler.Tree(text, file);
     }
 
     private static (string Folder, string Assembly) RoomOf(string file) =>
@@ -63,21 +82,6 @@ internal static class MutatedSources
             trees = trees.Append(SettingTexts());
         }
         return SourceCompiler.Of(room.Assembly, trees, without: room.Assembly);
-    }
-
-    private static SyntaxTree Change(SyntaxTree sound, IEnumerable<SourceEdit> edits)
-    {
-        var text = sound.ToString();
-        foreach (var edit in edits)
-        {
-            if (text.Split(edit.Before).Length != 2)
-            {
-                throw new InvalidOperationException(
-                    $"{edit.File} does not have this text once:\n{edit.Before}");
-            }
-            text = text.Replace(edit.Before, edit.After, StringComparison.Ordinal);
-        }
-        return SourceCompiler.Tree(text, sound.FilePath);
     }
 
     /// <summary>

@@ -35,7 +35,7 @@ public sealed class OrderOnlyTests(ITestOutputHelper output)
         Assert.Contains(bug.Promises, id => explored.Output.Contains($"broken promise {id}: "));
 
         // The witness must fail here too, otherwise the runs in time order might use the unchanged engine.
-        var mutated = new MutatedAssemblies(program);
+        var mutated = new MutatedAssemblies(program.Assemblies);
         var witness = await File.ReadAllTextAsync(bug.Witness);
         Assert.NotNull(mutated.Call<string?>(Replay, witness));
         Assert.Empty(mutated.Call<string[]>(FailuresInTimeOrder, witness, seeds));

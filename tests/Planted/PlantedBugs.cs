@@ -20,12 +20,12 @@ internal static class PlantedBugs
 
     public static TheoryData<string> ClusterNames => NamesOf(OfCluster);
 
-    private static IReadOnlyList<PlantedBug> All => [.. OfBroker, .. OfCluster, .. PlantedSecurityBugs.All];
+    public static IReadOnlyList<PlantedBug> All => [.. OfBroker, .. OfCluster];
 
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
-        .. PlantedTransactionBugs.All,
+        .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

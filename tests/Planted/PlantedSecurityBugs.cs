@@ -3,10 +3,7 @@ using System.Linq;
 
 namespace Testbed.Tests.Planted;
 
-/// <summary>
-/// The bugs that the simulator must find in logins, ACLs and quotas. Each edit replaces a whole expression,
-/// so that <see cref="MutatedProgram.BuildSwitched"/> can compile all bugs at once.
-/// </summary>
+/// <summary>The bugs that the simulator must find in logins, ACLs and quotas.</summary>
 internal static class PlantedSecurityBugs
 {
     private const string Requests = "engine/Node/Requests/";

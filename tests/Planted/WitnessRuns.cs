@@ -1,5 +1,7 @@
+using System;
 using System.IO;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
@@ -20,20 +22,21 @@ internal static class WitnessRuns
 {
     private const ulong SeedsMax = 150;
 
+    private static readonly Lazy<MutatedAssemblies> Switched = new(static () => new MutatedAssemblies(
+        MutatedSources.Compile(SwitchedSources.Of(PlantedBugs.All.Where(SwitchedSources.CanSwitch)))));
+
     public static async Task ShowAtOnce(string name, ITestOutputHelper output)
     {
         var bug = PlantedBugs.Find(name);
-        using var program = MutatedProgram.Build(bug);
-        await ShowAtOnce(bug, program, output);
-    }
-
-    public static async Task ShowAtOnce(PlantedBug bug, MutatedProgram program, ITestOutputHelper output)
-    {
-        Assert.Null(new PlanRun(PlanText.Read(await File.ReadAllTextAsync(bug.Witness))).Run().Violation);
-        var run = await program.Run("sim", "replay", bug.Witness);
-        output.WriteLine(run.Output);
-        Assert.Equal(1, run.ExitCode);
-        Assert.Contains(bug.Promises, id => Shows(run.Output, id));
+        var witness = await File.ReadAllTextAsync(bug.Witness);
+        // This run also shows that no other bug of the shared assemblies is on.
+        Assert.Null(Switched.Value.Call<string?>(Replay, witness, "no bug"));
+        var mutated = SwitchedSources.CanSwitch(bug)
+            ? Switched.Value
+            : new MutatedAssemblies(MutatedSources.Compile(MutatedSources.Of(bug)));
+        var broken = mutated.Call<string?>(Replay, witness, name) ?? "nothing is broken";
+        output.WriteLine(broken);
+        Assert.Contains(bug.Promises, id => Shows(broken, id));
     }
 
     /// <summary>
@@ -59,6 +62,21 @@ internal static class WitnessRuns
         }
         File.Delete(bug.NewWitness);
         Assert.Fail($"none of {SeedsMax} seeds shows it");
+    }
+
+    private static string? Replay(string witness, string threadName)
+    {
+        var previous = Thread.CurrentThread.Name;
+        Thread.CurrentThread.Name = threadName;
+        try
+        {
+            var violation = new PlanRun(PlanText.Read(witness)).Run().Violation;
+            return violation is null ? null : $"broken promise {violation.Promise}";
+        }
+        finally
+        {
+            Thread.CurrentThread.Name = previous;
+        }
     }
 
     private static bool Shows(string output, string promise) =>
