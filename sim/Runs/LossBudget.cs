@@ -45,11 +45,13 @@ internal sealed class LossBudget(Cluster cluster)
         var charged = new List<TopicPartition>();
         foreach (var partition in ReplicasOf(machine))
         {
-            if (MaxOf(TopicOf(partition)) is null || TopicOf(partition) is { Replicas: 1 })
+            var open = StillOpen(partition, machine.Id);
+            var topic = TopicOf(partition);
+            if ((MaxOf(topic) is null && open.Count == 0) || topic is { Replicas: 1 })
             {
-                continue;
+                continue;    // whichever replica is elected has every record
             }
-            if (!HasAnother(partition, machine.Id, StillOpen(partition, machine.Id)))
+            if (!HasAnother(partition, machine.Id, open))
             {
                 return false;
             }
