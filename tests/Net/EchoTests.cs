@@ -21,7 +21,9 @@ public sealed class EchoTests
         for (var i = 0; i < streams.Length; i++)
         {
             var seed = (ulong)i;
-            streams[i] = Task.Run(() => SendAndCheck(port, seed, totalBytes: 200_000));
+            // Each stream blocks its thread, and the pool would add threads only slowly.
+            streams[i] = Task.Factory.StartNew(
+                () => SendAndCheck(port, seed, totalBytes: 200_000), TaskCreationOptions.LongRunning);
         }
         await Deadline.Of(Task.WhenAll(streams));
     }

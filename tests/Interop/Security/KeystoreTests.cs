@@ -103,6 +103,28 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Trusted_intermediate_ends_a_chain_but_a_forgery_of_its_name_does_not()
+    {
+        var (trusted, forger) = (new TestAuthority("Middle", _node.Authority), new TestAuthority("Middle"));
+        var login = _node.At(Listener) with { Truststore = _node.Write("middle.pem", trusted.Pem) };
+        Assert.DoesNotContain("certificate", await Errors("genuine", trusted, ""));
+        Assert.Contains("certificate of CN=forged", await Errors("forged", forger, ""));
+        Assert.Contains("certificate of CN=disguised", await Errors("disguised", forger, trusted.Pem));
+
+        async Task<string> Errors(string name, TestAuthority issuer, string chain)
+        {
+            var keystore = issuer.Issue($"CN={name}", _node.Hosts) + chain;
+            await Configure((Location, _node.Write($"{name}.pem", keystore)));
+            await Serves(name);
+            var run = await ClientProgram.Run(TestbedProgram.Run(
+                "topics", "--list", "--bootstrap-server", login.Bootstrap,
+                "--command-config", _node.FileOf(login)));
+            Assert.Equal(issuer == trusted, run.ExitCode == 0);
+            return run.Errors;
+        }
+    }
+
+    [Fact]
     public async Task Dynamic_config_that_cannot_be_loaded_is_refused()
     {
         using var stored = Load(Issue("refused"));

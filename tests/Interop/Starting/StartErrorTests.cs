@@ -122,8 +122,8 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
             + "with a port of 0 to 65535")]
     [InlineData(
         "listeners=SASL_SSL://127.0.0.1:0",
-        "error: listeners: listener SASL_SSL asks for SASL_SSL, "
-            + "which Testbed does not have yet; use PLAINTEXT")]
+        "error: sasl.enabled.mechanisms=GSSAPI: listener SASL_SSL can offer PLAIN, SCRAM-SHA-256, "
+            + "SCRAM-SHA-512 and OAUTHBEARER; Kerberos (GSSAPI) is not implemented")]
     public async Task A_bad_value_is_named_with_what_is_allowed(string setting, string expected)
     {
         using var folder = await UsedDirectory();
