@@ -188,7 +188,7 @@ internal sealed class TlsSettings
         _trusted?.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span)) == true;
 }
 
-/// <summary>What the check of the peer's certificate has found during one handshake.</summary>
+/// <summary>The result of checking the peer's certificate during one handshake.</summary>
 internal sealed class TlsPeer
 {
     /// <summary>The user name of a client; null without a certificate.</summary>

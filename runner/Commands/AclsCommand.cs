@@ -37,7 +37,7 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         else if (parsed.GetValue(flags.Remove))
         {
             await Remove(session, flags.NamesPrincipals(parsed.CommandResult)
-                ? acls.ConvertAll(Exactly)
+                ? acls.ConvertAll(AclFilter.Exactly)
                 : resources, cancel);
         }
         else
@@ -82,17 +82,6 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         }
         return [.. found.Distinct()];
     }
-
-    private static AclFilter Exactly(Acl acl) => new()
-    {
-        Resource = acl.Resource,
-        Name = acl.Name,
-        Pattern = acl.Pattern,
-        Principal = acl.Principal,
-        Host = acl.Host,
-        Operation = acl.Operation,
-        Permission = acl.Permission,
-    };
 
     private void Print(string verb, IReadOnlyList<Acl> acls)
     {

@@ -36,6 +36,18 @@ public sealed record AclFilter
     public AclOperation Operation { get; init; } = AclOperation.Any;
 
     public AclPermission Permission { get; init; } = AclPermission.Any;
+
+    /// <summary>Returns the filter that matches only this ACL.</summary>
+    public static AclFilter Exactly(Acl acl) => new()
+    {
+        Resource = acl.Resource,
+        Name = acl.Name,
+        Pattern = acl.Pattern,
+        Principal = acl.Principal,
+        Host = acl.Host,
+        Operation = acl.Operation,
+        Permission = acl.Permission,
+    };
 }
 
 /// <summary>The types of resource, with Kafka's numbers.</summary>

@@ -48,9 +48,9 @@ public sealed class Exchange
     /// <summary>The client's address.</summary>
     public NetworkAddress Remote => _connection.Remote;
 
-    /// <summary>What the sender may do.</summary>
+    /// <summary>The sender's permissions.</summary>
     public RequestAccess Access =>
-        new(Policy.Authorizer, _connection.Peer, Head.Api.Key, Version, Head.ClientId);
+        new(Policy.Authorizer, _connection.Login.Peer, Head.Api.Key, Version, Head.ClientId);
 
     internal ListenerPolicy Policy => _connection.Policy;
 
@@ -142,18 +142,6 @@ public sealed class Exchange
     {
         Finish();
         _connection.Close(CloseReason.Local);
-    }
-
-    /// <summary>Sends a last response, if there is one, and then closes the connection.</summary>
-    internal void Disconnect(IResponse? last)
-    {
-        if (last is null)
-        {
-            Disconnect();
-            return;
-        }
-        _connection.CloseWhenSent();
-        Respond(last);
     }
 
     internal void Abandon()

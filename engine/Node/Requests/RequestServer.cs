@@ -101,7 +101,7 @@ public sealed class RequestServer : IDeadlineSink<long>
             connection.Close(CloseReason.Local);
             return connection;
         }
-        connection.BeginLogin(_logins);
+        connection.Login.Begin(_logins);
         if (delayMs > 0)
         {
             connection.Mute(delayMs);

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
-using Testbed.Node.Authorization;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
@@ -28,9 +27,6 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     private readonly FrameAssembler _frames;
     private readonly Queue<Frame> _waiting = new();         // requests received but not started
     private readonly Queue<Exchange> _started = new();      // response not sent yet; in request order
-    private readonly int _requestMaxBytes;
-    private SaslSession? _sasl;
-    private (PendingLogins All, PendingLogins.Entry Own)? _login;    // null once the peer is authenticated
     private TimerId _unmute;        // set while a quota mutes the connection
     private Instant _mutedUntil;
     private long _waitingBytes;
@@ -48,7 +44,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _ticket = new RequestScheduler.Ticket(this);
         _connection = connection;
         _frames = new FrameAssembler(shard.Buffers, maxBytes);
-        _requestMaxBytes = maxBytes;
+        Login = new ConnectionLogin(this, _frames);
         Scheduler = scheduler;
         LastActive = shard.Now;
     }
@@ -57,8 +53,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public required ListenerPolicy Policy { get; init; }
 
-    /// <summary>The peer's identity; null until it has authenticated.</summary>
-    public Requester? Peer { get; private set; }
+    public ConnectionLogin Login { get; }
 
     public IShard Shard => _shard;
 
@@ -83,28 +78,6 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     private bool IsMuted => _unmute != default;
 
-    /// <summary>Called once, before any bytes arrive.</summary>
-    public void BeginLogin(PendingLogins logins)
-    {
-        if (!Policy.IsSecure)
-        {
-            Peer = Requester.Of(Requester.Anonymous, Remote.Host);
-            return;
-        }
-        _login = (logins, logins.Add(this));
-        if (Policy.Sasl is { } sasl)
-        {
-            _sasl = new SaslSession(_shard, this, sasl);
-            _frames.FrameMaxBytes = Math.Min(_requestMaxBytes, sasl.FrameMaxBytes);
-        }
-    }
-
-    public void OnAuthenticated(Requester peer)
-    {
-        (Peer, _frames.FrameMaxBytes) = (peer, _requestMaxBytes);
-        EndLogin();
-    }
-
     /// <summary>Neither reads nor starts requests for this time. Running requests continue.</summary>
     public void Mute(int ms)
     {
@@ -123,12 +96,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     {
         LastActive = _shard.Now;
         _frames.OnReceived(count);
-        if (Peer is null && _sasl is null)
-        {
-            // Decrypted bytes prove that the TLS handshake has succeeded.
-            OnAuthenticated(Requester.Of(_connection.PeerName ?? Requester.Anonymous, Remote.Host));
-        }
-        _login?.All.OnReceived(_login.Value.Own, count);
+        Login.OnReceived(_connection, count);
         Serve();
     }
 
@@ -175,10 +143,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             {
                 _waiting.Enqueue(frame);
                 _waitingBytes += frame.SizeBytes;
-                if (_login is { Own: var own } && ++own.Frames > Limits.LoginFrames)
-                {
-                    Close(CloseReason.Authentication);
-                }
+                Login.OnFrame();
             }
             _frames.ReleaseIfIdle();
             StartWaiting();
@@ -212,7 +177,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
                     ResumeLater();
                     break;
                 }
-                var head = _sasl is { ExpectsBareMessage: true }
+                var head = Login.Sasl is { ExpectsBareMessage: true }
                     ? new RequestHead(ApiCatalogue.Of(ApiKey.SaslAuthenticate), 0, 0, null, SizeBytes: 0)
                     : _served.ReadHead(frame.Memory);
                 if (!TryAdmit(head.Api.Key))
@@ -315,7 +280,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _started.Enqueue(exchange);
         try
         {
-            if (_sasl?.TryTake(exchange) != true)
+            if (Login.Sasl?.TryTake(exchange) != true)
             {
                 _served.HandlerOf(head.Api.Key).Handle(exchange);
             }
@@ -327,12 +292,6 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         }
     }
 
-    private void EndLogin()
-    {
-        _login?.All.Remove(_login.Value.Own);
-        _login = null;
-    }
-
     /// <summary>Cleans up after a close: discards queued requests and notifies the running ones.</summary>
     private void Drop()
     {
@@ -342,7 +301,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         }
         _isClosed = true;
         Closed();
-        EndLogin();
+        Login.End();
         if (IsMuted)
         {
             _shard.Cancel(_unmute);

@@ -117,17 +117,7 @@ internal sealed class AccessAdminProgram(
     private async EngineTask DeleteAcl()
     {
         var (acl, sentAt) = (_acls[_random.Below(_acls.Count)], client.Expected.Now);
-        var filter = new AclFilter
-        {
-            Resource = acl.Resource,
-            Name = acl.Name,
-            Pattern = acl.Pattern,
-            Principal = acl.Principal,
-            Host = acl.Host,
-            Operation = acl.Operation,
-            Permission = acl.Permission,
-        };
-        if (HasAuthorizer && (await _admin.Acls.Delete([filter], TimeoutMs)).IsOk)
+        if (HasAuthorizer && (await _admin.Acls.Delete([AclFilter.Exactly(acl)], TimeoutMs)).IsOk)
         {
             _acls.Remove(acl);
             client.Shard.Trace.Mark("client.acl-deleted");

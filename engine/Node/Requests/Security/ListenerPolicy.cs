@@ -3,7 +3,7 @@ using Testbed.Node.Requests.Quotas;
 
 namespace Testbed.Node.Requests.Security;
 
-/// <summary>What one listener demands of its connections. The default demands nothing.</summary>
+/// <summary>The security rules and quotas of one listener. The default has none.</summary>
 internal sealed record ListenerPolicy
 {
     public string Name { get; init; } = "";

@@ -81,8 +81,6 @@ internal sealed class PendingLogins : IDeadlineSink<PendingLogins.Entry>
         public HeapHandle Deadline { get; set; }
 
         public long Bytes { get; set; }
-
-        public int Frames { get; set; }
     }
 
     internal sealed class Address

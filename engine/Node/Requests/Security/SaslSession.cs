@@ -34,7 +34,7 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
     /// <summary>Handles the request and returns true, or returns false to let its handler have it.</summary>
     public bool TryTake(Exchange exchange)
     {
-        var (api, isKnown) = (exchange.Head.Api.Key, connection.Peer is not null);
+        var (api, isKnown) = (exchange.Head.Api.Key, connection.Login.Peer is not null);
         if (_answer is not null && api == ApiKey.SaslAuthenticate)
         {
             OnMessage(exchange, _answer);
@@ -50,7 +50,8 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         else
         {
             Report(isKnown && _answer is null
-                ? $"the session of {connection.Peer!.Principal} has expired; the client must re-authenticate"
+                ? $"the session of {connection.Login.Peer!.Principal} has expired; the client must "
+                    + "re-authenticate"
                 : $"the client sent {api} without logging in; check its security.protocol");
             exchange.Disconnect();
         }
@@ -63,7 +64,7 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         var mechanism = SaslHandshakeRequest.Read(ref reader, exchange.Version).Mechanism;
         var response = new SaslHandshakeResponse { Mechanisms = [.. listener.Mechanisms] };
         if (!response.Mechanisms.Contains(mechanism)
-            || (connection.Peer is not null && mechanism != _mechanism))
+            || (connection.Login.Peer is not null && mechanism != _mechanism))
         {
             response.ErrorCode = ErrorCode.UnsupportedSaslMechanism;
             _ = Fail(exchange, response, "the client chose a mechanism that the listener does not offer");
@@ -87,10 +88,10 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         var peer = step.User is null
             ? null
             : Requester.Of(step.User, exchange.Remote.Host) with { IsByToken = step.IsByToken };
-        if (peer is not null && peer != (connection.Peer ?? peer))
+        if (peer is not null && peer != (connection.Login.Peer ?? peer))
         {
             step = SaslStep.Failure("Authentication failed: a connection cannot change its user",
-                $"{connection.Peer!.Principal} tried to continue as {peer.Principal}");
+                $"{connection.Login.Peer!.Principal} tried to continue as {peer.Principal}");
         }
         var response = new SaslAuthenticateResponse { ErrorMessage = "" };
         if (step.Problem is { } problem)
@@ -120,7 +121,7 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         var lifetimeMs = listener.SessionMs(_mechanism, credentialExpiresMs);
         _expiresAt = lifetimeMs is { } ms ? shard.Now.PlusMs(ms) : Instant.Never;
         (_answer, ExpectsBareMessage) = (null, false);
-        connection.OnAuthenticated(peer);
+        connection.Login.OnAuthenticated(peer);
         return lifetimeMs ?? 0;
     }
 
@@ -132,7 +133,13 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         Report(problem);
         exchange.ReleaseRequest();
         await shard.Delay(Math.Min(listener.FailureDelayMs, Limits.LoginMaxMs));
-        exchange.Disconnect(response);
+        if (response is null)
+        {
+            exchange.Disconnect();
+            return;
+        }
+        connection.CloseWhenSent();
+        exchange.Respond(response);
     }
 
     private void Report(string problem) =>

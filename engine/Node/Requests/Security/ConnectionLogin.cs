@@ -1,0 +1,70 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Node.Authorization;
+using Testbed.Wire;
+
+namespace Testbed.Node.Requests.Security;
+
+/// <summary>
+/// Finds out who the peer of one connection is, and limits what the peer may send until then. A peer is
+/// anonymous on a listener without security. Otherwise its SASL login names it, or else its certificate.
+/// </summary>
+internal sealed class ConnectionLogin(ServerConnection connection, FrameAssembler frames)
+{
+    private readonly int _requestMaxBytes = frames.FrameMaxBytes;
+    private (PendingLogins All, PendingLogins.Entry Own)? _pending;    // null once the peer is known
+    private int _frameCount;
+
+    /// <summary>The peer's identity; null until it has authenticated.</summary>
+    public Requester? Peer { get; private set; }
+
+    /// <summary>Null on a listener without SASL.</summary>
+    public SaslSession? Sasl { get; private set; }
+
+    /// <summary>Called once, before any bytes arrive.</summary>
+    public void Begin(PendingLogins logins)
+    {
+        if (!connection.Policy.IsSecure)
+        {
+            Peer = Requester.Of(Requester.Anonymous, connection.Remote.Host);
+            return;
+        }
+        _pending = (logins, logins.Add(connection));
+        if (connection.Policy.Sasl is { } sasl)
+        {
+            Sasl = new SaslSession(connection.Shard, connection, sasl);
+            frames.FrameMaxBytes = Math.Min(_requestMaxBytes, sasl.FrameMaxBytes);
+        }
+    }
+
+    public void OnReceived(IConnection transport, int count)
+    {
+        if (Peer is null && Sasl is null)
+        {
+            // Decrypted bytes prove that the TLS handshake has succeeded.
+            OnAuthenticated(Requester.Of(transport.PeerName ?? Requester.Anonymous, transport.Remote.Host));
+        }
+        _pending?.All.OnReceived(_pending.Value.Own, count);
+    }
+
+    public void OnFrame()
+    {
+        if (_pending is not null && ++_frameCount > Limits.LoginFrames)
+        {
+            connection.Close(CloseReason.Authentication);
+        }
+    }
+
+    public void OnAuthenticated(Requester peer)
+    {
+        (Peer, frames.FrameMaxBytes) = (peer, _requestMaxBytes);
+        End();
+    }
+
+    /// <summary>Stops counting the connection as a pending login.</summary>
+    public void End()
+    {
+        _pending?.All.Remove(_pending.Value.Own);
+        _pending = null;
+    }
+}
