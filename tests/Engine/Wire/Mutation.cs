@@ -21,6 +21,23 @@ public static class Mutation
         return [.. bytes];
     }
 
+    /// <summary>Changes the first byte, or a number of up to eight bytes that begins there.</summary>
+    public static void Overwrite(Span<byte> bytes, Random random)
+    {
+        var kind = random.Next(4);
+        if (kind == 0)
+        {
+            var number = bytes[..Math.Min(bytes.Length, 1 << random.Next(4))];
+            number.Fill(random.Next(3) == 0 ? (byte)0 : byte.MaxValue);
+        }
+        bytes[0] = kind switch
+        {
+            1 => (byte)(bytes[0] ^ (1 << random.Next(8))),
+            2 => (byte)random.Next(4),
+            _ => Extreme[random.Next(Extreme.Length)],
+        };
+    }
+
     private static void Change(List<byte> bytes, Random random)
     {
         var at = random.Next(bytes.Count + 1);

@@ -1,12 +1,16 @@
+using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks;
 using Testbed.Tests.Engine.Node.Security;
 using Testbed.Tests.Engine.Wire;
 using Testbed.Tests.Shared;
+using Testbed.Wire;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -22,28 +26,20 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
         var settings = PermissionProbe.Settings("127.0.0.1", port, port + KafkaPort.ControllerDistance);
         await using var broker =
             await BrokerProcess.StartAt(Limited, [.. settings, .. MutatedFrames.Settings]);
-        var (count, answered) = (MutatedFrames.Count(usual: 3_000), 0L);
-        for (var (sent, round) = (0L, 0); sent < count; round++)
+        var tally = new FrameTally(usual: 20_000, output, () => ResidentBytes(broker.ProcessId));
+        while (!tally.IsComplete)
         {
-            var opening = MutatedFrames.Openings[round % 4];
-            using var client = new TcpClient("127.0.0.1", port + 1) { ReceiveTimeout = 20_000 };
-            client.LingerState = new LingerOption(enable: true, 0);    // frees the port at once
-            var stream = client.GetStream();
-            Assert.True(opening.All(frame => IsAnswered(stream, frame)), "a correct login has failed");
-            for (var isAnswered = true; isAnswered; sent++)
-            {
-                var frame = frames.Next(isLoggedIn: opening.Length == 2);
-                isAnswered = IsAnswered(stream, frame);
-                answered += isAnswered ? 1 : 0;
-                Assert.True(!isAnswered || opening.Length == 2 || MutatedFrames.IsOfLogin(frame));
-            }
+            Converse(port + 1, frames, tally);
         }
 
-        Assert.InRange(answered, count / 20, count);
-        var peak = File.ReadLines($"/proc/{broker.ProcessId}/status")
-            .First(static it => it.Contains("VmHWM"));
-        output.WriteLine($"{count} frames, {answered} responses, {peak}");
+        tally.AssertManyAnswered();
         Assert.Equal(0, (await broker.Stop()).ExitCode);
+    }
+
+    private static long ResidentBytes(int processId)
+    {
+        using var process = Process.GetProcessById(processId);
+        return process.WorkingSet64;
     }
 
     private static CommandLine Limited(CommandLine command) => command with
@@ -54,17 +50,42 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
         },
     };
 
-    private static bool IsAnswered(NetworkStream stream, byte[] frame)
+    /// <summary>Uses one connection until a frame gets no response. A logged-in peer pipelines.</summary>
+    private static void Converse(int port, MutatedFrames frames, FrameTally tally)
+    {
+        var (opening, mutated, isLoggedIn) = frames.NextConnection(ApiListeners.Broker);
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.LingerState = new LingerOption(enable: true, 0);    // frees the port at once
+        socket.Connect(IPAddress.Loopback, port);
+        using var responses = new BufferedStream(new NetworkStream(socket));
+        socket.ReceiveTimeout = 20_000;
+        foreach (var frame in opening)
+        {
+            socket.Send(frame);
+            Assert.True(IsAnswered(responses), "a correct login has failed");
+        }
+        // A fetch may rightly wait for days, but an unknown peer has nothing to wait for.
+        socket.ReceiveTimeout = isLoggedIn ? 10 : 1_000;
+        foreach (var batch in mutated.Chunk(isLoggedIn ? 50 : 1))
+        {
+            socket.Send([.. batch.Select(static it => new ArraySegment<byte>(it))], SocketFlags.None, out _);
+            if (!batch.All(frame => tally.Add(frame, isLoggedIn, IsAnswered(responses))))
+            {
+                return;
+            }
+        }
+    }
+
+    private static bool IsAnswered(Stream responses)
     {
         try
         {
-            stream.Write(frame);
             var size = new byte[sizeof(int)];
-            if (stream.ReadAtLeast(size, size.Length, throwOnEndOfStream: false) < size.Length)
+            if (responses.ReadAtLeast(size, size.Length, throwOnEndOfStream: false) < size.Length)
             {
                 return false;
             }
-            stream.ReadExactly(new byte[BinaryPrimitives.ReadInt32BigEndian(size)]);
+            responses.ReadExactly(new byte[BinaryPrimitives.ReadInt32BigEndian(size)]);
             return true;
         }
         catch (IOException)

@@ -1,10 +1,10 @@
 using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Text;
 using Testbed.Foundation;
+using Testbed.Tests.Engine.Node.Transcripts;
 using Testbed.Tests.Engine.Wire;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -12,13 +12,12 @@ using Testbed.Wire.Messages;
 namespace Testbed.Tests.Engine.Node.Security;
 
 /// <summary>Damages requests of all APIs and the messages of logins.</summary>
-internal sealed class MutatedFrames(int seed)
+/// <param name="seed">Decides all frames.</param>
+/// <param name="topicId">The id of the topic that the requests name.</param>
+internal sealed class MutatedFrames(int seed, Uuid topicId = default)
 {
-    private static readonly byte[][] Requests =
-    [
-        .. PermissionProbe.Requests.Select(static line => PermissionProbe.Parse(line, new(), 0))
-            .Select(static one => Body(one.Request, one.Version)),
-    ];
+    private const int ReadableInARow = 100;
+    private const int HeaderBytes = 8;
 
     private static readonly byte[][] OfLogins =
     [
@@ -30,34 +29,118 @@ internal sealed class MutatedFrames(int seed)
         Message("c=biws,r=abc,p=AAAA"),
     ];
 
-    private readonly Random _random = new(seed);
+    private static readonly byte[] Plain = Frame(Handshake("PLAIN"));
+    private static readonly byte[][] Login = [Plain, Frame(Message(PermissionProbe.Login))];
+    private static readonly byte[][][] Openings =
+        [[], [], [Frame(Handshake("SCRAM-SHA-256"))], [Plain], Login];
 
-    /// <summary>What a connection sends first: nothing, a handshake, or the two frames of a login.</summary>
-    public static IReadOnlyList<byte[][]> Openings { get; } =
-    [
-        [],
-        [Frame(Handshake("SCRAM-SHA-256"))],
-        [Frame(Handshake("PLAIN"))],
-        [Frame(Handshake("PLAIN")), Frame(Message(PermissionProbe.Login))],
-    ];
+    private readonly Random _random = new(seed);
+    private readonly Dictionary<(int Request, int At), int> _failures = [];
+    private readonly byte[][] _requests =
+        [.. PermissionProbe.Requests.SelectMany(it => Bodies(it, topicId))];
 
     public static string[] Settings { get; } =
         ["sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256", "connection.failed.authentication.delay.ms=0"];
 
-    /// <summary>The number of frames that a test sends.</summary>
-    public static long Count(long usual) => Environment.GetEnvironmentVariable("MUTATED_FRAMES") is { } text
-        ? long.Parse(text, CultureInfo.InvariantCulture)
-        : usual;
-
-    /// <summary>Whether a peer that has not logged in may get a response to this frame.</summary>
-    public static bool IsOfLogin(byte[] frame) => frame is [_, _, _, _, 0, var key, ..]
-        && (ApiKey)key is ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate;
-
-    /// <summary>Returns a frame with a correct size prefix.</summary>
-    public byte[] Next(bool isLoggedIn)
+    /// <summary>
+    /// Returns the correct frames that open a connection, and the mutated frames that follow. Most damage
+    /// closes the connection, so a logged-in peer begins with frames that decode.
+    /// </summary>
+    public (byte[][] Opening, IEnumerable<byte[]> Mutated, bool IsLoggedIn) NextConnection(
+        ApiListeners listener)
     {
-        var bodies = _random.Next(10) < (isLoggedIn ? 1 : 7) ? OfLogins : Requests;
-        return Frame(Mutation.Of(bodies[_random.Next(bodies.Length)], _random));
+        var opening = Openings[_random.Next(Openings.Length)];
+        return (opening, Mutated(listener, opening == Login), opening == Login);
+    }
+
+    /// <summary>Returns a frame that passes the decoder, so that its odd values reach a handler.</summary>
+    public byte[] NextReadable(ApiListeners listener)
+    {
+        while (true)
+        {
+            var request = _random.Next(_requests.Length);
+            var original = _requests[request];
+            if (!ApiCatalogue.Of((ApiKey)original[1]).Listeners.HasFlag(listener))
+            {
+                continue;
+            }
+            var body = original;
+            for (var tries = _random.Next(2, 9); tries > 0; tries--)
+            {
+                body = Overwritten(request, body);
+            }
+            if (!body.AsSpan().SequenceEqual(original))
+            {
+                return Frame(body);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns the body with one change, or unchanged if the result does not decode. A failed decode is slow,
+    /// so a place is tried less often each time that it fails.
+    /// </summary>
+    private byte[] Overwritten(int request, byte[] body)
+    {
+        var at = _random.Next(HeaderBytes, body.Length);
+        var failures = _failures.GetValueOrDefault((request, at));
+        if (_random.Next(1 + failures) > 0)
+        {
+            return body;
+        }
+        var changed = body.AsSpan().ToArray();
+        Mutation.Overwrite(changed.AsSpan(at), _random);
+        var isReadable = IsReadable(changed);
+        _failures[(request, at)] = isReadable ? failures / 2 : Math.Min(failures + 8, 64);
+        return isReadable ? changed : body;
+    }
+
+    private IEnumerable<byte[]> Mutated(ApiListeners listener, bool isLoggedIn)
+    {
+        for (var left = isLoggedIn ? ReadableInARow : 0; left > 0; left--)
+        {
+            yield return NextReadable(listener);
+        }
+        while (true)
+        {
+            var bodies = _random.Next(10) < (isLoggedIn ? 1 : 7) ? OfLogins : _requests;
+            yield return Frame(Mutation.Of(bodies[_random.Next(bodies.Length)], _random));
+        }
+    }
+
+    private static bool IsReadable(byte[] body)
+    {
+        try
+        {
+            var reader = new WireReader(body);
+            var header = RequestFrame.ReadHeader(ref reader);
+            ApiCatalogue.ReadRequest((ApiKey)header.RequestApiKey, ref reader, header.RequestApiVersion);
+            return true;
+        }
+        catch (MalformedMessageException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Encodes a request in every version that can hold its fields.</summary>
+    private static List<byte[]> Bodies(string line, Uuid topicId)
+    {
+        var (names, bodies) = (new IdNames(), new List<byte[]>());
+        var (request, _) = PermissionProbe.Parse(line.Replace("\"T\"", $"\"{names.Of(topicId)}\""), names, 0);
+        var api = ApiCatalogue.Of(request.ApiKey);
+        for (var version = api.LowestVersion; version <= api.HighestStableVersion; version++)
+        {
+            try
+            {
+                bodies.Add(Body(request, version));
+            }
+            catch (InvariantException)
+            {
+                // Another version has the field.
+            }
+        }
+        return bodies;
     }
 
     private static byte[] Handshake(string name) => Body(new SaslHandshakeRequest { Mechanism = name }, 1);

@@ -44,14 +44,15 @@ internal sealed partial class PermissionProbe(IProbedNode node)
         .. Of(AclResource.User, "CreateTokens"),
     ];
 
-    private Uuid _topicId;
-
     public static string[] Recorded { get; } = File.ReadAllLines(
         Path.Combine(RepositoryFolder.Root, "tests", "Engine", "Node", "Security", "permissions.txt"));
 
     /// <summary>The requests of the file, each with its continuation lines.</summary>
     public static IReadOnlyList<string> Requests { get; } =
         [.. RequestLines().Matches(string.Join('\n', Recorded)).Select(static match => match.Value)];
+
+    /// <summary>The id of the topic that <see cref="Prepare"/> has created.</summary>
+    public Uuid TopicId { get; private set; }
 
     /// <summary>The settings of a node whose listeners GUEST and CGUEST need a login.</summary>
     public static string[] Settings(string host, int port, int controllerPort) =>
@@ -105,7 +106,7 @@ internal sealed partial class PermissionProbe(IProbedNode node)
     {
         var created = (CreateTopicsResponse)Tell(
             """> CreateTopics 7 {"topics":[{"name":"t","numPartitions":1,"replicationFactor":1}]}""");
-        _topicId = created.Topics[0].ErrorCode == ErrorCode.None ? created.Topics[0].TopicId : _topicId;
+        TopicId = created.Topics[0].ErrorCode == ErrorCode.None ? created.Topics[0].TopicId : TopicId;
         Until("""> Fetch 17 {"topics":[{"topicId":"T","partitions":[{}]}]}""");
         Until("""> FindCoordinator 3 {"key":"g"}""");
         Until("""> FindCoordinator 3 {"key":"x","keyType":1}""");
@@ -125,10 +126,10 @@ internal sealed partial class PermissionProbe(IProbedNode node)
                 static one => one.Acls.Count));
     }
 
-    public List<List<string>> SendAll() => [.. Requests.Select(line => Send(line, _topicId))];
+    public List<List<string>> SendAll() => [.. Requests.Select(line => Send(line, TopicId))];
 
     /// <summary>Sends a request as a super user.</summary>
-    public IResponse Tell(string line) => Ask(ProbeDoor.Admin, line, _topicId, out _)!;
+    public IResponse Tell(string line) => Ask(ProbeDoor.Admin, line, TopicId, out _)!;
 
     private List<List<string>> Pass(Acl[] acls)
     {
