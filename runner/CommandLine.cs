@@ -29,6 +29,7 @@ public static class CommandLine
           testbed consume --topic orders --group billing
           testbed groups --describe --group billing
           testbed transactions list
+          testbed health
           testbed log verify data
           testbed sim run --seed 1..100
 
@@ -40,7 +41,7 @@ public static class CommandLine
     /// Turns off response files. Otherwise System.CommandLine would treat an argument that starts with @ as a
     /// file to read.
     /// </summary>
-    private static ParserConfiguration Parsing { get; } = new() { ResponseFileTokenReplacer = null };
+    internal static ParserConfiguration Parsing { get; } = new() { ResponseFileTokenReplacer = null };
 
     /// <summary>Runs the command that the arguments name and returns its exit code.</summary>
     /// <param name="args">The command line without the program's name.</param>
@@ -70,7 +71,7 @@ public static class CommandLine
         var (parsed, mistakes) = Parse(args, output);
         if (mistakes.Count > 0)
         {
-            return Refuse(parsed, mistakes, output.Error);
+            return Refuse(parsed, mistakes.Select(one => SecretArguments.Hide(one, args)), output.Error);
         }
         var failures = new CommandFailures($"testbed {Path(parsed)}".TrimEnd(), output.Error);
         var exitCode = await failures.Catch(() => Invoke(parsed, output, stop));
@@ -119,9 +120,22 @@ public static class CommandLine
             AclsCommand.Build(output),
             BrokersCommand.Build(output),
             QuorumCommand.Build(output),
+            HealthCommand.Build(output),
+            ReassignCommand.Build(output),
+            LeaderElectionCommand.Build(output),
+            DeleteRecordsCommand.Build(output),
+            LogDirsCommand.Build(output),
+            FeaturesCommand.Build(output),
+            UnregisterCommand.Build(output),
+            new Command("perf", "Measures how fast a cluster writes and reads.")
+            {
+                PerfProduceCommand.Build(output), PerfConsumeCommand.Build(output),
+            },
             LogCommand.Build(output),
             SimCommand.Build(output),
             ExploreCommand.Build(output),
+            CompletionsCommand.Build(output),
+            LinksCommand.Build(output),
         };
         return root;
     }

@@ -1,6 +1,7 @@
 using System;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Linq;
 using System.Numerics;
 
 namespace Testbed.Runner;
@@ -12,6 +13,21 @@ internal static class NumberFlag
     public static Func<ArgumentResult, T?> Between<T>(T smallest, T largest)
         where T : struct, INumber<T> =>
         result => Read(result, smallest, largest);
+
+    /// <summary>A CustomParser for a comma-separated list of node ids.</summary>
+    public static int[] Ids(ArgumentResult result)
+    {
+        var ids =
+            Array.ConvertAll(result.Tokens[0].Value.Split(',', StringSplitOptions.TrimEntries), static text =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : -1);
+        if (ids.Contains(-1) || ids.Distinct().Count() < ids.Length)
+        {
+            var flag = (result.Parent as OptionResult)?.Option.Name;
+            result.AddError(
+                $"{flag} '{result.Tokens[0].Value}' is not a list of different ids, such as 1,2,3.");
+        }
+        return ids;
+    }
 
     private static T? Read<T>(ArgumentResult result, T smallest, T largest)
         where T : struct, INumber<T>

@@ -13,7 +13,7 @@ public static class Program
     {
         BundledAssemblies.LoadSoon();
         using var output = Output.Standard();
-        return await CommandLine.Run(args, output);
+        return await CommandLine.Run([.. KafkaNames.OfThisProcess(), .. args], output);
     }
 }
 

@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Threading.Tasks;
 
 namespace Testbed.Runner;
 
@@ -33,6 +34,17 @@ internal sealed class ProgressLine(Output output)
         {
             output.Error.WriteLine(text());
         }
+    }
+
+    /// <summary>Shows the text again and again, until the task has ended.</summary>
+    public async Task ShowDuring(Task task, Func<string> text)
+    {
+        while (await Task.WhenAny(task, Task.Delay(OnTerminal)) != task)
+        {
+            Show(text);
+        }
+        Clear();
+        await task;
     }
 
     /// <summary>Erases the progress line, so that other output can be printed.</summary>

@@ -15,7 +15,7 @@ namespace Testbed.Runner.Commands;
 /// </summary>
 internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult parsed)
 {
-    private const long TimeoutMs = 20_000;
+    private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
     public static Command Build(Output output)
     {

@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
-using Testbed.Wire;
 
 namespace Testbed.Runner.Commands;
 
@@ -24,7 +23,7 @@ internal sealed class ProduceCommand
     private readonly ProducerOptions _options;
     private readonly string _topic;
     private readonly bool _isSync;
-    private readonly ProduceTally _tally = new();
+    private readonly ProduceTally _tally = new("line");
 
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
@@ -52,7 +51,7 @@ internal sealed class ProduceCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_target, allowTopicCreation: true);
-        var producer = await session.Run(Open, cancel);
+        var producer = await session.OpenProducer(_options, _topic, cancel);
         CommandException? mistake = null;
         var isWhole = false;
         try
@@ -70,19 +69,6 @@ internal sealed class ProduceCommand
             throw mistake;
         }
         return !isWhole ? ExitCode.Interrupted : _tally.FailedCount > 0 ? ExitCode.Failed : ExitCode.Ok;
-    }
-
-    private async EngineTask<Producer> Open(ClusterClient cluster)
-    {
-        var producer = new Producer(cluster, _options);
-        var error = await producer.Prepare(_topic, cluster.Shard.Now.PlusMs(ClientSession.QueryTimeoutMs));
-        return error switch
-        {
-            ErrorCode.None => producer,
-            ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
-                throw ClientErrors.Unreachable(_target.Bootstrap, ClientErrors.Words(cluster.LastFailure)),
-            _ => throw ClientErrors.OfTopic(_topic, error),
-        };
     }
 
     /// <summary>

@@ -1,6 +1,8 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -14,12 +16,13 @@ namespace Testbed.Runner.Commands;
 /// </summary>
 internal sealed class TopicsCommand
 {
-    private const long TimeoutMs = 20_000;
+    private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
     private readonly ClusterTarget _target;
     private readonly TopicsPrinter _printer;
     private readonly TopicsVerb _verb;
     private readonly string? _name;             // null for all topics, or if _id selects the topic
+    private readonly Regex? _pattern;           // null unless the name is a regular expression
     private readonly Uuid? _id;                 // the id of the topic to describe
     private readonly TopicFilter _filter;
     private readonly int? _partitionCount;      // never null with --alter
@@ -35,6 +38,7 @@ internal sealed class TopicsCommand
         _printer = new TopicsPrinter(output, parsed.GetValue(flags.Json));
         _verb = flags.Verb(parsed);
         _name = parsed.GetValue(flags.Topic);
+        _pattern = _name is null || _verb == TopicsVerb.Create ? null : TopicPattern.Of(_name);
         _id = parsed.GetValue(flags.TopicId);
         _filter = flags.Filter.Read(parsed);
         _partitionCount = parsed.GetValue(flags.Partitions);
@@ -73,8 +77,8 @@ internal sealed class TopicsCommand
             TopicsVerb.Create => CreateTopic(session, cancel),
             TopicsVerb.List => PrintNames(queries),
             TopicsVerb.Describe => Describe(queries),
-            TopicsVerb.Delete => Delete(session, cancel),
-            _ => Alter(session, queries, cancel),
+            TopicsVerb.Delete => ForEach(queries, topic => Delete(topic, session, cancel)),
+            _ => ForEach(queries, topic => Alter(topic, session, queries, cancel)),
         };
         await work;
         return ExitCode.Ok;
@@ -84,7 +88,35 @@ internal sealed class TopicsCommand
     {
         var listed = await queries.List();
         _printer.PrintNames(
-            [.. listed.Where(topic => _filter.Lists(topic) && (_name is null || topic.Name == _name))]);
+            [.. listed.Where(topic => _filter.Lists(topic) && IsNamed(topic.Name))]);
+    }
+
+    private bool IsNamed(string topic) => _pattern?.IsMatch(topic) ?? (_name is null || topic == _name);
+
+    /// <summary>
+    /// Returns the name, or the topics that match the pattern. A change spares internal topics.
+    /// </summary>
+    private async Task<List<string>> Named(TopicAdminQueries queries)
+    {
+        if (_pattern is null)
+        {
+            return [Topic];
+        }
+        var names = (await queries.List())
+            .Where(topic => IsNamed(topic.Name) && (_verb == TopicsVerb.Describe || !topic.IsInternal))
+            .Select(static topic => topic.Name).ToList();
+        return names.Count > 0 || _mayBeMissing
+            ? names
+            : throw new CommandException(
+                $"no topic matches '{Topic}'. To list the topics: testbed topics --list");
+    }
+
+    private async Task ForEach(TopicAdminQueries queries, Func<string, Task> change)
+    {
+        foreach (var topic in await Named(queries))
+        {
+            await change(topic);
+        }
     }
 
     private async Task Describe(TopicAdminQueries queries)
@@ -114,7 +146,9 @@ internal sealed class TopicsCommand
             var listed = await queries.List();
             return await queries.Describe([.. listed.Where(_filter.Lists).Select(topic => topic.Name)]);
         }
-        var known = _id is { } id ? await queries.Describe(id) : await queries.Describe([Topic]);
+        var known = _id is { } id ? await queries.Describe(id)
+            : await Named(queries) is [_, ..] names ? await queries.Describe(names)
+            : [];
         return known.Count > 0 || _mayBeMissing ? known
             : _id is null ? throw ClientErrors.NoSuchTopic(Topic)
             : throw new CommandException(
@@ -144,27 +178,28 @@ internal sealed class TopicsCommand
         _printer.PrintDone("created", Topic, isDone: true, $"Created topic {Topic}.");
     }
 
-    private async Task Delete(ClientSession session, CancellationToken cancel)
+    private async Task Delete(string topic, ClientSession session, CancellationToken cancel)
     {
-        var outcomes = await session.Change(admin => admin.DeleteTopics([Topic], TimeoutMs), cancel);
+        var outcomes = await session.Change(admin => admin.DeleteTopics([topic], TimeoutMs), cancel);
         var isMissing = IsMissing(outcomes[0]);
-        _printer.PrintDone("deleted", Topic, !isMissing, "");
+        _printer.PrintDone("deleted", topic, !isMissing, _pattern is null ? "" : $"Deleted topic {topic}.");
     }
 
-    private async Task Alter(ClientSession session, TopicAdminQueries queries, CancellationToken cancel)
+    private async Task Alter(
+        string topic, ClientSession session, TopicAdminQueries queries, CancellationToken cancel)
     {
         var count = _partitionCount!.Value;
         IReadOnlyList<IReadOnlyList<int>>? added = null;
         if (_assignment.Count > 0)
         {
             // If the topic does not exist, the CreatePartitions request below reports that.
-            var known = await queries.Describe([Topic]);
+            var known = await queries.Describe([topic]);
             added = [.. _assignment.Skip(known.Count == 0 ? 0 : known[0].Partitions.Count)];
         }
         var outcomes = await session.Change(
-            admin => admin.CreatePartitions(Topic, count, TimeoutMs, added), cancel);
+            admin => admin.CreatePartitions(topic, count, TimeoutMs, added), cancel);
         var isMissing = IsMissing(outcomes[0]);
-        _printer.PrintDone("altered", Topic, !isMissing, "");
+        _printer.PrintDone("altered", topic, !isMissing, "");
     }
 
     /// <summary>
@@ -177,7 +212,7 @@ internal sealed class TopicsCommand
             ThrowIfFailed(outcome);
             return false;
         }
-        return _mayBeMissing ? true : throw ClientErrors.NoSuchTopic(Topic);
+        return _mayBeMissing ? true : throw ClientErrors.NoSuchTopic(outcome.Name);
     }
 
     private static void ThrowIfFailed(TopicOutcome outcome)

@@ -4,8 +4,11 @@ using System.Linq;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Logs;
 
@@ -21,7 +24,8 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         Encoder = JsonStyle.Writing.Encoder,
         Converters = { new IdText(), new JsonStringEnumConverter() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { LeaveOutTags } },
+        TypeInfoResolver =
+            new DefaultJsonTypeInfoResolver { Modifiers = { LeaveOutTags, LeaveOutScramKeys } },
     };
 
     private short? _type;    // record type of the last decoded key
@@ -65,6 +69,11 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         IMessage? value = log is null ? MetadataRecordFrame.Read(ref reader, out version)
             : _type is { } type ? CoordinatorRecordFrame.ReadValue(log.Value, type, ref reader, out version)
             : null;
+        if (value is ConfigRecord { ResourceType: (sbyte)ConfigResourceKind.Broker, Value: not null } setting
+            && ConfigEntries.IsSecret(setting.Name))
+        {
+            setting.Value = "[hidden]";
+        }
         return (value, version);
     });
 
@@ -74,6 +83,15 @@ internal sealed class InternalRecords(CoordinatorLog? log)
         if (type.Properties.FirstOrDefault(static one => one.Name == "unknownTags") is { } tags)
         {
             type.Properties.Remove(tags);
+        }
+    }
+
+    private static void LeaveOutScramKeys(JsonTypeInfo type)
+    {
+        if (type.Type == typeof(UserScramCredentialRecord))
+        {
+            type.Properties.Where(static one => one.Name is "salt" or "storedKey" or "serverKey").ToList()
+                .ForEach(one => type.Properties.Remove(one));
         }
     }
 

@@ -7,7 +7,8 @@ namespace Testbed.Runner;
 /// Counts stored and failed records. It needs no lock, because only the client's event loop updates it, and
 /// the command reads it after all records have a result.
 /// </summary>
-internal sealed class ProduceTally : IProduceListener
+/// <param name="unit">The word for what the tokens count, such as "line".</param>
+internal sealed class ProduceTally(string unit) : IProduceListener
 {
     private readonly List<string> _failures = [];
 
@@ -18,7 +19,7 @@ internal sealed class ProduceTally : IProduceListener
     /// <summary>The messages for the first few failures.</summary>
     public IReadOnlyList<string> Failures => _failures;
 
-    /// <summary>Counts one result. The token is the record's line number in the input.</summary>
+    /// <summary>Counts one result. The token is the record's number.</summary>
     public void OnProduced(long token, in ProduceResult result)
     {
         if (result.IsStored)
@@ -29,7 +30,7 @@ internal sealed class ProduceTally : IProduceListener
         FailedCount++;
         if (_failures.Count < ProduceLimits.PrintedFailuresMax)
         {
-            _failures.Add($"line {token}: {Words(result)}{(result.MayBeStored ? " (may be stored)" : "")}");
+            _failures.Add($"{unit} {token}: {Words(result)}{(result.MayBeStored ? " (may be stored)" : "")}");
         }
     }
 

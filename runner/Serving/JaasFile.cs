@@ -14,6 +14,7 @@ namespace Testbed.Runner.Serving;
 /// </summary>
 internal static class JaasFile
 {
+    private const string Variable = "KAFKA_OPTS";
     private const string Flag = "-Djava.security.auth.login.config=";
     private const string Quoted = """
         "(\\.|[^"\\])*"|'(\\.|[^'\\])*'
@@ -34,13 +35,10 @@ internal static class JaasFile
     {
         var settings = given.ToDictionary(StringComparer.Ordinal);
         var listeners = SaslListeners(settings).ToList();
-        var flag = environment.GetValueOrDefault("KAFKA_OPTS", "").Split(' ')
-            .LastOrDefault(static one => one.StartsWith(Flag, StringComparison.Ordinal));
-        if (flag is null || listeners.Count == 0)
+        if (listeners.Count == 0 || Sections(environment.GetValueOrDefault(Variable)) is not { } sections)
         {
             return given;
         }
-        var sections = Section.Matches(Comment.Replace(Read(flag[Flag.Length..]), "${kept} "));
         var added =
             from listener in listeners
             let section =
@@ -53,6 +51,25 @@ internal static class JaasFile
             select KeyValuePair.Create(name, entry.Value);
         return [.. given, .. added];
     }
+
+    /// <summary>Gives a SASL client without sasl.jaas.config the entry of the section KafkaClient.</summary>
+    public static void AddToClient(Dictionary<string, string> settings)
+    {
+        if (SecurityProtocols.Parse(
+            settings.GetValueOrDefault("security.protocol", "").Trim())?.UsesSasl() == true
+            && !settings.ContainsKey(ListenerSecurity.Jaas)
+            && Sections(Environment.GetEnvironmentVariable(Variable))
+                ?.FirstOrDefault(static one => one.Groups["name"].Value == "KafkaClient") is { } section)
+        {
+            settings[ListenerSecurity.Jaas] = section.Groups["body"].Value;
+        }
+    }
+
+    private static MatchCollection? Sections(string? javaFlags) =>
+        javaFlags?.Split(' ')
+            .LastOrDefault(static one => one.StartsWith(Flag, StringComparison.Ordinal)) is { } flag
+            ? Section.Matches(Comment.Replace(Read(flag[Flag.Length..]), "${kept} "))
+            : null;
 
     private static IEnumerable<string> SaslListeners(Dictionary<string, string> settings)
     {

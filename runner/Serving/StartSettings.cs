@@ -110,7 +110,7 @@ public sealed class StartSettings(
             var equals = text.IndexOf('=');
             if (equals <= 0)
             {
-                throw new CommandException($"--override {text}: give name=value");
+                throw new CommandException($"--override {SecretArguments.Cut(text)}: give name=value");
             }
             var name = text[..equals].Trim();
             collected.RemoveAll(entry => entry.Key == name

@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Net;
+using Testbed.Wire;
 
 namespace Testbed.Runner;
 
@@ -16,6 +17,9 @@ internal sealed class ClientSession : IAsyncDisposable
 {
     /// <summary>The time after which a command stops trying to reach a cluster or to find a topic.</summary>
     public const long QueryTimeoutMs = 10_000;
+
+    /// <summary>The time for which a command waits for the controller to make a change.</summary>
+    public const long ChangeTimeoutMs = 20_000;
 
     private static readonly NodeId ClientNode = new(0);
     private readonly ShardHost _shard;
@@ -85,6 +89,23 @@ internal sealed class ClientSession : IAsyncDisposable
 
     /// <summary>Throws a <see cref="CommandException"/> if no broker responds.</summary>
     public Task FindBrokers(CancellationToken cancel) => Run(FindBrokers, cancel);
+
+    /// <summary>Creates a producer, and waits until it knows the topic's partitions.</summary>
+    public Task<Producer> OpenProducer(ProducerOptions options, string topic, CancellationToken cancel) =>
+        Run(
+        async cluster =>
+        {
+            var producer = new Producer(cluster, options);
+            return await producer.Prepare(topic, cluster.Shard.Now.PlusMs(QueryTimeoutMs)) switch
+            {
+                ErrorCode.None => producer,
+                ErrorCode.NetworkException or ErrorCode.RequestTimedOut =>
+                    throw ClientErrors.Unreachable(
+                        _options.Bootstrap, ClientErrors.Words(cluster.LastFailure)),
+                var error => throw ClientErrors.OfTopic(topic, error),
+            };
+        },
+        cancel);
 
     /// <summary>Queues an action on the shard without waiting for it.</summary>
     public void Post(Action<ClusterClient> action) => _shard.Post(() => action(_cluster!));

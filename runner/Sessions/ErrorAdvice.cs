@@ -57,6 +57,12 @@ internal static class ErrorAdvice
             "this user is not authorized; ask the cluster's administrator for access",
         ErrorCode.SecurityDisabled =>
             "set authorizer.class.name=" + SecuritySettings.StandardAuthorizer + " on all nodes",
+        ErrorCode.LogDirNotFound =>
+            "testbed log-dirs lists the directories",
+        ErrorCode.PreferredLeaderNotAvailable =>
+            "the first replica is not in sync; start its broker, or wait until it has caught up",
+        ErrorCode.EligibleLeadersNotAvailable =>
+            "no replica of the partition is running; start one of its brokers",
         ErrorCode.OffsetOutOfRange =>
             "the offset is outside the partition's range",
         _ => null,

@@ -29,7 +29,8 @@ internal sealed class TopicsFlags
 
     public Option<string?> Topic { get; } = new("--topic")
     {
-        Description = "Name of the topic.",
+        Description =
+            "Name of the topic. Except with --create, also a regular expression such as 'orders-.*'.",
         HelpName = "name",
     };
 

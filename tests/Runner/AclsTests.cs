@@ -71,6 +71,10 @@ public sealed class AclsTests : IAsyncLifetime
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[pasword=hunter2]", "password=PASSWORD")]
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-1=[password=hunter2]", "SCRAM-SHA-256=")]
     [InlineData("configs --alter --client a --add-config SCRAM-SHA-256=[password=hunter2]", "one named user")]
+    [InlineData(
+        "configs --alter --user a --add-config a=b SCRAM-SHA-256=[password=hunter2]", "password=[hid")]
+    [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[password=a hunter2]", "'[hidden]'")]
+    [InlineData("configs --alter --broker 1 --add-config ssl.key.password=a,hunter2", "is not a setting")]
     public async Task A_mistake_in_the_flags_is_named_without_quoting_a_password(string line, string expected)
     {
         var run = await Run(line);
@@ -90,6 +94,24 @@ public sealed class AclsTests : IAsyncLifetime
         Assert.Equal(
             ["SCRAM credential configs for user-principal 'a' are SCRAM-SHA-256=iterations=8192"],
             (await Run("configs --describe --entity-type users")).Lines);
+    }
+
+    [Fact]
+    public async Task Neither_configs_nor_log_dump_print_a_stored_secret()
+    {
+        const string Prefix = "listener.name.other.ssl.keystore.";
+        await Run("configs --alter --user a --add-config SCRAM-SHA-256=[password=x]");
+        await Run(
+            $"configs --alter --broker 1 --add-config {Prefix}password=hunter2,{Prefix}location=/a.p12");
+        await _broker.Restart();
+
+        var described = (await Run("configs --describe --broker 1")).Text;
+        var dumped = (await Invocation.Run(
+            "log", "dump", Path.Combine(_broker.DataDirectory, "__cluster_metadata-0"), "--records")).Text;
+
+        Assert.Contains($"{Prefix}location=/a.p12 sensitive=false", described);
+        Assert.Matches("(?s)UserScramCredentialRecord.*/a.p12", dumped);
+        Assert.DoesNotMatch("hunter2|salt|storedKey|serverKey", described + dumped);
     }
 
     [Fact]

@@ -31,6 +31,12 @@ public sealed class Admin(ClusterClient cluster)
 
     public UserAdmin Users { get; } = new(cluster);
 
+    public PartitionAdmin Partitions { get; } = new(cluster);
+
+    public LogDirectoryAdmin LogDirectories { get; } = new(cluster);
+
+    public FeatureAdmin Features { get; } = new(cluster);
+
     /// <summary>
     /// Creates topics. Topics rejected by the controller mutation quota are retried until the timeout.
     /// </summary>
@@ -232,6 +238,16 @@ public sealed class Admin(ClusterClient cluster)
     public EngineTask<AdminResult<ClusterDescription>> DescribeCluster(
         long timeoutMs, bool withFenced = false) => _cluster.Describe(timeoutMs, withFenced);
 
+    /// <summary>Removes a broker's registration. Its replicas stay assigned to it.</summary>
+    public async EngineTask<AdminResult<string>> UnregisterBroker(NodeId broker, long timeoutMs)
+    {
+        var outcome = await cluster.SendToController<UnregisterBrokerResponse>(
+            new UnregisterBrokerRequest { BrokerId = broker.Value }, new RequestOptions(timeoutMs));
+        return outcome.TryResponse(out var response)
+            ? AdminResult<string>.Of([(response.ErrorCode, response.ErrorMessage)], $"{broker}")
+            : AdminResult<string>.NoResponse(outcome);
+    }
+
     /// <summary>Returns the leader of the metadata quorum and the progress of its replicas.</summary>
     public EngineTask<AdminResult<QuorumDescription>> DescribeQuorum(long timeoutMs) =>
         _cluster.DescribeQuorum(timeoutMs);
@@ -280,7 +296,7 @@ public sealed class Admin(ClusterClient cluster)
     /// Returns the timeout to put in a request. It is 10% below the client's timeout, so that the broker's
     /// response arrives in time.
     /// </summary>
-    private static int BrokerTimeoutMs(long timeoutMs) => (int)(timeoutMs - timeoutMs / 10);
+    internal static int BrokerTimeoutMs(long timeoutMs) => (int)(timeoutMs - timeoutMs / 10);
 
     private static CreateTopicsRequestCreatableTopic Write(NewTopic topic)
     {

@@ -59,29 +59,16 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
     public async EngineTask<AdminResult<IReadOnlyList<TopicDescription>>> AddReassignments(
         IReadOnlyList<TopicDescription> topics, long timeoutMs)
     {
-        // The broker forwards the request to the controller. The request carries half of the client's
-        // timeout, so that a controller timeout is reported before the client gives up.
-        var request = new ListPartitionReassignmentsRequest { TimeoutMs = (int)(timeoutMs / 2) };
-        var outcome = await cluster.SendToAny<ListPartitionReassignmentsResponse>(
-            request, new RequestOptions(timeoutMs), isRepeatable: true);
-        if (!outcome.TryResponse(out var response))
-        {
-            return AdminResult<IReadOnlyList<TopicDescription>>.NoResponse(outcome);
-        }
-        if (response.ErrorCode != ErrorCode.None)
-        {
-            return AdminResult<IReadOnlyList<TopicDescription>>.Refused(
-                response.ErrorCode, response.ErrorMessage);
-        }
-        var ongoing = response.Topics;
-        return AdminResult<IReadOnlyList<TopicDescription>>.Ok([.. topics.Select(topic => topic with
+        var running = await new PartitionAdmin(cluster).ListReassignments(timeoutMs);
+        return running.With<IReadOnlyList<TopicDescription>>(moves => [.. topics.Select(topic => topic with
         {
             Partitions =
             [
                 .. topic.Partitions.Select(partition =>
-                    ongoing.Find(one => one.Name == topic.Name)?.Partitions
-                        .Find(one => one.PartitionIndex == partition.Index) is { } move
-                        ? partition with { Adding = move.AddingReplicas, Removing = move.RemovingReplicas }
+                    moves.FirstOrDefault(
+                        one => one.Partition == new TopicPartition(topic.Name, partition.Index))
+                        is { } move
+                        ? partition with { Adding = move.Adding, Removing = move.Removing }
                         : partition),
             ],
         })]);

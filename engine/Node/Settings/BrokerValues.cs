@@ -27,16 +27,18 @@ public sealed class BrokerValues
             (ConfigSource.StaticBrokerConfig, file.Given),
         ];
         InForce = file.With(ofAll).With(own);
-        UnknownNames =
-        [
-            .. own.Keys.Union(ofAll.Keys).Where(static name => !BrokerSettingTable.Table.TryGet(name, out _)),
-        ];
     }
 
     public SettingValues InForce { get; }
 
-    /// <summary>The names in the dynamic configs that are not known broker settings.</summary>
-    internal IReadOnlyList<string> UnknownNames { get; }
+    /// <summary>
+    /// The given names that are not in the table: those of listeners, and unknown dynamic ones.
+    /// </summary>
+    internal IEnumerable<string> OtherNames => _layers
+        .SelectMany(static layer => layer.Given.Keys.Where(name =>
+            layer.Source != ConfigSource.StaticBrokerConfig || ListenerPrefix.Remove(name) != name))
+        .Distinct()
+        .Where(static name => !BrokerSettingTable.Table.TryGet(name, out _));
 
     /// <summary>Returns the value set under any name, known or not; null if only a default applies.</summary>
     internal string? Find(string name) =>

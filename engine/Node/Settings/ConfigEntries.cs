@@ -40,26 +40,47 @@ public static class ConfigEntries
         ClientMetricsSettingTable.Table.All.Select(definition =>
             Of(definition, own, ConfigSource.ClientMetricsConfig, [], broker));
 
-    /// <summary>Describes a broker, including unknown dynamic configs, whose values are hidden.</summary>
+    /// <summary>
+    /// Describes a broker, including the settings of single listeners. It also lists unknown dynamic configs,
+    /// whose values are hidden.
+    /// </summary>
     public static IEnumerable<ConfigEntry> OfBroker(BrokerValues broker) =>
         BrokerSettingTable.Table.All
-            .Concat(broker.UnknownNames.Select(SettingDefinition.Unknown))
+            .Concat(broker.OtherNames.Select(OfBrokerSetting))
             .OrderBy(static definition => definition.Name, StringComparer.Ordinal)
             .Select(definition => Entry(
                 definition,
-                broker.SynonymsOf([new SettingSynonym(definition.Name, 1)]),
-                !definition.IsDynamic));
+                broker.SynonymsOf(
+                [
+                    .. new[] { definition.Name, ListenerPrefix.Remove(definition.Name) }.Distinct()
+                        .Select(static name => new SettingSynonym(name, 1)),
+                ]),
+                IsReadOnly(definition)));
 
     /// <param name="given">The dynamic cluster-wide config.</param>
     public static IEnumerable<ConfigEntry> OfAllBrokers(ImmutableSortedDictionary<string, string> given) =>
-        given.Select(static row =>
-        {
-            var isKnown = BrokerSettingTable.Table.TryGet(row.Key, out var definition);
-            return Entry(
-                isKnown ? definition : SettingDefinition.Unknown(row.Key),
-                [new ConfigSynonym(row.Key, row.Value, ConfigSource.DynamicDefaultBrokerConfig)],
-                isReadOnly: !isKnown);
-        });
+        given.Select(static row => Entry(
+            OfBrokerSetting(row.Key),
+            [new ConfigSynonym(row.Key, row.Value, ConfigSource.DynamicDefaultBrokerConfig)],
+            isReadOnly: !BrokerSettingTable.Table.TryGet(row.Key, out _)));
+
+    /// <summary>Whether the value of a broker setting is a password, or may be one.</summary>
+    public static bool IsSecret(string brokerSetting) => IsSecret(OfBrokerSetting(brokerSetting));
+
+    private static bool IsSecret(SettingDefinition definition) =>
+        definition.Type is SettingType.Password or SettingType.Unknown;
+
+    /// <summary>
+    /// Kafka calls every setting with a listener's prefix read-only, although some can change.
+    /// </summary>
+    private static bool IsReadOnly(SettingDefinition definition) =>
+        !definition.IsDynamic
+            || definition.Name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal);
+
+    private static SettingDefinition OfBrokerSetting(string name) =>
+        BrokerSettingTable.Table.TryGet(ListenerPrefix.Remove(name), out var definition)
+            ? definition with { Name = name }
+            : SettingDefinition.Unknown(name);
 
     private static ConfigEntry Of(
         SettingDefinition definition,
@@ -79,7 +100,7 @@ public static class ConfigEntries
     private static ConfigEntry Entry(
         SettingDefinition definition, List<ConfigSynonym> synonyms, bool isReadOnly)
     {
-        var isSensitive = definition.Type is SettingType.Password or SettingType.Unknown;
+        var isSensitive = IsSecret(definition);
         var inForce = synonyms.Count > 0
             ? synonyms[0]
             : new ConfigSynonym(definition.Name, definition.Default, ConfigSource.DefaultConfig);

@@ -26,6 +26,9 @@ public sealed class OwnBroker : IAsyncLifetime
         _more = more.Select(static line => line.Split('='))
             .Select(static parts => KeyValuePair.Create(parts[0], parts[1]));
 
+    /// <summary>The log directory, unless the settings name others.</summary>
+    public string DataDirectory => _directory;
+
     /// <summary>Its bootstrap list.</summary>
     public string Address { get; private set; } = "";
 
@@ -55,7 +58,14 @@ public sealed class OwnBroker : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        await _node!.DisposeAsync();
-        Directory.Delete(_directory, recursive: true);
+        if (_node is { } node)
+        {
+            _node = null;
+            await node.DisposeAsync();
+        }
+        if (Directory.Exists(_directory))
+        {
+            Directory.Delete(_directory, recursive: true);
+        }
     }
 }

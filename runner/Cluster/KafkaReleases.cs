@@ -1,0 +1,58 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Node.Controller;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// The names of Kafka's metadata versions, and the feature levels that each of them brings.
+/// </summary>
+internal static class KafkaReleases
+{
+    private const short FirstLevel = 7;
+
+    private static readonly string[] Names =
+    [
+        "3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1", "3.6-IV2", "3.7-IV0",
+        "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0", "3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2",
+        "4.0-IV3", "4.1-IV0", "4.1-IV1", "4.2-IV0", "4.2-IV1", "4.3-IV0",
+    ];
+
+    private static readonly (string Feature, short Level, string Since)[] Defaults =
+    [
+        (Features.KraftVersion, 1, "3.9-IV0"),
+        (Features.TransactionVersion, 2, "4.0-IV2"),
+        (Features.GroupVersion, 1, "4.0-IV0"),
+        (Features.EligibleLeaderReplicas, 1, "4.1-IV0"),
+        ("share.version", 1, "4.2-IV0"),
+        ("streams.version", 1, "4.2-IV1"),
+    ];
+
+    public static string Latest => Names[^1];
+
+    /// <summary>Names a level of metadata.version as Kafka does. Other levels are plain numbers.</summary>
+    public static string NameOf(string feature, short level) =>
+        (feature == Features.MetadataVersion ? Names.ElementAtOrDefault(level - FirstLevel) : null)
+            ?? $"{level}";
+
+    /// <summary>
+    /// Returns the level of a name such as 4.0-IV1. A release such as 4.0 means its last level.
+    /// </summary>
+    public static short LevelOf(string release)
+    {
+        var name = string.Join('.', release.Split('.').Take(2));
+        var index = Array.FindLastIndex(Names, one => one == name || one.Split('-')[0] == name);
+        return index >= 0 ? (short)(FirstLevel + index) : throw new CommandException(
+            $"'{release}' is not a release; give one from {Names[0]} to {Latest}, such as 4.0",
+                ExitCode.Usage);
+    }
+
+    /// <summary>Returns the levels of all features in a release, beginning with metadata.version.</summary>
+    public static IEnumerable<(string Feature, short Level)> LevelsOf(string release)
+    {
+        var level = LevelOf(release);
+        return Defaults.Select(one => (one.Feature, level >= LevelOf(one.Since) ? one.Level : (short)0))
+            .Prepend((Features.MetadataVersion, level));
+    }
+}

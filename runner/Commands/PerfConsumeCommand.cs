@@ -1,0 +1,136 @@
+using System;
+using System.CommandLine;
+using System.Diagnostics;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Wire;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>
+/// `testbed perf consume`: measures how fast one consumer without a group reads a topic. It has the flags of
+/// kafka-consumer-perf-test.sh.
+/// </summary>
+internal sealed class PerfConsumeCommand(Output output)
+{
+    private const long PollMs = 200;
+    private const double BytesPerMb = 1 << 20;    // as in Kafka's tool
+
+    private readonly ClientFlags _client = new("--consumer.config");
+    private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
+
+    private readonly Option<string> _topic =
+        new("--topic") { Description = "Topic to read.", HelpName = "name", Required = true };
+
+    private readonly Option<long?> _count = new("--num-records", "--messages")
+    {
+        Description = "The records to read; by default all that the topic has at the start.",
+        HelpName = "n",
+        CustomParser = NumberFlag.Between(1, long.MaxValue),
+    };
+
+    private readonly Option<int?> _fetchSize = new("--fetch-size")
+    {
+        Description = "The most bytes of one partition in a fetch.",
+        HelpName = "bytes",
+        CustomParser = NumberFlag.Between(1, 1 << 30),
+    };
+
+    private readonly Option<int?> _timeout = new("--timeout")
+    {
+        Description = "Fails if no record arrives for this time; by default 10000.",
+        HelpName = "ms",
+        CustomParser = NumberFlag.Between(1, int.MaxValue),
+    };
+
+    private long _records;
+    private long _bytes;
+
+    public static Command Build(Output output)
+    {
+        var flags = new PerfConsumeCommand(output);
+        var command = new Command("consume", "Reads a topic from its beginning, and prints the throughput.")
+        {
+            flags._topic, flags._count, flags._fetchSize, flags._timeout, flags._json,
+        };
+        flags._client.AddTo(command);
+        command.SetAction(flags.Run);
+        return command;
+    }
+
+    private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
+    {
+        var (target, count) = (_client.Target(parsed), parsed.GetValue(_count));
+        var options = new ConsumerOptions { PollRecordsMax = 10_000 };
+        options =
+            options with { PartitionBytesMax = parsed.GetValue(_fetchSize) ?? options.PartitionBytesMax };
+        await using var session = new ClientSession(target);
+        var plans = await session.Run(
+            client => new ReadingPlanner(
+                client, parsed.GetRequiredValue(_topic), options.Isolation, target.Bootstrap)
+                .Plan(null, OffsetFinder.Earliest, count is null),
+            cancel);
+        var since = Stopwatch.StartNew();
+        var source = await PlannedSource.Begin(session, options, plans, cancel);
+        var reading =
+            Read(source, new(plans), count ?? long.MaxValue, parsed.GetValue(_timeout) ?? 10_000, cancel);
+        await new ProgressLine(output)
+            .ShowDuring(reading, () => $"{_records} records, {_bytes / BytesPerMb:F0} MB");
+        Print(since.Elapsed.TotalSeconds, parsed.GetValue(_json));
+        await source.End();
+        return await reading is { } problem ? throw new CommandException(problem)
+            : cancel.IsCancellationRequested ? ExitCode.Interrupted
+            : ExitCode.Ok;
+    }
+
+    /// <summary>Returns why the reading has failed, or null.</summary>
+    private async Task<string?> Read(
+        IConsumeSource source, ReadingProgress progress, long count, int timeoutMs, CancellationToken cancel)
+    {
+        var sinceRecord = Stopwatch.StartNew();
+        while (_records < count && !progress.IsAtEnd && !cancel.IsCancellationRequested)
+        {
+            var poll = await source.Poll(PollMs, CancellationToken.None);
+            if (poll.Error != ErrorCode.None)
+            {
+                return $"{poll.Partition} cannot be read: {ClientErrors.Words(poll.Error)}";
+            }
+            if (poll.Partition is { } partition)
+            {
+                var records = poll.Records.Take((int)Math.Min(count - _records, int.MaxValue));
+                _bytes += records.Sum(static one => (long)(one.Key?.Length ?? 0) + (one.Value?.Length ?? 0));
+                _records += records.Count();
+                progress.OnRead(partition, poll.Next);
+                sinceRecord.Restart();
+            }
+            else if (sinceRecord.ElapsedMilliseconds > timeoutMs)
+            {
+                return $"no record has arrived for {timeoutMs} ms. Lower --num-records, or raise --timeout";
+            }
+        }
+        return null;
+    }
+
+    private void Print(double seconds, bool isJson)
+    {
+        if (isJson)
+        {
+            output.WriteJsonObject(json =>
+            {
+                json.WriteNumber("records", _records);
+                json.WriteNumber("bytes", _bytes);
+                json.WriteNumber("recordsPerSecond", Math.Round(_records / seconds, 1));
+                json.WriteNumber("bytesPerSecond", Math.Round(_bytes / seconds));
+            });
+        }
+        else
+        {
+            output.WriteLine(
+                $"{_records} records read in {seconds:F2} s, {_records / seconds:F1} records/sec "
+                + $"({_bytes / BytesPerMb / seconds:F2} MB/sec).");
+        }
+        output.Flush();
+    }
+}

@@ -1,0 +1,130 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+
+namespace Testbed.Runner.Commands;
+
+/// <summary>
+/// `testbed perf produce`: measures throughput and latency, with the flags of kafka-producer-perf-test.sh.
+/// </summary>
+internal sealed class PerfProduceCommand(Output output)
+{
+    private const double BytesPerMb = 1 << 20;    // as in Kafka's tool
+    private static readonly double[] Percentiles = [50, 95, 99, 99.9];
+
+    private readonly ClientFlags _client = new("--producer.config");
+    private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
+    private readonly Option<long?> _count =
+        Number("--num-records", 1, long.MaxValue, 1_000_000, "The measured records.");
+    private readonly Option<long?> _size =
+        Number("--record-size", 0, 1 << 26, 1_000, "The bytes of each value.");
+    private readonly Option<long?> _rate =
+        Number("--throughput", -1, long.MaxValue, -1, "Records per second, or -1.");
+
+    private readonly Option<long?> _warmUp =
+        Number("--warmup-records", 0, long.MaxValue, 0,
+            "Additional records that are sent before the measured ones.");
+
+    private readonly Option<string> _topic =
+        new("--topic") { Description = "Topic to write to.", HelpName = "name", Required = true };
+
+    private readonly Option<string[]> _properties = new("--command-property", "--producer-props")
+    {
+        Description =
+            "Settings of Kafka's producer, such as acks, linger.ms, batch.size and compression.type.",
+        HelpName = "name=value",
+        AllowMultipleArgumentsPerToken = true,
+    };
+
+    public static Command Build(Output output)
+    {
+        var flags = new PerfProduceCommand(output);
+        var command =
+            new Command("produce", "Writes random records, and prints throughput and latency percentiles.")
+        {
+            flags._topic, flags._count, flags._size, flags._rate, flags._warmUp, flags._properties,
+            flags._json,
+        };
+        flags._client.AddTo(command);
+        command.SetAction(flags.Run);
+        return command;
+    }
+
+    private static Option<long?> Number(string name, long min, long max, long usual, string description) =>
+        new(name)
+    {
+        Description = description,
+        HelpName = "n",
+        CustomParser = NumberFlag.Between(min, max),
+        DefaultValueFactory = _ => usual,
+    };
+
+    private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
+    {
+        var given = (parsed.GetValue(_properties) ?? [])
+            .Select(static text => text.Split('=', 2) is [var name, var value]
+            ? KeyValuePair.Create(name, value)
+            : throw new CommandException("--command-property takes name=value", ExitCode.Usage));
+        var target = _client.Target(parsed, [.. given]);
+        var options = target.Settings.Aggregate(
+            new ProducerOptions(), static (all, one) => ProducerSettings.Apply(all, one) ?? all);
+        var (topic, sizeBytes) = (parsed.GetRequiredValue(_topic), (int)parsed.GetValue(_size)!.Value);
+        await using var session = new ClientSession(target, allowTopicCreation: true);
+        var producer = await session.OpenProducer(options, topic, cancel);
+        await Send(parsed.GetValue(_warmUp)!.Value);
+        var load = await Send(parsed.GetValue(_count)!.Value);
+        Print(load, sizeBytes, parsed.GetValue(_json));
+        return load.Tally.Failures is [var failure, ..]
+            ? throw new CommandException($"{load.Tally.FailedCount} records failed, beginning with {failure}")
+            : cancel.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Ok;
+
+        async Task<ProducerLoad> Send(long count)
+        {
+            var sender =
+                new ProducerLoad(topic, sizeBytes, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
+            var running =
+                session.Run(
+                    client => sender.Run(client.Shard, producer, count, cancel), CancellationToken.None);
+            await new ProgressLine(output).ShowDuring(
+                running, () => $"{sender.Latencies.Count} of {count} records, {sender.Latencies.MeanMs:F2} "
+                    + "ms avg latency");
+            return sender;
+        }
+    }
+
+    private void Print(ProducerLoad load, int sizeBytes, bool isJson)
+    {
+        var latencies = load.Latencies;
+        var perSecond = latencies.Count == 0 ? 0 : latencies.Count / load.Elapsed.TotalSeconds;
+        if (isJson)
+        {
+            output.WriteJsonObject(json =>
+            {
+                json.WriteNumber("records", latencies.Count);
+                json.WriteNumber("failedRecords", load.Tally.FailedCount);
+                json.WriteNumber("recordsPerSecond", Math.Round(perSecond, 1));
+                json.WriteNumber("bytesPerSecond", Math.Round(perSecond * sizeBytes));
+                json.WriteStartObject("latencyMs");
+                json.WriteNumber("mean", Math.Round(latencies.MeanMs, 3));
+                Array.ForEach(Percentiles,
+                    one => json.WriteNumber($"p{one}", Math.Round(latencies.PercentileMs(one), 3)));
+                json.WriteNumber("max", Math.Round(latencies.MaxMs, 3));
+                json.WriteEndObject();
+            });
+        }
+        else
+        {
+            var percentiles = Percentiles.Select(one => $"{latencies.PercentileMs(one):F2} ms {one}th");
+            output.WriteLine(
+                $"{latencies.Count} records sent, {perSecond:F1} records/sec "
+                    + $"({perSecond * sizeBytes / BytesPerMb:F2} "
+                    + $"MB/sec), {latencies.MeanMs:F2} ms avg latency, {latencies.MaxMs:F2} ms max latency, "
+                    + $"{string.Join(", ", percentiles)}.");
+        }
+        output.Flush();
+    }
+}

@@ -1,0 +1,101 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Wire;
+
+namespace Testbed.Runner;
+
+/// <summary>Finds what an operator must know in the descriptions of a cluster.</summary>
+public static class ClusterHealth
+{
+    /// <summary>A voter counts as lost if it has not caught up for this long.</summary>
+    private const long VoterLagMsMax = 5_000;
+    private const int UsablePercentMin = 10;
+    private const int NamesMax = 5;
+
+    private static readonly (PartitionTrouble Trouble, string Kind, string State, string Fix)[] Troubles =
+    [
+        (PartitionTrouble.Unavailable, "unavailable-partitions", "without a leader", "Start their brokers"),
+        (PartitionTrouble.UnderMinIsr, "under-min-isr-partitions", "below min.insync.replicas",
+            "They refuse writes with acks=all. Start their brokers"),
+        (PartitionTrouble.UnderReplicated, "under-replicated-partitions",
+            "with replicas that are not in sync",
+            "Start their brokers, or wait until those have caught up"),
+    ];
+
+    public static IEnumerable<HealthProblem> OfBrokers(ClusterDescription cluster) => cluster.Brokers
+        .Where(static broker => broker.IsFenced)
+        .Select(static broker => new HealthProblem(
+            "broker-down",
+            $"broker {broker.Id} at {broker.Address} is down or still starting",
+            $"Start it. If it is gone for good: testbed unregister --id {broker.Id}"));
+
+    public static IEnumerable<HealthProblem> OfQuorum(AdminResult<QuorumDescription> result)
+    {
+        if (result.Value is not { } quorum)
+        {
+            return [new("quorum-unknown", $"the controllers' state is unknown: {Words(result)}",
+                "Check that a majority of the controllers runs, and that this user may describe the "
+                    + "cluster")];
+        }
+        var nowMs = quorum.Voters.Max(static voter => voter.LastCaughtUpMs);
+        return quorum.Voters
+            .Where(voter => voter.Id != quorum.Leader && !(nowMs - voter.LastCaughtUpMs <= VoterLagMsMax))
+            .Select(static voter => new HealthProblem(
+                "controller-behind",
+                $"controller {voter.Id} does not keep up with the metadata log",
+                "Start it, or check its network. testbed quorum describe --replication shows its lag"));
+    }
+
+    public static IEnumerable<HealthProblem> OfPartitions(
+        IReadOnlyList<TopicDescription> topics, IReadOnlyList<ConfigDescription> configs) =>
+        from one in Troubles
+        let names = new TopicFilter(one.Trouble, false, false).Choose(topics, configs)
+            .SelectMany(
+                static topic => topic.Partitions, static (topic, it) => $"{topic.Topic.Name}-{it.Index}")
+            .ToList()
+        where names.Count > 0
+        select new HealthProblem(
+            one.Kind,
+            $"{names.Count} partition{(names.Count == 1 ? " is" : "s are")} {one.State}: "
+                + string.Join(", ", names.Take(NamesMax)) + (names.Count > NamesMax ? " and more" : ""),
+            $"{one.Fix}. testbed topics --describe --{one.Kind} lists them");
+
+    public static IEnumerable<HealthProblem> OfDirectories(
+        int broker, AdminResult<IReadOnlyList<LogDirectoryDescription>> result)
+    {
+        if (!result.IsOk)
+        {
+            yield return new(
+                "directories-unknown",
+                $"broker {broker} does not describe its log directories: {Words(result)}",
+                "Check that its advertised address is reachable, and that this user may describe the "
+                    + "cluster");
+        }
+        foreach (var directory in result.Value ?? [])
+        {
+            var subject = $"the log directory {directory.Path} of broker {broker}";
+            if (directory.Error != ErrorCode.None)
+            {
+                yield return new(
+                    "directory-offline", $"{subject} is offline", "The broker's log has the cause");
+            }
+            else if (directory.UsableBytes < directory.TotalBytes / 100 * UsablePercentMin)
+            {
+                yield return new(
+                    "disk-almost-full",
+                    $"{subject} has less than {UsablePercentMin} % of its disk free",
+                    "Lower the retention of topics, move replicas away, or enlarge the disk");
+            }
+        }
+    }
+
+    private static string Words<T>(AdminResult<T> result)
+        where T : class => result.Message?.TrimEnd('.') ?? result.Error.KafkaName();
+}
+
+/// <summary>One problem of a cluster.</summary>
+/// <param name="Kind">A stable name for scripts.</param>
+/// <param name="Words">A sentence that states the problem.</param>
+/// <param name="Fix">The advice.</param>
+public sealed record HealthProblem(string Kind, string Words, string Fix);

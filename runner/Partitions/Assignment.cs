@@ -1,0 +1,50 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text.Json;
+using Testbed.Foundation;
+
+namespace Testbed.Runner;
+
+/// <summary>The replicas of one partition in a reassignment file.</summary>
+/// <param name="Replicas">The brokers, preferred leader first.</param>
+/// <param name="Directories">The log directory of each replica, or <see cref="AnyDirectory"/>.</param>
+internal sealed record Assignment(IReadOnlyList<int> Replicas, IReadOnlyList<string> Directories)
+{
+    public const string AnyDirectory = "any";
+    public const string Example = """{"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}""";
+
+    public Assignment(IReadOnlyList<int> replicas)
+        : this(replicas, [.. replicas.Select(static _ => AnyDirectory)])
+    {
+    }
+
+    /// <summary>The replicas that have a named directory.</summary>
+    public IEnumerable<(int Broker, string Path)> Placed =>
+        Replicas.Zip(Directories).Where(static one => one.Second != AnyDirectory);
+
+    public static SortedDictionary<TopicPartition, Assignment> Read(PartitionFile file) =>
+        file.Partitions(entry =>
+    {
+        var replicas = file.Field(entry, "replicas", static it =>
+            it.EnumerateArray().Select(static one => one.GetInt32()).ToList() is [_, ..] all
+                && all.Distinct().Count() == all.Count ? all : null);
+        return !entry.TryGetProperty("log_dirs", out _) ? new Assignment(replicas) : new Assignment(
+            replicas,
+            file.Field(entry, "log_dirs", it => it.GetArrayLength() == replicas.Count
+                ? it.EnumerateArray().Select(static one => one.GetString() ?? AnyDirectory).ToList()
+                : null));
+    });
+
+    public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, Assignment> assignments)
+    {
+        json.WriteStartObject();
+        json.WriteNumber("version", 1);
+        json.WriteObjects("partitions", assignments, one =>
+        {
+            json.WritePartition(one.Key);
+            json.WriteNumbers("replicas", one.Value.Replicas);
+            json.WriteStrings("log_dirs", one.Value.Directories);
+        });
+        json.WriteEndObject();
+    }
+}

@@ -1,0 +1,93 @@
+using System;
+using System.Collections.Generic;
+using System.CommandLine;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using Testbed.Foundation;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Reads the JSON files in which Kafka's tools list partitions or topics. An error names the file and the
+/// entry, and shows an example.
+/// </summary>
+/// <param name="flag">The flag that names the file.</param>
+/// <param name="path">The file.</param>
+/// <param name="example">The contents of a correct file.</param>
+internal sealed class PartitionFile(string flag, string path, string example)
+{
+    private static readonly JsonDocumentOptions Lenient =
+        new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+
+    public static Option<string?> Flag(string name, string example) =>
+        new(name) { Description = $"A file such as {example}", HelpName = "file" };
+
+    /// <summary>
+    /// Reads the array "partitions". <paramref name="read"/> takes the other fields of an entry.
+    /// </summary>
+    public SortedDictionary<TopicPartition, T> Partitions<T>(Func<JsonElement, T> read)
+    {
+        var partitions = new SortedDictionary<TopicPartition, T>();
+        foreach (var entry in Entries("partitions"))
+        {
+            var partition =
+                new TopicPartition(Topic(entry), Field(entry, "partition", static it => it.GetInt32()));
+            if (!partitions.TryAdd(partition, read(entry)))
+            {
+                throw Mistake($"partition {partition} is listed twice");
+            }
+        }
+        return partitions;
+    }
+
+    public List<string> Topics() => [.. Entries("topics").Select(Topic).Distinct()];
+
+    /// <param name="entry">An element of the file's array.</param>
+    /// <param name="name">The field's name.</param>
+    /// <param name="read">
+    /// Throws as the getters of JsonElement do, or returns null, for a wrong value.
+    /// </param>
+    public T Field<T>(JsonElement entry, string name, Func<JsonElement, T?> read)
+    {
+        try
+        {
+            return read(entry.GetProperty(name)) ?? throw new FormatException();
+        }
+        catch (Exception error)
+            when (error is KeyNotFoundException or InvalidOperationException or FormatException)
+        {
+            var text = Output.Json(entry.WriteTo);
+            throw Mistake($"\"{name}\" is missing or wrong in {(text.Length > 200 ? text[..200] : text)}");
+        }
+    }
+
+    public CommandException Mistake(string words) =>
+        new($"{flag} {path}: {words}. A correct file is {example}");
+
+    private string Topic(JsonElement entry) =>
+        Field(entry, "topic", static it => it.GetString() is { Length: > 0 and < 250 } name ? name : null);
+
+    private List<JsonElement> Entries(string name)
+    {
+        try
+        {
+            var root = JsonElement.Parse(TextFile.Read(path), Lenient);
+            if (Field(root, name, static it => it.EnumerateArray().ToList()) is not [_, ..] entries)
+            {
+                throw Mistake($"\"{name}\" is empty");
+            }
+            return root.TryGetProperty("version", out var version) && $"{version}" != "1"
+                ? throw Mistake("\"version\" must be 1")
+                : entries;
+        }
+        catch (JsonException error)
+        {
+            throw Mistake($"line {error.LineNumber + 1} is not JSON");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"{flag} {path} cannot be read: {error.Message}");
+        }
+    }
+}

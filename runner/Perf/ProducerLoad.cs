@@ -1,0 +1,71 @@
+using System;
+using System.Diagnostics;
+using System.Threading;
+using Testbed.Client;
+using Testbed.Foundation;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Sends records as fast as allowed, and measures them. At a fixed rate a latency counts from the time when
+/// the record was due, so that a stall also shows in the records that it held back.
+/// </summary>
+/// <param name="topic">The topic to write to.</param>
+/// <param name="sizeBytes">The size of each value.</param>
+/// <param name="perSecond">The rate; null for no limit.</param>
+internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecond) : IProduceListener
+{
+    /// <summary>The records after which the event loop gets a turn to read responses.</summary>
+    private const int RecordsPerTurn = 256;
+    private const int SpareBytes = 1 << 20;
+
+    private readonly byte[] _letters =
+        Random.Shared.GetItems("ABCDEFGHIJKLMNOPQRSTUVWXYZ"u8, sizeBytes + SpareBytes);
+
+    private long _beganAt;
+
+    public LatencyHistogram Latencies { get; } = new();
+
+    public ProduceTally Tally { get; } = new("record");
+
+    public TimeSpan Elapsed { get; private set; }
+
+    /// <summary>Returns once all sent records have a result.</summary>
+    public async EngineTask<bool> Run(IShard shard, Producer producer, long count, CancellationToken cancel)
+    {
+        _beganAt = Stopwatch.GetTimestamp();
+        for (var sent = 0L; sent < count && Tally.FailedCount == 0 && !cancel.IsCancellationRequested;)
+        {
+            var now = Stopwatch.GetElapsedTime(_beganAt);
+            var due = perSecond is { } rate ? TimeSpan.FromSeconds(sent / rate) : now;
+            if (due > now)
+            {
+                await shard.Delay(1);
+            }
+            else if (!producer.HasRoom)
+            {
+                await producer.WaitForRoom(Instant.Never);
+            }
+            else
+            {
+                var value = _letters.AsMemory(Random.Shared.Next(SpareBytes), sizeBytes);
+                producer.Send(new ProducerRecord(topic, null, value), this, due.Ticks);
+                if (++sent % RecordsPerTurn == 0)
+                {
+                    await shard.Delay(0);
+                }
+            }
+        }
+        return await producer.Flush(Instant.Never);
+    }
+
+    public void OnProduced(long token, in ProduceResult result)
+    {
+        Elapsed = Stopwatch.GetElapsedTime(_beganAt);
+        Tally.OnProduced(Tally.StoredCount + Tally.FailedCount + 1, result);
+        if (result.IsStored)
+        {
+            Latencies.Add((Elapsed - new TimeSpan(token)).TotalMilliseconds);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Collections.Generic;
+using System.Text.RegularExpressions;
+
+namespace Testbed.Runner;
+
+/// <summary>Keeps passwords on a command line out of the error messages that quote its arguments.</summary>
+internal static partial class SecretArguments
+{
+    private const string Hidden = "[hidden]";
+
+    /// <summary>Replaces everything after the name of a secret.</summary>
+    public static string Cut(string text) => Secret().Replace(text, Hidden);
+
+    /// <summary>
+    /// Hides the quotation in a message if it comes from a secret or from a later argument. A space or a
+    /// comma in a password makes its rest look like another argument.
+    /// </summary>
+    public static string Hide(string message, IEnumerable<string> args)
+    {
+        var rest = Secret().Match(string.Join(' ', args)).Value;
+        return rest.Length == 0 ? message : Quotation().Replace(message, quoted =>
+            rest.Contains(quoted.Value) && quoted.Value is not ['-', '-', ..] ? Hidden : Cut(quoted.Value));
+    }
+
+    [GeneratedRegex(
+        @"(?<=(password|secret|secret\.key|jaas\.config|keystore\.key)[=: ]).+",
+        RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.ExplicitCapture,
+        10_000)]
+    private static partial Regex Secret();
+
+    [GeneratedRegex("(?<=').+(?=')", RegexOptions.Singleline, 10_000)]
+    private static partial Regex Quotation();
+}

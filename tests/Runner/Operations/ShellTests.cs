@@ -1,0 +1,68 @@
+using System;
+using System.Diagnostics;
+using System.IO;
+using System.Threading.Tasks;
+using Xunit;
+
+namespace Testbed.Tests.Runner;
+
+/// <summary>Tests completions, links and profiles in bash, with the program on the PATH.</summary>
+public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
+{
+    [Theory]
+    [InlineData("testbed rea", "reassign-partitions")]
+    [InlineData("testbed features d", "describe disable downgrade")]
+    [InlineData("testbed topics --create --repl", "--replica-assignment --replication-factor")]
+    [InlineData("testbed produce --compression-codec z", "zstd")]
+    public async Task Bash_completes_commands_flags_and_values(string typed, string expected) =>
+        Assert.Equal(expected, await Bash($$"""
+            source <(testbed completions bash)
+            COMP_LINE='{{typed}}' COMP_POINT={{typed.Length}} _testbed testbed
+            echo "${COMPREPLY[@]}"
+            """));
+
+    [Fact]
+    public async Task A_link_runs_its_command_and_replaces_no_other_file() =>
+        Assert.Matches("^Created topic linked.\n.*kafka-acls.sh exists already.*\nmine$", await Bash($"""
+            testbed links bin > /dev/null && testbed links bin > /dev/null
+            bin/kafka-topics.sh --bootstrap-server {broker.Address} --create --topic linked
+            mkdir used; echo mine > used/kafka-acls.sh
+            testbed links used; cat used/*
+            """));
+
+    [Fact]
+    public async Task A_profile_names_the_cluster_unless_a_flag_does() =>
+        Assert.Matches("^(healthy.*\n){3}.*no profile 'typo'.*choose one of good$", await Bash($"""
+            mkdir testbed; printf 'bootstrap.servers = {broker.Address} \r\n' > testbed/good.properties
+            testbed health --profile good
+            TESTBED_PROFILE=good testbed health
+            TESTBED_PROFILE=typo testbed health --bootstrap-server {broker.Address}
+            testbed health --profile typo
+            """));
+
+    [Fact]
+    public async Task A_client_takes_its_login_from_the_JAAS_file_of_KAFKA_OPTS() =>
+        Assert.Matches("^.*needs a username.*\n.*does not use SASL", await Bash($$"""
+            printf 'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN' > client
+            echo 'KafkaClient { a.PlainLoginModule required username="a" password="b"; };' > jaas
+            list() { testbed topics --list --bootstrap-server {{broker.Address}} --command-config client; }
+            list
+            KAFKA_OPTS=-Djava.security.auth.login.config=jaas list
+            """));
+
+    private static async Task<string> Bash(string script)
+    {
+        using var folder = new TemporaryFolder();
+        var start = new ProcessStartInfo("bash", ["-c", $"exec 2>&1\n{script}"])
+        {
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+            WorkingDirectory = folder.Path,
+        };
+        start.Environment["PATH"] =
+            $"{AppContext.BaseDirectory}{Path.PathSeparator}{start.Environment["PATH"]}";
+        start.Environment["XDG_CONFIG_HOME"] = folder.Path;
+        using var bash = Process.Start(start)!;
+        return (await bash.StandardOutput.ReadToEndAsync().WaitAsync(TimeSpan.FromMinutes(2))).TrimEnd();
+    }
+}
