@@ -24,13 +24,15 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     {
         if (listener.Protocol.UsesTls())
         {
-            _tls[listener] = new TlsLayer(TlsSource(listener, []), listener.IsServed);
+            _tls[listener] = new TlsLayer(TlsSource(listener, []), listener.IsServed)
+            {
+                IsBetweenNodes = listener == settings.InterBroker || listener == settings.Controller,
+            };
         }
         var oauth = new SecuritySource(setting => listener.Text(Bearer, setting));
         if (listener.IsServed && listener.Protocol.UsesSasl() && listener.Mechanisms.Contains(Bearer))
         {
-            var isUnsecured = listener.JaasOf(Bearer)?.Option(JaasEntry.UnsecuredUser) is not null;
-            _checkers[listener] = new TokenChecker(oauth, isUnsecured, onFailure);
+            _checkers[listener] = new TokenChecker(oauth, listener.JaasOf(Bearer), onFailure);
         }
         if (listener.LoginMechanism == Bearer)
         {
@@ -51,10 +53,13 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         var problem = ForEach(_tls.Keys, listener =>
         {
             var source = TlsSource(listener, changed);
-            var loaded = _tls[listener].Load(source);
-            if (!isTrial)
+            if (isTrial)
             {
-                _tls[listener].Replace(source, loaded);
+                _tls[listener].LoadSuccessor(source);
+            }
+            else
+            {
+                _tls[listener].Replace(source, _tls[listener].Load(source));
             }
         });
         if (problem is not null && !isTrial)

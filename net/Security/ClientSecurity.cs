@@ -21,8 +21,7 @@ public sealed class ClientSecurity : IDisposable
     /// </exception>
     public ClientSecurity(IReadOnlyDictionary<string, string> settings)
     {
-        var source = new SecuritySource(name => settings.GetValueOrDefault(name)
-            ?? (BrokerSettingTable.Table.TryGet(name, out var definition) ? definition.Default : null));
+        var source = SecuritySource.WithDefaults(settings.GetValueOrDefault);
         var protocol = SecurityProtocols.Parse(source["security.protocol"] ?? "PLAINTEXT")
             ?? throw new SecuritySettingException(
                 $"security.protocol={source["security.protocol"]}: allowed are {SecurityProtocols.Names}");

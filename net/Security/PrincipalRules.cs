@@ -22,6 +22,8 @@ internal sealed class PrincipalRules
         MatchTimeout);
     private static readonly Regex Special = new(@"[,=+<>#;""\\]|^ | $", RegexOptions.None, MatchTimeout);
     private static readonly Regex Escape = new(@"\\(?<letter>.)", RegexOptions.None, MatchTimeout);
+    private static readonly Regex PatternPart =
+        new(@"\\p\{(?<class>\w+)\}|\\.|\[|\]", RegexOptions.None, MatchTimeout);
 
     private readonly List<(Regex From, string To, string Case)> _rules = [];
 
@@ -74,7 +76,35 @@ internal sealed class PrincipalRules
         ? (Whole(parts["from"].Value), Replacement(parts["to"].Value), parts["case"].Value)
         : (Whole("(?s).*"), "$0", "");
 
-    private static Regex Whole(string pattern) => new($@"\A(?:{pattern})\z", RegexOptions.None, MatchTimeout);
+    private static Regex Whole(string pattern) =>
+        new($@"\A(?:{WithoutPosixClasses(pattern)})\z", RegexOptions.None, MatchTimeout);
+
+    /// <summary>Rewrites Java's classes such as \p{Alnum}, which .NET lacks, as ranges.</summary>
+    private static string WithoutPosixClasses(string pattern)
+    {
+        var isInSet = false;
+        return PatternPart.Replace(pattern, part =>
+        {
+            isInSet = part.Value == "[" || (isInSet && part.Value != "]");
+            var ranges = part.Groups["class"].Value switch
+            {
+                "Lower" => "a-z",
+                "Upper" => "A-Z",
+                "Alpha" => "a-zA-Z",
+                "Digit" => "0-9",
+                "Alnum" => "a-zA-Z0-9",
+                "XDigit" => "0-9a-fA-F",
+                "Punct" => @"!-/:-@\x5B-`{-~",
+                "Graph" => "!-~",
+                "Print" => " -~",
+                "Blank" => @" \t",
+                "Space" => @" \t-\r",
+                "ASCII" => @"\x00-\x7F",
+                _ => null,
+            };
+            return ranges is null ? part.Value : isInSet ? ranges : $"[{ranges}]";
+        });
+    }
 
     /// <summary>
     /// Java escapes a replacement's characters by a backslash, and .NET only the dollar, by doubling.

@@ -1,6 +1,8 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Net.Http;
+using Testbed.Client;
 using Testbed.Node.Settings;
 
 namespace Testbed.Net;
@@ -16,15 +18,20 @@ internal sealed class SecuritySource(Func<string, string?> find)
     /// <summary>Returns null for a missing or empty value.</summary>
     public string? this[string setting] => find(setting)?.Trim() is { Length: > 0 } value ? value : null;
 
+    /// <summary>Reads the given values, and Kafka's default for any other setting.</summary>
+    public static SecuritySource WithDefaults(Func<string, string?> given) => new(name => given(name)
+        ?? (BrokerSettingTable.Table.TryGet(name, out var definition) ? definition.Default : null));
+
     public string[] List(string setting) => SettingValues.Split(this[setting]);
 
     /// <summary>Reads the file that a setting names; null if the setting is missing.</summary>
     public byte[]? File(string setting) => this[setting] is { } path ? ReadFile(setting, path) : null;
 
-    /// <summary>
-    /// Reads a file: or http(s): URL. <paramref name="prepare"/> may turn the GET into a POST.
-    /// </summary>
-    public byte[] Url(string setting, Action<HttpRequestMessage>? prepare = null)
+    /// <summary>Reads a file: or http(s): URL.</summary>
+    /// <param name="setting">The setting that has the URL.</param>
+    /// <param name="jaas">Its ssl.* options apply to an https: URL, as in Kafka.</param>
+    /// <param name="prepare">May turn the GET into a POST.</param>
+    public byte[] Url(string setting, JaasEntry? jaas, Action<HttpRequestMessage>? prepare = null)
     {
         var text = this[setting]!;
         if (text.StartsWith("file:", StringComparison.OrdinalIgnoreCase))
@@ -35,7 +42,13 @@ internal sealed class SecuritySource(Func<string, string?> find)
         {
             throw new SecuritySettingException($"{setting} must start with https://, http:// or file:");
         }
-        using var http = new HttpClient
+        var peer = new TlsPeer();
+        using var handler = new SocketsHttpHandler();
+        if (jaas?.Options.Any(static one => one.Key.StartsWith("ssl.", StringComparison.Ordinal)) == true)
+        {
+            handler.SslOptions = new TlsSettings(WithDefaults(jaas.Option)).ForClient(url.IdnHost, peer);
+        }
+        using var http = new HttpClient(handler)
         {
             Timeout = HttpTimeout,
             MaxResponseContentBufferSize = NetLimits.SecurityFileMaxBytes,
@@ -52,7 +65,13 @@ internal sealed class SecuritySource(Func<string, string?> find)
         {
             // The URL's user and query may contain a secret.
             var shown = $"{url.Scheme}://{url.Authority}{url.AbsolutePath}";
-            throw new SecuritySettingException($"{setting}: {shown} cannot be read: {error.Message}");
+            var cause =
+                error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+                ? $"{(peer.Problem ?? error.GetBaseException().Message).TrimEnd('.')}. To trust a private "
+                    + "authority, "
+                    + $"add the option {KeyStores.TruststoreFile}=\"FILE\" to sasl.jaas.config"
+                : error.Message;
+            throw new SecuritySettingException($"{setting}: {shown} cannot be read: {cause}");
         }
     }
 

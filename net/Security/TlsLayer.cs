@@ -26,6 +26,9 @@ internal sealed class TlsLayer : ITlsLayer
         (_files, _settings) = (ReadFiles(source), Load(source));
     }
 
+    /// <summary>True if the cluster's nodes connect to each other through this layer.</summary>
+    public bool IsBetweenNodes { get; init; }
+
     /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
     public TlsSettings Load(SecuritySource source)
     {
@@ -36,6 +39,17 @@ internal sealed class TlsLayer : ITlsLayer
                 $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file");
         }
         return loaded;
+    }
+
+    /// <summary>
+    /// Like <see cref="Load"/>, but refuses a change after which the nodes would no longer trust each other.
+    /// </summary>
+    public TlsSettings LoadSuccessor(SecuritySource source)
+    {
+        var loaded = Load(source);
+        return IsBetweenNodes && loaded.CheckIdentity() is { } problem && _settings.CheckIdentity() is null
+            ? throw new SecuritySettingException($"the other nodes would reject this one, because {problem}")
+            : loaded;
     }
 
     public void Replace(SecuritySource source, TlsSettings loaded)
@@ -81,7 +95,7 @@ internal sealed class TlsLayer : ITlsLayer
             _files = ReadFiles(_source);
             if (!_files.SequenceEqual(before))
             {
-                _settings = Load(_source);
+                _settings = LoadSuccessor(_source);
                 trace.Emit(new SecurityReloaded(null));
             }
         }

@@ -36,7 +36,10 @@ internal sealed class TlsSettings
                 $"ssl.client.auth={_clientAuth}: allowed are none, requested and required");
         }
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
-        var suites = Array.ConvertAll(settings.List("ssl.cipher.suites"), SuiteOf);
+
+        // Java lists this signal among its suites. OpenSSL sends it by itself.
+        var suites = settings.List("ssl.cipher.suites")
+            .Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf).ToArray();
         _protocols = ProtocolsOf(settings.List("ssl.enabled.protocols"), suites);
         if (suites.Length > 0 && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
         {
@@ -73,6 +76,21 @@ internal sealed class TlsSettings
         RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
             (peer.Problem = CheckServer(certificate as X509Certificate2, chain, host, errors)) is null,
     };
+
+    /// <summary>
+    /// Returns why a peer with the same truststore would reject the own certificate, or null.
+    /// </summary>
+    public string? CheckIdentity()
+    {
+        if (Identity is null)
+        {
+            return null;
+        }
+        using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
+        chain.ChainPolicy.ExtraStore.AddRange(Identity.IntermediateCertificates.ToArray());
+        _ = chain.Build(Identity.TargetCertificate);
+        return CheckChain(Identity.TargetCertificate, chain);
+    }
 
     /// <summary>Leaves out a version without a cipher suite, or else every handshake would fail.</summary>
     private static SslProtocols ProtocolsOf(string[] names, TlsCipherSuite[] suites)

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using Testbed.Client;
 using Testbed.Node.Settings;
 
 namespace Testbed.Net;
@@ -23,17 +24,15 @@ internal sealed class TokenChecker : IDisposable
     private readonly string _subjectClaim;
 
     /// <param name="settings">The listener's settings for OAUTHBEARER.</param>
-    /// <param name="isUnsecured">
-    /// True if the JAAS entry asks for Kafka's unsigned tokens for development.
-    /// </param>
+    /// <param name="jaas">May ask for Kafka's unsigned tokens, or have TLS options for the provider.</param>
     /// <param name="onFailure">Called when the key set cannot be loaded again.</param>
-    public TokenChecker(SecuritySource settings, bool isUnsecured, Action<string> onFailure)
+    public TokenChecker(SecuritySource settings, JaasEntry? jaas, Action<string> onFailure)
     {
         if (settings[KeysSetting] is not null)
         {
-            _keys = new Refreshed<IList<SecurityKey>>(() => LoadKeys(settings), onFailure);
+            _keys = new Refreshed<IList<SecurityKey>>(() => LoadKeys(settings, jaas), onFailure);
         }
-        else if (!isUnsecured)
+        else if (jaas?.Option(JaasEntry.UnsecuredUser) is null)
         {
             throw new SecuritySettingException(
                 $"OAUTHBEARER needs the provider's keys; set {KeysSetting} to an https: or file: URL");
@@ -62,6 +61,11 @@ internal sealed class TokenChecker : IDisposable
         if (result is { IsValid: true, SecurityToken: JsonWebToken valid })
         {
             var expiresMs = new DateTimeOffset(valid.ValidTo, TimeSpan.Zero).ToUnixTimeMilliseconds();
+            if (valid.ValidTo <= DateTime.UtcNow)
+            {
+                // The clock skew does not apply, as in Kafka, because the session would end at once.
+                return TokenVerdict.Rejected("the token has expired");
+            }
             var hasUser = valid.TryGetPayloadValue(_subjectClaim, out string user);
             return hasUser && !string.IsNullOrWhiteSpace(user)
                 ? new TokenVerdict(user, expiresMs, null)
@@ -91,9 +95,9 @@ internal sealed class TokenChecker : IDisposable
     private static long Number(SecuritySource settings, string setting) =>
         long.Parse(settings[setting]!, CultureInfo.InvariantCulture);
 
-    private static (IList<SecurityKey>, long) LoadKeys(SecuritySource settings)
+    private static (IList<SecurityKey>, long) LoadKeys(SecuritySource settings, JaasEntry? jaas)
     {
-        var json = Encoding.UTF8.GetString(settings.Url(KeysSetting)).TrimStart('\uFEFF');
+        var json = Encoding.UTF8.GetString(settings.Url(KeysSetting, jaas)).TrimStart('\uFEFF');
         IList<SecurityKey> keys;
         try
         {

@@ -29,7 +29,8 @@ internal static class TokenSource
         {
             null => (Unsigned(jaas), DefaultValidMs),
             var url when url.StartsWith("file:", StringComparison.OrdinalIgnoreCase) =>
-                (Encoding.UTF8.GetString(settings.Url(Endpoint)).TrimStart('\uFEFF').Trim(), FileRereadMs),
+                (Encoding.UTF8.GetString(settings.Url(Endpoint, jaas)).TrimStart('\uFEFF').Trim(),
+                    FileRereadMs),
             _ => Request(settings, jaas),
         };
     }
@@ -56,7 +57,7 @@ internal static class TokenSource
             form.Add(new("scope", scope));
         }
         var basic = Convert.ToBase64String(Encoding.UTF8.GetBytes($"{id}:{secret}"));
-        return Parse(settings.Url(Endpoint, request =>
+        return Parse(settings.Url(Endpoint, jaas, request =>
         {
             (request.Method, request.Content) = (HttpMethod.Post, new FormUrlEncodedContent(form));
             request.Headers.Authorization = new AuthenticationHeaderValue("Basic", basic);

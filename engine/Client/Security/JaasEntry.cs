@@ -64,7 +64,7 @@ public sealed class JaasEntry
     private static List<(string Text, bool IsSign)>? Tokens(string text)
     {
         var tokens = new List<(string, bool)>();
-        for (var rest = text.AsSpan().Trim(); !rest.IsEmpty; rest = rest.TrimStart())
+        for (var rest = SkipBlanks(text); !rest.IsEmpty; rest = SkipBlanks(rest))
         {
             var isSign = rest[0] is '=' or ';';
             if (rest[0] is not ('"' or '\''))
@@ -87,6 +87,18 @@ public sealed class JaasEntry
             }
         }
         return tokens;
+    }
+
+    /// <summary>Skips white space, and comments in both of Java's forms.</summary>
+    private static ReadOnlySpan<char> SkipBlanks(ReadOnlySpan<char> rest)
+    {
+        for (rest = rest.TrimStart(); rest is ['/', '*' or '/', ..]; rest = rest.TrimStart())
+        {
+            var end = rest[1] == '*' ? "*/" : "\n";
+            var at = rest[2..].IndexOf(end, StringComparison.Ordinal);
+            rest = at < 0 ? [] : rest[(2 + at + end.Length)..];
+        }
+        return rest;
     }
 
     private static string? Unquote(ref ReadOnlySpan<char> rest)

@@ -26,6 +26,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
     private readonly List<string> _unused = [];
     private readonly List<string> _unknown = [];    // unknown names that resemble no known name
     private readonly List<string> _ofSecureListeners = [];    // SSL and SASL settings
+    private int _strayLines;
 
     /// <summary>Returns the known settings whose values are valid.</summary>
     public SortedDictionary<string, string> Check(IEnumerable<KeyValuePair<string, string>> given)
@@ -40,6 +41,10 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             {
                 _kept[name] = value;
             }
+            else if (MayBeSecret(name, value))
+            {
+                _strayLines++;
+            }
             else
             {
                 Ignore(name);
@@ -51,6 +56,12 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             warnings.Add(_unknown.Count == 1
                 ? $"{_unknown[0]} is not a setting of Kafka or of Testbed and is ignored"
                 : $"{string.Join(", ", _unknown)} are no settings of Kafka or of Testbed; each is ignored");
+        }
+        if (_strayLines > 0)
+        {
+            warnings.Add(
+                $"lines without a setting are ignored ({_strayLines}), and not shown because they may be "
+                + "part of a key. If a value has several lines, end each but the last with a backslash");
         }
         return _kept;
     }
@@ -78,6 +89,11 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
             "for a listener that this node does not have",
             hasCapitals ? "; write the listener's name in lower case" : "");
     }
+
+    /// <summary>A line of a pasted key, token or password is read as the name of a setting.</summary>
+    private static bool MayBeSecret(string name, string value) => name.Contains('.')
+        ? name.StartsWith("eyJ", StringComparison.Ordinal)    // the start of every JWT
+        : name.Length >= 32 || name.StartsWith('-') || value.Trim('=', ' ').Length == 0;
 
     private static bool IsEffective(string name) =>
         name.StartsWith(ListenerSecurity.Prefix, StringComparison.Ordinal)

@@ -1,3 +1,4 @@
+using System;
 using System.Linq;
 using Testbed.Node.Authorization;
 
@@ -35,10 +36,18 @@ public static class ProtectiveSettings
         "client.quota.callback.class" => "clients would not be limited by these quotas",
         "principal.builder.class" when value != DefaultPrincipals =>
             "clients would not be identified by this class",
+        "sasl.oauthbearer.jwt.validator.class" when !IsOfKafka(value) =>
+            "tokens would not be checked by this class",
+        "ssl.engine.factory.class" when !IsOfKafka(value) =>
+            "certificates would not be checked by this class",
         "max.connections.per.ip.overrides" when value.Split(',').Any(IsForbidden) =>
             "clients of hosts that are given by name, not by IP address, could connect",
         _ => null,
     };
+
+    /// <summary>Whether the class is one of Kafka's own, whose checks Testbed has built in.</summary>
+    internal static bool IsOfKafka(string className) =>
+        className.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal);
 
     /// <summary>
     /// Whether the entry is NAME:0. Host names are not resolved, so it would block nothing.

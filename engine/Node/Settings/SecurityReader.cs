@@ -107,7 +107,7 @@ internal sealed class SecurityReader(
             errors.Add($"{setting} is malformed; {JaasEntry.Syntax}");
         }
         else if (listener.Text(mechanism, Handler) is { Length: > 0 } handler
-            && !handler.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal))
+            && !ProtectiveSettings.IsOfKafka(handler))
         {
             errors.Add($"{listener.Own(mechanism, Handler)}={handler}: Testbed cannot run Java classes; take "
                 + "the setting out, and use the built-in check of passwords or tokens");

@@ -50,6 +50,7 @@ public sealed class CredentialTests(SecureFixture fixture)
             provider.Token("alice", audience: "other"),
             provider.Token("alice", issuer: "https://other.example"),
             provider.Token(""),
+            provider.Token(MockOAuthProvider.JustLate),
             provider.UnsignedToken("alice"),
             "a.b.c",
             "",

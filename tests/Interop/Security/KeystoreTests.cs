@@ -136,6 +136,26 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         Assert.NotEqual("CN=refused", await Subject());
     }
 
+    [Fact]
+    public async Task Certificate_that_other_nodes_would_reject_is_refused_between_nodes()
+    {
+        var expired = _node.Authority.Issue("CN=old", _node.Hosts, isExpired: true);
+        var foreign = new TestAuthority("Other").Issue("CN=foreign", _node.Hosts);
+        foreach (var (keystore, reason) in new[]
+        {
+            (expired, "has expired"),
+            (foreign, "not in the truststore"),
+        })
+        {
+            var run = await ClientProgram.Run(_node.Testbed(
+                _node.At("SASL_SSL", "PLAIN") with { User = "admin" },
+                "configs", "--alter", "--broker", "1", "--add-config",
+                $"listener.name.internal.ssl.{Location}={_node.Write("internal.pem", keystore)}"));
+
+            Assert.Matches($"the other nodes would reject.*{reason}", run.Errors);
+        }
+    }
+
     [LongClientFact(Clients.JavaTools)]
     public async Task Keystores_of_openssl_are_set_by_Kafkas_configs_tool()
     {

@@ -20,6 +20,10 @@ internal sealed class MockOAuthProvider : IAsyncDisposable
     public const string Late = "late";
 
     /// <summary>The start of every token, which no log may contain.</summary>
+
+    /// <summary>The token of this user has expired, but by less than the allowed clock skew.</summary>
+    public const string JustLate = "just-late";
+
     public const string TokenStart = "eyJhbGci";
 
     private readonly HttpListener _listener = new();
@@ -44,7 +48,7 @@ internal sealed class MockOAuthProvider : IAsyncDisposable
     public string Token(string user, string audience = Audience, string issuer = Issuer, RSA? key = null)
     {
         var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
-        var exp = user == Late ? now - 600 : now + 3600;
+        var exp = user == Late ? now - 600 : user == JustLate ? now - 2 : now + 3600;
         var claims = new { sub = user, aud = audience, iss = issuer, iat = now - 1200, exp };
         var text = $"{Encode(new { alg = "RS256", kid = _keyId })}.{Encode(claims)}";
         var signature = (key ?? _key).SignData(

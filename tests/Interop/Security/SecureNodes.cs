@@ -172,13 +172,14 @@ internal sealed class SecureNodes : IAsyncDisposable
             + Write("node.pem", new TestAuthority("Nodes", Authority).Issue("CN=node", Hosts)),
         "ssl.truststore.type=PEM",
         $"ssl.truststore.location={Truststore}",
-        "ssl.principal.mapping.rules=RULE:^CN=(.*?),OU=People,O=Example$/$1/L,DEFAULT",
+        "ssl.principal.mapping.rules=RULE:^CN=([\\p{Alnum}_]+),OU=\\p{Alpha}+,O=Example$/$1/L,DEFAULT",
         "listener.name.ssl.ssl.client.auth=required",
         "listener.name.expired.ssl.keystore.location="
             + Write("expired-node.pem", Authority.Issue("CN=node", Hosts, isExpired: true)),
         $"listener.name.nameless.ssl.keystore.location={Write("nameless.pem", Authority.Issue("CN=node"))}",
         "listener.name.narrow.ssl.client.auth=requested",
-        "listener.name.narrow.ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+        "listener.name.narrow.ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,"
+            + "TLS_EMPTY_RENEGOTIATION_INFO_SCSV",
         "listener.name.replaced.ssl.keystore.location="
             + Write("replaced.pem", Authority.Issue("CN=first", Hosts)),
     ];

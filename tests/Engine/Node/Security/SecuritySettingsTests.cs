@@ -25,6 +25,8 @@ public sealed class SecuritySettingsTests
     [InlineData("needs the username", Quorum, "sasl.mechanism.inter.broker.protocol=PLAIN")]
     [InlineData("set inter.broker.listener.name to one of SASL_SSL", "inter.broker.listener.name=INTERNAL")]
     [InlineData("C has no protocol", "listeners=SASL_SSL://h:1,C://h:2", "controller.listener.names=C")]
+    [InlineData("tokens would not be checked", "sasl.oauthbearer.jwt.validator.class=a.Strict")]
+    [InlineData("certificates would not be checked", Own + "ssl.engine.factory.class=a.Strict")]
     [InlineData("write User:a", Authorizer, "super.users=a")]
     public void A_mistake_is_an_error_that_names_the_fix(string expected, params string[] lines)
     {
@@ -41,6 +43,22 @@ public sealed class SecuritySettingsTests
     [InlineData("ssl.provider=Fips", "ssl.provider is a setting of Kafka that Testbed does not have")]
     public void A_setting_without_effect_gets_a_warning(string line, string expected) =>
         Assert.Contains(expected, Assert.Single(Read(line).Warnings));
+
+    [Fact]
+    public void Lines_of_a_pasted_key_are_not_quoted()
+    {
+        var warning =
+            Assert.Single(Read("hunter2+a/b=", "hunter2==", "-----END=hunter2", "eyJhunter2.a.b=").Warnings);
+
+        Assert.Contains("ignored (4)", warning);
+        Assert.DoesNotContain("hunter2", warning);
+    }
+
+    [Fact]
+    public void A_JAAS_entry_may_have_comments() => Assert.Equal(
+        ["a /*x*/", "b y"],
+        JaasEntry.Parse("/* the app */ a.Module required a='/*x*/' // c=1\n b=y; // end")!.Options
+            .Select(static one => $"{one.Key} {one.Value}"));
 
     [Fact]
     public void Brokers_use_the_listener_PLAINTEXT_by_default_as_in_Kafka() => Assert.Equal(
