@@ -166,11 +166,12 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         {
             return;
         }
-        _transport.Resume();
-        // SslStream sends no alert if a callback rejects the certificate. Without an alert, Kafka's clients
+        CertificateAlerts.During(_stream, _peer, _transport.Resume);
+        // SslStream sends no alert if its callback rejects the certificate. Without an alert, Kafka's clients
         // would take the close for a network failure and retry until their timeout. With TLS 1.3 they expect
         // an encrypted alert and report a bad record, which also ends their attempt.
-        _transport.Send(_peer.Problem is null ? CollectionsMarshal.AsSpan(output) : BadCertificate);
+        var lacksAlert = _peer is { Problem: not null, IsAlerted: false };
+        _transport.Send(lacksAlert ? BadCertificate : CollectionsMarshal.AsSpan(output));
         output.Clear();
         if (_handshake!.IsCompleted && Try(_handshake.GetAwaiter().GetResult))
         {
@@ -290,9 +291,12 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     {
         if (!_hasDecrypted)
         {
+            var cause = error.GetBaseException().Message;
             _peer.Problem ??= IsEstablished
                 ? "the peer has ended the TLS handshake; check that it trusts this side's certificate"
-                : $"the TLS handshake has failed: {error.GetBaseException().Message}";
+                : cause.Contains("did not return a certificate", StringComparison.Ordinal)
+                    ? TlsPeer.NoCertificate
+                : $"the TLS handshake has failed: {cause}";
         }
         End(_hasDecrypted ? CloseReason.Reset : CloseReason.Authentication);
     }

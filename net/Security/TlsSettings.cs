@@ -13,7 +13,7 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class TlsSettings
 {
-    private const X509ChainStatusFlags WithoutRoot =
+    public const X509ChainStatusFlags WithoutRoot =
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
     private readonly X509Certificate2Collection? _trusted;
@@ -50,19 +50,28 @@ internal sealed class TlsSettings
     /// <summary>The own certificate; null for a client without a keystore.</summary>
     public SslStreamCertificateContext? Identity { get; }
 
-    public SslServerAuthenticationOptions ForServer(TlsPeer peer) => new()
+    public SslServerAuthenticationOptions ForServer(TlsPeer peer)
     {
-        ServerCertificateContext = Identity,
-        EnabledSslProtocols = _protocols,
-        CipherSuitesPolicy = _ciphers,
-        AllowRenegotiation = false,
-        // A resumed session has the client's certificate without its chain, so its check would fail.
-        AllowTlsResume = _clientAuth == "none",
-        ClientCertificateRequired = _clientAuth != "none",
-        CertificateChainPolicy = ChainPolicy(),
-        RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-            (peer.Problem = CheckClient(certificate as X509Certificate2, chain, peer)) is null,
-    };
+        peer.NeedsCertificate = _clientAuth == "required";
+        peer.EarlyCheck = _clientAuth == "none" ? null : sent =>
+        {
+            using var chain = ChainOf(sent[0], sent);
+            return (peer.Problem = CheckClient(sent[0], chain, peer)) is null ? null : FlawsOf(chain);
+        };
+        return new()
+        {
+            ServerCertificateContext = Identity,
+            EnabledSslProtocols = _protocols,
+            CipherSuitesPolicy = _ciphers,
+            AllowRenegotiation = false,
+            // A resumed session has the client's certificate without its chain, so its check would fail.
+            AllowTlsResume = _clientAuth == "none",
+            ClientCertificateRequired = _clientAuth != "none",
+            CertificateChainPolicy = ChainPolicy(),
+            RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
+                (peer.Problem = CheckClient(certificate as X509Certificate2, chain, peer)) is null,
+        };
+    }
 
     public SslClientAuthenticationOptions ForClient(string host, TlsPeer peer) => new()
     {
@@ -86,9 +95,7 @@ internal sealed class TlsSettings
         {
             return null;
         }
-        using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
-        chain.ChainPolicy.ExtraStore.AddRange(Identity.IntermediateCertificates.ToArray());
-        _ = chain.Build(Identity.TargetCertificate);
+        using var chain = ChainOf(Identity.TargetCertificate, [.. Identity.IntermediateCertificates]);
         return CheckChain(Identity.TargetCertificate, chain);
     }
 
@@ -136,6 +143,14 @@ internal sealed class TlsSettings
         return policy;
     }
 
+    private X509Chain ChainOf(X509Certificate2 certificate, X509Certificate2Collection intermediates)
+    {
+        var chain = new X509Chain { ChainPolicy = ChainPolicy() };
+        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
+        _ = chain.Build(certificate);
+        return chain;
+    }
+
     private string? CheckServer(
         X509Certificate2? certificate, X509Chain? chain, string host, SslPolicyErrors errors)
     {
@@ -154,9 +169,7 @@ internal sealed class TlsSettings
     {
         if (certificate is null)
         {
-            return _clientAuth == "required"
-                ? "the client has no certificate, but ssl.client.auth=required"
-                : null;
+            return peer.NeedsCertificate ? TlsPeer.NoCertificate : null;
         }
         if (CheckChain(certificate, chain!) is { } problem)
         {
@@ -178,14 +191,18 @@ internal sealed class TlsSettings
     /// <summary>
     /// As in Java, any certificate of the truststore ends a chain, even if it is not a root.
     /// </summary>
-    private string? CheckChain(X509Certificate2 certificate, X509Chain chain)
+    private X509ChainStatusFlags FlawsOf(X509Chain chain)
     {
         var flaws =
             chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, static (all, one) => all | one.Status);
-        if (chain.ChainElements.Any(element => IsTrusted(element.Certificate)))
-        {
-            flaws &= ~WithoutRoot;
-        }
+        return chain.ChainElements.Any(element => IsTrusted(element.Certificate))
+            ? flaws & ~WithoutRoot
+            : flaws;
+    }
+
+    private string? CheckChain(X509Certificate2 certificate, X509Chain chain)
+    {
+        var flaws = FlawsOf(chain);
         if (flaws == X509ChainStatusFlags.NoError)
         {
             return null;
@@ -204,14 +221,4 @@ internal sealed class TlsSettings
 
     private bool IsTrusted(X509Certificate2 certificate) =>
         _trusted?.Any(one => one.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span)) == true;
-}
-
-/// <summary>The result of checking the peer's certificate during one handshake.</summary>
-internal sealed class TlsPeer
-{
-    /// <summary>The user name of a client; null without a certificate.</summary>
-    public string? Name { get; set; }
-
-    /// <summary>Why the certificate is rejected; otherwise null.</summary>
-    public string? Problem { get; set; }
 }

@@ -15,7 +15,7 @@ internal sealed class DeleteRecordsCommand
     private const string Example = """{"partitions":[{"topic":"orders","partition":0,"offset":1000}]}""";
 
     private readonly ClientFlags _client = new();
-    private readonly Option<string?> _file = PartitionFile.Flag("--offset-json-file", Example);
+    private readonly Option<string?> _file = PartitionListFile.Flag("--offset-json-file", Example);
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
 
     public static Command Build(Output output)
@@ -34,7 +34,7 @@ internal sealed class DeleteRecordsCommand
 
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
-        var file = new PartitionFile(_file.Name, parsed.GetValue(_file)!, Example);
+        var file = new PartitionListFile(_file.Name, parsed.GetValue(_file)!, Example);
         var offsets = file.Partitions(entry => file.Field(entry, "offset", static it => it.GetInt64()));
         await using var session = new ClientSession(_client.Target(parsed));
         await session.FindBrokers(cancel);

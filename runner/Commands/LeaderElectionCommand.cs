@@ -17,7 +17,7 @@ internal sealed class LeaderElectionCommand
     private const string Example = """{"partitions":[{"topic":"orders","partition":0}]}""";
 
     private readonly ClientFlags _client = new("--admin.config");
-    private readonly Option<string?> _file = PartitionFile.Flag("--path-to-json-file", Example);
+    private readonly Option<string?> _file = PartitionListFile.Flag("--path-to-json-file", Example);
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
     private readonly Option<bool> _all = new("--all-topic-partitions") { Description = "All partitions." };
     private readonly Option<string?> _topic = new("--topic") { Description = "A topic.", HelpName = "name" };
@@ -64,9 +64,9 @@ internal sealed class LeaderElectionCommand
 
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
-        var kind = Enum.Parse<ElectionKind>(parsed.GetRequiredValue(_kind), ignoreCase: true);
+        var kind = Enum.Parse<LeaderElectionType>(parsed.GetRequiredValue(_kind), ignoreCase: true);
         List<TopicPartition>? partitions = parsed.GetValue(_file) is { } path
-            ? [.. new PartitionFile(_file.Name, path, Example).Partitions(static _ => 0).Keys]
+            ? [.. new PartitionListFile(_file.Name, path, Example).Partitions(static _ => 0).Keys]
             : parsed.GetValue(_topic) is { } topic ? [new(topic, parsed.GetValue(_partition)!.Value)]
             : null;
         await using var session = new ClientSession(_client.Target(parsed));

@@ -6,7 +6,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Assignments = System.Collections.Generic.SortedDictionary<
-    Testbed.Foundation.TopicPartition, Testbed.Runner.Assignment>;
+    Testbed.Foundation.TopicPartition, Testbed.Runner.ReplicaList>;
 
 namespace Testbed.Runner.Commands;
 
@@ -253,5 +253,5 @@ internal sealed class ReassignCommand(
     }
 
     private static string Text(Assignments assignments) =>
-        Output.Json(json => Assignment.Write(json, assignments));
+        Output.Json(json => ReplicaList.Write(json, assignments));
 }

@@ -38,7 +38,7 @@ internal sealed class TopicsCommand
         _printer = new TopicsPrinter(output, parsed.GetValue(flags.Json));
         _verb = flags.Verb(parsed);
         _name = parsed.GetValue(flags.Topic);
-        _pattern = _name is null || _verb == TopicsVerb.Create ? null : TopicPattern.Of(_name);
+        _pattern = _name is null || _verb == TopicsVerb.Create ? null : TopicRegex.Of(_name);
         _id = parsed.GetValue(flags.TopicId);
         _filter = flags.Filter.Read(parsed);
         _partitionCount = parsed.GetValue(flags.Partitions);

@@ -11,9 +11,9 @@ internal sealed class ReassignFlags
     private const string TopicsExample = """{"topics":[{"topic":"orders"}]}""";
 
     private readonly Option<string?> _topics =
-        PartitionFile.Flag("--topics-to-move-json-file", TopicsExample);
+        PartitionListFile.Flag("--topics-to-move-json-file", TopicsExample);
     private readonly Option<string?> _targets =
-        PartitionFile.Flag("--reassignment-json-file", Assignment.Example);
+        PartitionListFile.Flag("--reassignment-json-file", ReplicaList.Example);
 
     public ClientFlags Client { get; } = new();
 
@@ -83,11 +83,12 @@ internal sealed class ReassignFlags
 
     /// <summary>Returns null for all topics.</summary>
     public List<string>? Topics(ParseResult parsed) => parsed.GetValue(_topics) is { } path
-        ? new PartitionFile(_topics.Name, path, TopicsExample).Topics()
+        ? new PartitionListFile(_topics.Name, path, TopicsExample).Topics()
         : null;
 
-    public SortedDictionary<TopicPartition, Assignment> Targets(ParseResult parsed) =>
-        Assignment.Read(new PartitionFile(_targets.Name, parsed.GetValue(_targets)!, Assignment.Example));
+    public SortedDictionary<TopicPartition, ReplicaList> Targets(ParseResult parsed) =>
+        ReplicaList.Read(
+            new PartitionListFile(_targets.Name, parsed.GetValue(_targets)!, ReplicaList.Example));
 
     private static Option<bool> Switch(string name, string description) =>
         new(name) { Description = description };

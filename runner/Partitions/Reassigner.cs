@@ -8,7 +8,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Assignments = System.Collections.Generic.SortedDictionary<
-    Testbed.Foundation.TopicPartition, Testbed.Runner.Assignment>;
+    Testbed.Foundation.TopicPartition, Testbed.Runner.ReplicaList>;
 
 namespace Testbed.Runner;
 
@@ -32,9 +32,9 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
         {
             var replicas = one.Value.Replicas.Except(running.GetValueOrDefault(one.Key)?.Adding ?? [])
                 .ToList();
-            return new Assignment(replicas, replicas.ConvertAll(broker =>
+            return new ReplicaList(replicas, replicas.ConvertAll(broker =>
                 stored[(one.Key, broker)].FirstOrDefault(static it => !it.Replica.IsFuture).Path
-                    ?? Assignment.AnyDirectory));
+                    ?? ReplicaList.AnyDirectory));
         }));
     }
 
@@ -59,7 +59,7 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
             [.. current.Values.Select(static one => one.Replicas)],
             brokers.ToDictionary(static one => one.Id.Value, one => hasRacks ? one.Rack! : $"{one.Id}"));
         return new(current.Keys.Zip(planned)
-            .ToDictionary(static one => one.First, static one => new Assignment(one.Second)));
+            .ToDictionary(static one => one.First, static one => new ReplicaList(one.Second)));
     }
 
     /// <summary>
@@ -95,7 +95,7 @@ internal sealed class Reassigner(ClientSession session, CancellationToken cancel
     /// <param name="targets">The assignments, whose reassignments have started.</param>
     /// <param name="patience">How long a new replica may take to appear on its broker.</param>
     public async Task<List<PartitionOutcome>> MoveToDirectories(
-        IEnumerable<KeyValuePair<TopicPartition, Assignment>> targets, TimeSpan patience)
+        IEnumerable<KeyValuePair<TopicPartition, ReplicaList>> targets, TimeSpan patience)
     {
         var (refusals, since) = (new List<PartitionOutcome>(), Stopwatch.StartNew());
         foreach (var (partition, target) in targets)

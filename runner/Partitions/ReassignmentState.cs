@@ -16,7 +16,7 @@ namespace Testbed.Runner;
 /// <param name="BytesLeft">The bytes that the new replicas still lack.</param>
 internal sealed record ReassignmentState(
     TopicPartition Partition,
-    Assignment Target,
+    ReplicaList Target,
     IReadOnlyList<int> Replicas,
     bool IsRunning,
     string? Misplaced,
@@ -33,7 +33,7 @@ internal sealed record ReassignmentState(
                     + $"{string.Join(',', Target.Replicas)}.");
 
     public static async Task<List<ReassignmentState>> Of(
-        ReplicaQueries queries, SortedDictionary<TopicPartition, Assignment> targets)
+        ReplicaQueries queries, SortedDictionary<TopicPartition, ReplicaList> targets)
     {
         var running = await queries.Running();
         var partitions = await queries.Partitions();
@@ -41,7 +41,7 @@ internal sealed record ReassignmentState(
             running.GetValueOrDefault(one.Key)?.Replicas ?? one.Value.Placed.Select(static it => it.Broker)));
         return [.. targets.Select(one => Of(one.Key, one.Value))];
 
-        ReassignmentState Of(TopicPartition partition, Assignment target)
+        ReassignmentState Of(TopicPartition partition, ReplicaList target)
         {
             var move = running.GetValueOrDefault(partition);
             var sizeBytes = (move?.Replicas ?? []).Select(SizeAt).DefaultIfEmpty().Max();

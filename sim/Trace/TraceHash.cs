@@ -13,12 +13,15 @@ public sealed class TraceHash : ITraceFields
     /// <summary>The number of events between two checkpoints.</summary>
     public const int CheckpointInterval = 512;
 
+    /// <summary>Bounds the memory of a long run. It covers the first 33 million events.</summary>
+    public const int CheckpointsMax = 1 << 16;
+
     private readonly List<HashCheckpoint> _checkpoints = [];
     private ulong _state = StableHash.Seed;
 
     public ulong Value => StableHash.Finish(_state);
 
-    /// <summary>The hash after each full interval, oldest first.</summary>
+    /// <summary>The hash after each full interval up to a limit, oldest first.</summary>
     public IReadOnlyList<HashCheckpoint> Checkpoints => _checkpoints;
 
     public void Add(long value) => _state = StableHash.Add(_state, value);
@@ -36,7 +39,7 @@ public sealed class TraceHash : ITraceFields
     public void BeginEvent(long eventCount, Instant time)
     {
         Add(time.Ticks);
-        if (eventCount % CheckpointInterval == 0)
+        if (eventCount % CheckpointInterval == 0 && _checkpoints.Count < CheckpointsMax)
         {
             _checkpoints.Add(new HashCheckpoint(eventCount, time, Value));
         }

@@ -70,7 +70,7 @@ public sealed class PartitionAdmin(ClusterClient cluster)
     /// ELECTION_NOT_NEEDED if it was named, and is left out otherwise.
     /// </summary>
     public async EngineTask<Outcomes> ElectLeaders(
-        ElectionKind kind, IReadOnlyList<TopicPartition>? partitions, long timeoutMs)
+        LeaderElectionType kind, IReadOnlyList<TopicPartition>? partitions, long timeoutMs)
     {
         var request = new ElectLeadersRequest
         {
@@ -106,7 +106,7 @@ public sealed record ReassignmentDescription(
         IReadOnlyList<int> Removing);
 
 /// <summary>The kinds of leader election, with Kafka's numbers.</summary>
-public enum ElectionKind : sbyte
+public enum LeaderElectionType : sbyte
 {
     /// <summary>The first replica leads, if it is in sync.</summary>
     Preferred,

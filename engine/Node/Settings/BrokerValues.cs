@@ -11,6 +11,8 @@ namespace Testbed.Node.Settings;
 public sealed class BrokerValues
 {
     private readonly (ConfigSource Source, IReadOnlyDictionary<string, string> Given)[] _layers;
+    private readonly IEnumerable<string> _dynamicNames;
+    private readonly SettingValues _file;
 
     /// <param name="file">The static config.</param>
     /// <param name="own">The dynamic per-broker config.</param>
@@ -26,6 +28,7 @@ public sealed class BrokerValues
             (ConfigSource.DynamicDefaultBrokerConfig, ofAll),
             (ConfigSource.StaticBrokerConfig, file.Given),
         ];
+        (_dynamicNames, _file) = (own.Keys.Concat(ofAll.Keys), file);
         InForce = file.With(ofAll).With(own);
     }
 
@@ -34,11 +37,9 @@ public sealed class BrokerValues
     /// <summary>
     /// The given names that are not in the table: those of listeners, and unknown dynamic ones.
     /// </summary>
-    internal IEnumerable<string> OtherNames => _layers
-        .SelectMany(static layer => layer.Given.Keys.Where(name =>
-            layer.Source != ConfigSource.StaticBrokerConfig || ListenerPrefix.Remove(name) != name))
-        .Distinct()
-        .Where(static name => !BrokerSettingTable.Table.TryGet(name, out _));
+    internal IEnumerable<string> OtherNames =>
+        _dynamicNames.Union(_file.Names.Where(static name => ListenerPrefix.Remove(name) != name))
+            .Where(static name => !BrokerSettingTable.Table.TryGet(name, out _));
 
     /// <summary>Returns the value set under any name, known or not; null if only a default applies.</summary>
     internal string? Find(string name) =>

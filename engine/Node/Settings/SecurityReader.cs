@@ -143,7 +143,8 @@ internal sealed class SecurityReader(
         else if (mechanism != BearerName && listener.JaasOf(mechanism)?.Credentials(mechanism) is null)
         {
             errors.Add($"{listener.Own(mechanism, ListenerSecurity.Jaas)} needs the username and password "
-                + $"with which this node logs in at other nodes; {JaasEntry.Syntax}");
+                + $"with which this node logs in at other nodes, unless KAFKA_OPTS names a JAAS file; "
+                + JaasEntry.Syntax);
         }
         listener.LoginMechanism = mechanism;
     }

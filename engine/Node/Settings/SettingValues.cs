@@ -26,6 +26,9 @@ public sealed class SettingValues
     /// <summary>The explicitly configured values, in ordinal order of name.</summary>
     public IReadOnlyDictionary<string, string> Given => _given;
 
+    /// <summary>The names of the given settings, in ordinal order.</summary>
+    internal IEnumerable<string> Names => _given.Keys;
+
     public bool IsGiven(string name) => _given.ContainsKey(name);
 
     /// <summary>

@@ -37,10 +37,11 @@ public readonly record struct EventRange(long First, long Last)
                 return new EventRange(EventOf(index), EventOf(index + 1));
             }
         }
+        var end = Math.Max(one.Events, other.Events);
         return isPart || (one.Hash == other.Hash && one.Events == other.Events)
             ? null
             : new EventRange(
-                EventOf(count), Math.Min(EventOf(count + 1), Math.Max(one.Events, other.Events)));
+                EventOf(count), count == TraceHash.CheckpointsMax ? end : Math.Min(EventOf(count + 1), end));
     }
 
     public bool Contains(long number) => number >= First && number <= Last;

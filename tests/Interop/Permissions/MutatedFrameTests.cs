@@ -33,6 +33,7 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
         }
 
         tally.AssertManyAnswered();
+        tally.AssertSteadyMemory();
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 

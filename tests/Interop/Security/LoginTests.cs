@@ -25,10 +25,9 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     /// <summary>Below the clients' timeouts, and long enough for a busy machine.</summary>
     private const int LimitMs = 25_000;
 
-    // With TLS 1.3, OpenSSL reports the node's unencrypted alert as a bad record.
     private const string OfOpenSsl =
-        "bad record type|record layer failure|bad certificate|verify failed|certificate has expired"
-        + "|local issuer";
+        "alert (unknown ca|certificate (expired|required))|verify failed|certificate has expired|local "
+            + "issuer";
 
     private static readonly Errors OfLibrdkafka =
         new(OfOpenSsl, "SASL authentication error", "Topic authorization failed");

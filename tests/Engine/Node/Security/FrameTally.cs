@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using Testbed.Wire;
 using Xunit;
 using Xunit.Abstractions;
@@ -15,10 +17,14 @@ namespace Testbed.Tests.Engine.Node.Security;
 /// <param name="memoryBytes">Measures the node's memory.</param>
 internal sealed class FrameTally(long usual, ITestOutputHelper output, Func<long> memoryBytes)
 {
+    private const long LongRunFrames = 1_000_000;
+    private const long SlackMebibytes = 8;
+
     private readonly long _wanted = Environment.GetEnvironmentVariable("MUTATED_FRAMES") is { } text
         ? long.Parse(text, CultureInfo.InvariantCulture)
         : usual;
 
+    private readonly List<long> _mebibytes = [];
     private long _sent;
     private long _beforeLogin;
     private long _answered;
@@ -36,15 +42,28 @@ internal sealed class FrameTally(long usual, ITestOutputHelper output, Func<long
         _answered += isAnswered ? 1 : 0;
         if (++_sent % Math.Max(1, _wanted / 10) == 0)
         {
+            _mebibytes.Add(memoryBytes() >> 20);
             output.WriteLine(
-                $"{_sent} frames, {_beforeLogin} before a login, {_answered} responses, "
-                    + $"{memoryBytes() >> 20} MiB");
+                $"{_sent} frames, {_beforeLogin} before a login, {_answered} responses, {_mebibytes[^1]} "
+                    + "MiB");
         }
         return isAnswered;
     }
 
     /// <summary>A node that closes every connection would otherwise pass.</summary>
     public void AssertManyAnswered() => Assert.InRange(_answered, _wanted / 4, _sent);
+
+    /// <summary>
+    /// Checks the memory of a long run against its first fifth. A short run is still warming up, and shares
+    /// its process with other tests.
+    /// </summary>
+    public void AssertSteadyMemory()
+    {
+        if (_wanted >= LongRunFrames)
+        {
+            Assert.InRange(_mebibytes.Max(), 0, _mebibytes[1] + SlackMebibytes);
+        }
+    }
 
     private static bool IsOfLogin(byte[] frame) => frame is [_, _, _, _, 0, var key, ..]
         && (ApiKey)key is ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate;

@@ -46,6 +46,7 @@ public sealed class MutatedFrameTests(ITestOutputHelper output)
         Assert.Null(bench.World.Violation);
         Assert.InRange(bench.BrokerLeases, 0, leases);
         tally.AssertManyAnswered();
+        tally.AssertSteadyMemory();
     }
 
     /// <remarks>

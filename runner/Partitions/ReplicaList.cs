@@ -8,12 +8,12 @@ namespace Testbed.Runner;
 /// <summary>The replicas of one partition in a reassignment file.</summary>
 /// <param name="Replicas">The brokers, preferred leader first.</param>
 /// <param name="Directories">The log directory of each replica, or <see cref="AnyDirectory"/>.</param>
-internal sealed record Assignment(IReadOnlyList<int> Replicas, IReadOnlyList<string> Directories)
+internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<string> Directories)
 {
     public const string AnyDirectory = "any";
     public const string Example = """{"partitions":[{"topic":"orders","partition":0,"replicas":[1,2]}]}""";
 
-    public Assignment(IReadOnlyList<int> replicas)
+    public ReplicaList(IReadOnlyList<int> replicas)
         : this(replicas, [.. replicas.Select(static _ => AnyDirectory)])
     {
     }
@@ -22,20 +22,20 @@ internal sealed record Assignment(IReadOnlyList<int> Replicas, IReadOnlyList<str
     public IEnumerable<(int Broker, string Path)> Placed =>
         Replicas.Zip(Directories).Where(static one => one.Second != AnyDirectory);
 
-    public static SortedDictionary<TopicPartition, Assignment> Read(PartitionFile file) =>
+    public static SortedDictionary<TopicPartition, ReplicaList> Read(PartitionListFile file) =>
         file.Partitions(entry =>
     {
         var replicas = file.Field(entry, "replicas", static it =>
             it.EnumerateArray().Select(static one => one.GetInt32()).ToList() is [_, ..] all
                 && all.Distinct().Count() == all.Count ? all : null);
-        return !entry.TryGetProperty("log_dirs", out _) ? new Assignment(replicas) : new Assignment(
+        return !entry.TryGetProperty("log_dirs", out _) ? new ReplicaList(replicas) : new ReplicaList(
             replicas,
             file.Field(entry, "log_dirs", it => it.GetArrayLength() == replicas.Count
                 ? it.EnumerateArray().Select(static one => one.GetString() ?? AnyDirectory).ToList()
                 : null));
     });
 
-    public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, Assignment> assignments)
+    public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, ReplicaList> assignments)
     {
         json.WriteStartObject();
         json.WriteNumber("version", 1);

@@ -15,7 +15,7 @@ namespace Testbed.Runner;
 /// <param name="flag">The flag that names the file.</param>
 /// <param name="path">The file.</param>
 /// <param name="example">The contents of a correct file.</param>
-internal sealed class PartitionFile(string flag, string path, string example)
+internal sealed class PartitionListFile(string flag, string path, string example)
 {
     private static readonly JsonDocumentOptions Lenient =
         new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };

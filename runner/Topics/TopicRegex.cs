@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Testbed.Runner;
 
 /// <summary>Reads --topic as a regular expression that must match a whole name.</summary>
-internal static class TopicPattern
+internal static class TopicRegex
 {
     /// <summary>
     /// Returns null if the text has no special character besides dots. Kafka's tool reads `a.b` as a pattern

@@ -1,0 +1,27 @@
+using System;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Testbed.Net;
+
+/// <summary>The check of the peer's certificate during one handshake, and its result.</summary>
+internal sealed class TlsPeer
+{
+    public const string NoCertificate = "the client has no certificate, but ssl.client.auth=required";
+
+    public bool NeedsCertificate { get; set; }
+
+    /// <summary>
+    /// Takes the certificates that a client has sent, for <see cref="CertificateAlerts"/>. Returns null to
+    /// accept them, and otherwise the flaws of their chain.
+    /// </summary>
+    public Func<X509Certificate2Collection, X509ChainStatusFlags?>? EarlyCheck { get; set; }
+
+    /// <summary>True if the handshake's output has an alert about <see cref="Problem"/>.</summary>
+    public bool IsAlerted { get; set; }
+
+    /// <summary>The user name of a client; null without a certificate.</summary>
+    public string? Name { get; set; }
+
+    /// <summary>Why the certificate is rejected; otherwise null.</summary>
+    public string? Problem { get; set; }
+}
