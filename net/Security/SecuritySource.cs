@@ -68,8 +68,7 @@ internal sealed class SecuritySource(Func<string, string?> find)
             var cause =
                 error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
                 ? $"{(peer.Problem ?? error.GetBaseException().Message).TrimEnd('.')}. To trust a private "
-                    + "authority, "
-                    + $"add the option {KeyStores.TruststoreFile}=\"FILE\" to sasl.jaas.config"
+                    + $"authority, add the option {KeyStores.TruststoreFile}=\"FILE\" to sasl.jaas.config"
                 : error.Message;
             throw new SecuritySettingException($"{setting}: {shown} cannot be read: {cause}");
         }

@@ -45,8 +45,7 @@ internal sealed class FeaturesCommand(Output output)
         var mapping =
             new Command("version-mapping", "Lists the levels of a release, without a cluster.") { _release };
         mapping.SetAction(PrintMapping);
-        var command =
-            new Command("features", "Shows and changes feature levels, such as transaction.version.")
+        var command = new Command("features", "Shows and changes the levels of features.")
         {
             describe,
             Change(new("upgrade", "Raises levels.") { _features, _release, _metadata, _dryRun }),
@@ -97,8 +96,8 @@ internal sealed class FeaturesCommand(Output output)
             output.WriteLine(
                 $"Feature: {name,-40}  SupportedMinVersion: {KafkaReleases.NameOf(name, lowest),-15}  "
                 + $"SupportedMaxVersion: {KafkaReleases.NameOf(name, highest),-15}  "
-                + $"FinalizedVersionLevel: {KafkaReleases.NameOf(name, finalized),-15}  Epoch: "
-                + $"{levels.Epoch}");
+                + $"FinalizedVersionLevel: {KafkaReleases.NameOf(name, finalized),-15}  "
+                + $"Epoch: {levels.Epoch}");
         }
     }
 
@@ -145,8 +144,9 @@ internal sealed class FeaturesCommand(Output output)
                 $"--feature '{text}': write name=level, such as transaction.version=2", ExitCode.Usage);
 
     private void Print(
-        ParseResult parsed, IEnumerable<(string Feature, short Level)> levels, Func<string, short,
-            string> line)
+        ParseResult parsed,
+        IEnumerable<(string Feature, short Level)> levels,
+        Func<string, short, string> line)
     {
         if (parsed.GetValue(_json))
         {

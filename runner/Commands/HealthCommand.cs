@@ -29,8 +29,7 @@ internal sealed class HealthCommand
     {
         var flags = new HealthCommand();
         var command = new Command(
-            "health",
-                "Checks controllers, brokers, partitions and disks. Exits with 1 if there is a problem.")
+            "health", "Checks controllers, brokers, partitions and disks. Exits with 1 after a problem.")
         {
             flags._wait, flags._json,
         };
@@ -78,12 +77,11 @@ internal sealed class HealthCommand
     {
         try
         {
-            var cluster =
-                await session.Query(
-                    static admin => admin.DescribeCluster(TimeoutMs, withFenced: true), cancel);
-            var running = cluster.Brokers.Where(static one => !one.IsFenced).Select(one => one.Id.Value)
-                .ToList();
-            var directories = Task.WhenAll(running.Select(new ReplicaQueries(session, cancel).Directories));
+            var cluster = await session.Query(
+                static admin => admin.DescribeCluster(TimeoutMs, withFenced: true), cancel);
+            var running = cluster.Brokers.Where(static one => !one.IsFenced).ToList();
+            var directories = Task.WhenAll(running.Select(async one => ClusterHealth.OfDirectories(
+                one.Id.Value, await new ReplicaQueries(session, cancel).Directories(one.Id.Value))));
             var quorum =
                 await session.Run(static client => new Admin(client).DescribeQuorum(TimeoutMs), cancel);
             var queries = new TopicAdminQueries(session, cancel);
@@ -97,8 +95,7 @@ internal sealed class HealthCommand
                 [
                     .. ClusterHealth.OfQuorum(quorum),
                     .. ClusterHealth.OfBrokers(cluster),
-                    .. running.Zip(await directories, ClusterHealth.OfDirectories)
-                    .SelectMany(static it => it),
+                    .. (await directories).SelectMany(static problems => problems),
                     .. ClusterHealth.OfPartitions(topics, await queries.Configs(topics)),
                 ]);
         }

@@ -19,7 +19,7 @@ internal sealed class PerfProduceCommand(Output output)
     private readonly ClientFlags _client = new("--producer.config");
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
     private readonly Option<long?> _count =
-        Number("--num-records", 1, long.MaxValue, 1_000_000, "The measured records.");
+        Number("--num-records", 1, long.MaxValue, 100_000, "The measured records.");
     private readonly Option<long?> _size =
         Number("--record-size", 0, 1 << 26, 1_000, "The bytes of each value.");
     private readonly Option<long?> _rate =
@@ -43,8 +43,7 @@ internal sealed class PerfProduceCommand(Output output)
     public static Command Build(Output output)
     {
         var flags = new PerfProduceCommand(output);
-        var command =
-            new Command("produce", "Writes random records, and prints throughput and latency percentiles.")
+        var command = new Command("produce", "Writes random records, and prints throughput and latencies.")
         {
             flags._topic, flags._count, flags._size, flags._rate, flags._warmUp, flags._properties,
             flags._json,
@@ -54,22 +53,30 @@ internal sealed class PerfProduceCommand(Output output)
         return command;
     }
 
-    private static Option<long?> Number(string name, long min, long max, long usual, string description) =>
-        new(name)
+    private static Option<long?> Number(string name, long min, long max, long usual, string help) => new(name)
     {
-        Description = description,
+        Description = help,
         HelpName = "n",
         CustomParser = NumberFlag.Between(min, max),
         DefaultValueFactory = _ => usual,
     };
 
+    private KeyValuePair<string, string> Setting(string text)
+    {
+        var setting = text.Split('=', 2) is [var name, var value]
+            ? KeyValuePair.Create(name, value)
+            : throw new CommandException($"{_properties.Name} takes name=value", ExitCode.Usage);
+        var isOfConnection = name.Split('.')[0] is "bootstrap" or "client" or "security" or "ssl" or "sasl";
+        if (!isOfConnection && ProducerSettings.Apply(new ProducerOptions(), setting) is null)
+        {
+            output.Error.WriteLine($"warning: this producer has no setting {name}, so it is ignored");
+        }
+        return setting;
+    }
+
     private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
     {
-        var given = (parsed.GetValue(_properties) ?? [])
-            .Select(static text => text.Split('=', 2) is [var name, var value]
-            ? KeyValuePair.Create(name, value)
-            : throw new CommandException("--command-property takes name=value", ExitCode.Usage));
-        var target = _client.Target(parsed, [.. given]);
+        var target = _client.Target(parsed, [.. (parsed.GetValue(_properties) ?? []).Select(Setting)]);
         var options = target.Settings.Aggregate(
             new ProducerOptions(), static (all, one) => ProducerSettings.Apply(all, one) ?? all);
         var (topic, sizeBytes) = (parsed.GetRequiredValue(_topic), (int)parsed.GetValue(_size)!.Value);
@@ -86,12 +93,10 @@ internal sealed class PerfProduceCommand(Output output)
         {
             var sender =
                 new ProducerLoad(topic, sizeBytes, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
-            var running =
-                session.Run(
-                    client => sender.Run(client.Shard, producer, count, cancel), CancellationToken.None);
-            await new ProgressLine(output).ShowDuring(
-                running, () => $"{sender.Latencies.Count} of {count} records, {sender.Latencies.MeanMs:F2} "
-                    + "ms avg latency");
+            var running = session.Run(
+                client => sender.Run(client.Shard, producer, count, cancel), CancellationToken.None);
+            await new ProgressLine(output).ShowDuring(running, () =>
+                $"{sender.Latencies.Count} of {count} records, {sender.Latencies.MeanMs:F2} ms avg latency");
             return sender;
         }
     }
@@ -121,8 +126,8 @@ internal sealed class PerfProduceCommand(Output output)
             var percentiles = Percentiles.Select(one => $"{latencies.PercentileMs(one):F2} ms {one}th");
             output.WriteLine(
                 $"{latencies.Count} records sent, {perSecond:F1} records/sec "
-                    + $"({perSecond * sizeBytes / BytesPerMb:F2} "
-                    + $"MB/sec), {latencies.MeanMs:F2} ms avg latency, {latencies.MaxMs:F2} ms max latency, "
+                    + $"({perSecond * sizeBytes / BytesPerMb:F2} MB/sec), "
+                    + $"{latencies.MeanMs:F2} ms avg latency, {latencies.MaxMs:F2} ms max latency, "
                     + $"{string.Join(", ", percentiles)}.");
         }
         output.Flush();

@@ -113,8 +113,7 @@ internal sealed class ReassignCommand(
         if ((rate ?? directoryRate) is not null && !parsed.GetValue(flags.Wait))
         {
             Say("Warning: You must run --verify periodically, until the reassignment completes, to ensure "
-                + "the "
-                + "throttle is removed.");
+                + "the throttle is removed.");
         }
         if (rate is not null)
         {
@@ -143,8 +142,9 @@ internal sealed class ReassignCommand(
                 json.WriteNumber("bytesLeft", state.BytesLeft);
             });
         }
-        Say("Status of partition "
-            + $"reassignment:\n{string.Join('\n', states.Select(static one => one.Words))}\n");
+        Say("Status of partition reassignment:");
+        states.ForEach(state => Say(state.Words));
+        Say("");
         if (!states.Exists(static one => one.IsRunning))
         {
             await RemoveThrottles(targets);

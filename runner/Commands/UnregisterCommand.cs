@@ -66,9 +66,8 @@ internal sealed class UnregisterCommand
         if (held.Count > 0)
         {
             throw new CommandException(
-                $"broker {id} has {held.Count} replicas, such as {held.Min(static one => one.Key)}. Move "
-                    + "them "
-                    + "with testbed reassign-partitions, or add --force");
+                $"broker {id} has {held.Count} replicas, such as {held.Min(static one => one.Key)}. "
+                    + "Move them with testbed reassign-partitions, or add --force");
         }
         if ((await queries.Brokers()).Any(one => one.Id.Value == id))
         {

@@ -23,17 +23,7 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
         Replicas.Zip(Directories).Where(static one => one.Second != AnyDirectory);
 
     public static SortedDictionary<TopicPartition, ReplicaList> Read(PartitionListFile file) =>
-        file.Partitions(entry =>
-    {
-        var replicas = file.Field(entry, "replicas", static it =>
-            it.EnumerateArray().Select(static one => one.GetInt32()).ToList() is [_, ..] all
-                && all.Distinct().Count() == all.Count ? all : null);
-        return !entry.TryGetProperty("log_dirs", out _) ? new ReplicaList(replicas) : new ReplicaList(
-            replicas,
-            file.Field(entry, "log_dirs", it => it.GetArrayLength() == replicas.Count
-                ? it.EnumerateArray().Select(static one => one.GetString() ?? AnyDirectory).ToList()
-                : null));
-    });
+        file.Partitions(entry => Read(file, entry));
 
     public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, ReplicaList> assignments)
     {
@@ -46,5 +36,22 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
             json.WriteStrings("log_dirs", one.Value.Directories);
         });
         json.WriteEndObject();
+    }
+
+    private static ReplicaList Read(PartitionListFile file, JsonElement entry)
+    {
+        var replicas = file.Field(entry, "replicas", static array =>
+        {
+            var ids = array.EnumerateArray().Select(static one => one.GetInt32()).ToList();
+            return ids.Count > 0 && ids.Distinct().Count() == ids.Count ? ids : null;
+        });
+        if (!entry.TryGetProperty("log_dirs", out _))
+        {
+            return new ReplicaList(replicas);
+        }
+        var directories = file.Field(entry, "log_dirs", array => array.GetArrayLength() == replicas.Count
+            ? array.EnumerateArray().Select(static one => one.GetString() ?? AnyDirectory).ToList()
+            : null);
+        return new ReplicaList(replicas, directories);
     }
 }

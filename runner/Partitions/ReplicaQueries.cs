@@ -20,11 +20,9 @@ internal sealed class ReplicaQueries(ClientSession session, CancellationToken ca
     /// <summary>Returns these brokers, or throws if one is not available.</summary>
     public async Task<List<BrokerDescription>> Brokers(IReadOnlyList<int> ids)
     {
-        var all = await Brokers();
-        return [.. ids.Select(
-            id => all.FirstOrDefault(one => one.Id.Value == id) ?? throw new CommandException(
-            $"broker {id} is not available; the available brokers are "
-                + string.Join(',', all.Select(static one => one.Id))))];
+        var all = (await Brokers()).ToDictionary(static one => one.Id.Value);
+        return [.. ids.Select(id => all.GetValueOrDefault(id) ?? throw new CommandException(
+            $"broker {id} is not available; the available brokers are {string.Join(',', all.Keys)}"))];
     }
 
     public async Task<Dictionary<TopicPartition, ReassignmentDescription>> Running() =>
@@ -45,13 +43,14 @@ internal sealed class ReplicaQueries(ClientSession session, CancellationToken ca
     public async Task<ILookup<(TopicPartition Partition, int Broker), (string Path, StoredReplica Replica)>>
         Stored(IEnumerable<int> brokers)
     {
-        var all = await Task.WhenAll(brokers.Distinct().Select(async id => (id, await Directories(id))));
+        var all = await Task.WhenAll(
+            brokers.Distinct().Select(async id => (Id: id, Directories: await Directories(id))));
         var stored =
             from broker in all
-            from directory in broker.Item2.Value ?? []
+            from directory in broker.Directories.Value ?? []
             where directory.Error == ErrorCode.None
             from replica in directory.Replicas
-            select (Key: (replica.Partition, broker.id), Value: (directory.Path, replica));
+            select (Key: (replica.Partition, broker.Id), Value: (directory.Path, replica));
         return stored.ToLookup(static one => one.Key, static one => one.Value);
     }
 }

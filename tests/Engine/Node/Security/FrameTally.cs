@@ -44,8 +44,8 @@ internal sealed class FrameTally(long usual, ITestOutputHelper output, Func<long
         {
             _mebibytes.Add(memoryBytes() >> 20);
             output.WriteLine(
-                $"{_sent} frames, {_beforeLogin} before a login, {_answered} responses, {_mebibytes[^1]} "
-                    + "MiB");
+                $"{_sent} frames, {_beforeLogin} before a login, {_answered} responses, "
+                    + $"{_mebibytes[^1]} MiB");
         }
         return isAnswered;
     }
