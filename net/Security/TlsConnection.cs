@@ -293,7 +293,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         {
             var cause = error.GetBaseException().Message;
             _peer.Problem ??= IsEstablished
-                ? "the peer has ended the TLS handshake; check that it trusts this side's certificate"
+                ? $"the peer has ended the TLS handshake, probably over this side's certificate: {cause}"
                 : cause.Contains("did not return a certificate", StringComparison.Ordinal)
                     ? TlsPeer.NoCertificate
                 : $"the TLS handshake has failed: {cause}";

@@ -1,6 +1,8 @@
 using System;
 using System.Linq;
 using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
@@ -13,6 +15,8 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class TlsLayer : ITlsLayer
 {
+    private const int RsaBitsMin = 2_048;
+
     private readonly Lock _lock = new();
     private readonly bool _isServer;
     private SecuritySource _source;
@@ -42,14 +46,21 @@ internal sealed class TlsLayer : ITlsLayer
     }
 
     /// <summary>
-    /// Like <see cref="Load"/>, but refuses a change after which the nodes would no longer trust each other.
+    /// Like <see cref="Load"/>, but refuses a change that would make working handshakes fail.
     /// </summary>
     public TlsSettings LoadSuccessor(SecuritySource source)
     {
         var loaded = Load(source);
-        return IsBetweenNodes && loaded.CheckIdentity() is { } problem && _settings.CheckIdentity() is null
-            ? throw new SecuritySettingException($"the other nodes would reject this one, because {problem}")
-            : loaded;
+        try
+        {
+            return Objection(loaded) is { } objection
+                ? throw new SecuritySettingException(objection)
+                : loaded;
+        }
+        catch (CryptographicException error)
+        {
+            throw new SecuritySettingException($"the certificate cannot be read: {error.Message}");
+        }
     }
 
     public void Replace(SecuritySource source, TlsSettings loaded)
@@ -70,8 +81,28 @@ internal sealed class TlsLayer : ITlsLayer
         host,
         (stream, peer) => stream.AuthenticateAsClientAsync(Current(shard).ForClient(to.Host, peer)));
 
+    private static bool HasShortKey(TlsSettings settings)
+    {
+        using var key = settings.Identity?.TargetCertificate.GetRSAPublicKey();
+        return key?.KeySize < RsaBitsMin;
+    }
+
     private static byte[] ReadFiles(SecuritySource source) =>
         [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];
+
+    private string? Objection(TlsSettings next)
+    {
+        if (HasShortKey(next) && !HasShortKey(_settings))
+        {
+            return $"the RSA key is too short; use at least {RsaBitsMin} bits";
+        }
+        var problem = !IsBetweenNodes ? null
+            : _isServer && next.LostHost(_settings) is { } host
+                ? $"the new certificate does not name {host}; to drop a name, restart the node"
+            : _settings.CheckIdentity(_isServer) is null ? next.CheckIdentity(_isServer)
+            : null;
+        return problem is null ? null : $"the other nodes would reject this one, because {problem}";
+    }
 
     private TlsSettings Current(IShard shard)
     {

@@ -1,8 +1,10 @@
 using System;
+using System.Collections.Generic;
 using System.Formats.Asn1;
 using System.Linq;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 
@@ -15,6 +17,9 @@ internal sealed class TlsSettings
 {
     public const X509ChainStatusFlags WithoutRoot =
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
+
+    private const string ServerUsage = "1.3.6.1.5.5.7.3.1";
+    private const string ClientUsage = "1.3.6.1.5.5.7.3.2";
 
     private readonly X509Certificate2Collection? _trusted;
     private readonly SslProtocols _protocols;
@@ -55,7 +60,7 @@ internal sealed class TlsSettings
         peer.NeedsCertificate = _clientAuth == "required";
         peer.EarlyCheck = _clientAuth == "none" ? null : sent =>
         {
-            using var chain = ChainOf(sent[0], sent);
+            using var chain = ChainOf(sent[0], sent, ClientUsage);
             return (peer.Problem = CheckClient(sent[0], chain, peer)) is null ? null : FlawsOf(chain);
         };
         return new()
@@ -87,17 +92,36 @@ internal sealed class TlsSettings
     };
 
     /// <summary>
-    /// Returns why a peer with the same truststore would reject the own certificate, or null.
+    /// Returns why a node with the same settings would reject the own certificate, or null.
     /// </summary>
-    public string? CheckIdentity()
+    public string? CheckIdentity(bool isServer)
     {
-        if (Identity is null)
+        if (Identity is not { TargetCertificate: var own })
         {
             return null;
         }
-        using var chain = ChainOf(Identity.TargetCertificate, [.. Identity.IntermediateCertificates]);
-        return CheckChain(Identity.TargetCertificate, chain);
+        using var asServer = ChainOf(own, [.. Identity.IntermediateCertificates], ServerUsage);
+        using var asClient = ChainOf(own, [.. Identity.IntermediateCertificates], ClientUsage);
+        return (isServer ? CheckChain(own, asServer) : null)
+            ?? (isServer && _clientAuth == "none" ? null : CheckClientChain(own, asClient));
     }
+
+    /// <summary>Returns a host that only the previous certificate names, or null.</summary>
+    public string? LostHost(TlsSettings previous)
+    {
+        if (!_checksHostName || (Identity, previous.Identity) is not ({ } now, { } before))
+        {
+            return null;
+        }
+        return HostsOf(before.TargetCertificate).Except(HostsOf(now.TargetCertificate)).FirstOrDefault(host =>
+            Uri.CheckHostName(host) == UriHostNameType.Unknown
+                || !now.TargetCertificate.MatchesHostname(host));
+    }
+
+    private static IEnumerable<string> HostsOf(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names
+            ? names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(static one => $"{one}"))
+            : [certificate.GetNameInfo(X509NameType.DnsName, forIssuer: false)];
 
     /// <summary>Leaves out a version without a cipher suite, or else every handshake would fail.</summary>
     private static SslProtocols ProtocolsOf(string[] names, TlsCipherSuite[] suites)
@@ -143,10 +167,12 @@ internal sealed class TlsSettings
         return policy;
     }
 
-    private X509Chain ChainOf(X509Certificate2 certificate, X509Certificate2Collection intermediates)
+    private X509Chain ChainOf(
+        X509Certificate2 certificate, X509Certificate2Collection intermediates, string usage)
     {
         var chain = new X509Chain { ChainPolicy = ChainPolicy() };
         chain.ChainPolicy.ExtraStore.AddRange(intermediates);
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(usage));
         _ = chain.Build(certificate);
         return chain;
     }
@@ -171,7 +197,7 @@ internal sealed class TlsSettings
         {
             return peer.NeedsCertificate ? TlsPeer.NoCertificate : null;
         }
-        if (CheckChain(certificate, chain!) is { } problem)
+        if (CheckClientChain(certificate, chain!) is { } problem)
         {
             return problem;
         }
@@ -200,6 +226,12 @@ internal sealed class TlsSettings
             : flaws;
     }
 
+    private string? CheckClientChain(X509Certificate2 certificate, X509Chain chain) =>
+        certificate.Extensions.OfType<X509KeyUsageExtension>()
+            .Any(static one => !one.KeyUsages.HasFlag(X509KeyUsageFlags.DigitalSignature))
+            ? $"the certificate of {certificate.Subject} lacks the key usage digitalSignature"
+            : CheckChain(certificate, chain);
+
     private string? CheckChain(X509Certificate2 certificate, X509Chain chain)
     {
         var flaws = FlawsOf(chain);
@@ -212,6 +244,11 @@ internal sealed class TlsSettings
         {
             return $"{own} is signed by {certificate.Issuer}, which is not in the truststore "
                 + $"({KeyStores.TruststoreFile})";
+        }
+        if (flaws.HasFlag(X509ChainStatusFlags.NotValidForUsage))
+        {
+            return $"{own} has the wrong extended key usage; a server needs serverAuth, and a client "
+                + "clientAuth";
         }
         return flaws.HasFlag(X509ChainStatusFlags.NotTimeValid)
             ? $"{own} or of its issuer has expired or is not valid yet; its own ends at "

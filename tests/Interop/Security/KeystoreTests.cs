@@ -133,19 +133,26 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         Assert.Contains("missing or wrong", await Refusal((Location, file), (StorePassword, "no")));
         Assert.Contains("cannot be read", await Refusal((Location, _node.Inside("missing.pem"))));
         Assert.Contains("private key", await Refusal((Location, _node.Truststore)));
+        using var key = RSA.Create(1_024);
+        using var weak =
+            new CertificateRequest("CN=refused", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+            .CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
+        var pem = $"{key.ExportPkcs8PrivateKeyPem()}\n{weak.ExportCertificatePem()}";
+        Assert.Contains("too short", await Refusal((Location, _node.Write("weak.pem", pem))));
         Assert.NotEqual("CN=refused", await Subject());
     }
 
     [Fact]
     public async Task Certificate_that_other_nodes_would_reject_is_refused_between_nodes()
     {
-        var expired = _node.Authority.Issue("CN=old", _node.Hosts, isExpired: true);
-        var foreign = new TestAuthority("Other").Issue("CN=foreign", _node.Hosts);
-        foreach (var (keystore, reason) in new[]
-        {
-            (expired, "has expired"),
-            (foreign, "not in the truststore"),
-        })
+        (string, string)[] cases =
+        [
+            (_node.Authority.Issue("CN=old", _node.Hosts, isExpired: true), "has expired"),
+            (new TestAuthority("Other").Issue("CN=foreign", _node.Hosts), "not in the truststore"),
+            (_node.Authority.Issue("CN=elsewhere", ["127.0.0.9"]), "does not name"),
+            (_node.Authority.Issue("CN=client", _node.Hosts, usage: TestAuthority.ForClients), "key usage"),
+        ];
+        foreach (var (keystore, reason) in cases)
         {
             var run = await ClientProgram.Run(_node.Testbed(
                 _node.At("SASL_SSL", "PLAIN") with { User = "admin" },

@@ -26,8 +26,8 @@ public sealed class LoginTests(SecureFixture fixture, ITestOutputHelper output)
     private const int LimitMs = 25_000;
 
     private const string OfOpenSsl =
-        "alert (unknown ca|certificate (expired|required))|verify failed|certificate has expired"
-        + "|local issuer";
+        "alert (unknown ca|bad certificate|certificate (expired|required))|verify failed"
+        + "|certificate has expired|local issuer";
 
     private static readonly Errors OfLibrdkafka =
         new(OfOpenSsl, "SASL authentication error", "Topic authorization failed");

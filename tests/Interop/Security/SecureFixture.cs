@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Security.Cryptography.X509Certificates;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -76,12 +77,17 @@ public sealed class SecureFixture : IAsyncLifetime
             ("no certificate", Refusal.Tls, ssl),
             ("expired certificate", Refusal.Tls, With("old", nodes.Authority.Issue(Alice, isExpired: true))),
             ("foreign certificate", Refusal.Tls, With("foreign", other.Issue(Alice))),
+            ("server's certificate", Refusal.Tls, Limited("server", TestAuthority.ForServers)),
+            ("key that may not sign", Refusal.Tls, Limited("agreeing", TestAuthority.NotForSigning)),
             ("expired, TLS 1.2", Refusal.Tls, nodes.At("NARROW") with { Keystore = nodes.Inside("old.pem") }),
             ("expired server", Refusal.Tls, nodes.At("EXPIRED")),
             ("foreign server", Refusal.Tls, scram with { Truststore = nodes.Write("other.pem", other.Pem) }),
         ];
         return all.Select(
             static one => one.Login with { Name = $"{one.Login.Name}, {one.What}", Refusal = one.Refusal });
+
+        Login Limited(string name, X509Extension usage) =>
+            With(name, nodes.Authority.Issue(Alice, usage: usage));
 
         Login With(string name, string pem) => ssl with { Keystore = nodes.Write($"{name}.pem", pem) };
     }

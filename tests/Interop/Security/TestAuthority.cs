@@ -27,13 +27,24 @@ internal sealed class TestAuthority
         _intermediates = parent is null ? "" : Pem;
     }
 
+    public static X509Extension ForServers =>
+        new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false);
+
+    public static X509Extension ForClients =>
+        new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], critical: false);
+
+    public static X509Extension NotForSigning =>
+        new X509KeyUsageExtension(X509KeyUsageFlags.KeyAgreement, true);
+
     public string Pem => _own.ExportCertificatePem() + "\n";
 
     /// <summary>Returns a PEM keystore: the key, the certificate, and the intermediate authority.</summary>
     /// <param name="subject">Such as CN=alice, O=Example.</param>
     /// <param name="hosts">The IP addresses of a server.</param>
     /// <param name="isExpired">True for a certificate that has ended yesterday.</param>
-    public string Issue(string subject, string[]? hosts = null, bool isExpired = false)
+    /// <param name="usage">Limits the use of the key.</param>
+    public string Issue(
+        string subject, string[]? hosts = null, bool isExpired = false, X509Extension? usage = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
@@ -42,6 +53,10 @@ internal sealed class TestAuthority
             var names = new SubjectAlternativeNameBuilder();
             Array.ForEach(hosts, host => names.AddIpAddress(IPAddress.Parse(host)));
             request.CertificateExtensions.Add(names.Build());
+        }
+        if (usage is not null)
+        {
+            request.CertificateExtensions.Add(usage);
         }
         using var issued = Sign(request, Now.AddDays(-10), Now.AddDays(isExpired ? -1 : 10));
         return $"{key.ExportPkcs8PrivateKeyPem()}\n{issued.ExportCertificatePem()}\n{_intermediates}";
