@@ -211,6 +211,10 @@ public sealed class PartitionLog
     public EngineTask<List<AbortedTransaction>?> AbortedTransactions(Offset from, Offset end) =>
         new AbortedSearch(_store, _loader).Find(from, end);
 
+    /// <summary>False once retention or compaction has removed the segment of a slice with records.</summary>
+    public bool StillHas(in LogSlice slice) =>
+        slice.Pin?.Segment is { } segment && _store.SegmentOf(segment.BaseOffset) == segment;
+
     /// <summary>Advances the log start offset (DeleteRecords) without deleting any file.</summary>
     public void AdvanceStart(Offset start)
     {

@@ -104,6 +104,8 @@ public sealed class SegmentPin
         cache.Pin(segment);
     }
 
+    internal Segment Segment => _segment;
+
     public void Release()
     {
         Invariant.Assert(!_isReleased);

@@ -110,7 +110,7 @@ internal sealed class FetchReading(
 
     /// <summary>
     /// Looks up the aborted transactions for a read_committed fetch. If a transaction index cannot be read,
-    /// sets the partition's error and returns false.
+    /// sets the partition's error. Returns false if the response has no records of the partition.
     /// </summary>
     private async EngineTask<bool> FindAborted(FetchPart part, Offset from, LogSlice slice)
     {
@@ -119,7 +119,16 @@ internal sealed class FetchReading(
             return true;
         }
         var end = Offset.Min(slice.UpperBound, part.Bound);
-        if (await part.Partition!.Log.AbortedTransactions(from, end) is { } aborted)
+        var log = part.Partition!.Log;
+        var aborted = await log.AbortedTransactions(from, end);
+        if (!log.StillHas(slice))
+        {
+            // The entries for these records may have left with their segment. The client fetches again.
+            part.Take(LogSlice.Nothing);
+            HasOlderSegment = true;
+            return false;
+        }
+        if (aborted is not null)
         {
             part.Aborted = aborted;
             return true;
