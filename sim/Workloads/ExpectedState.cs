@@ -59,8 +59,8 @@ public sealed class ExpectedState
     /// <summary>The number of the newest password that the admin has tried to set, by user.</summary>
     internal SortedDictionary<string, int> PasswordGenerations { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Whether quotas may apply to the ordinary clients. They are lifted after the work.</summary>
-    internal bool MayBeThrottled { get; set; }
+    /// <summary>Knows when clients were throttled; null in a plan without quotas.</summary>
+    internal QuotasHold? Quotas { get; set; }
 
     /// <summary>The work of each group of transformers, by group id.</summary>
     internal SortedDictionary<string, ExactlyOnce> Transformations { get; } = new(StringComparer.Ordinal);

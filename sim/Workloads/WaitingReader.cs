@@ -17,7 +17,7 @@ internal sealed class WaitingReader
     private readonly ClientContext _client;
     private readonly TopicPartition _partition;
     private readonly PartitionConsumer _consumer;
-    private readonly bool _mayBeThrottled;    // a throttled fetch is rightly late
+    private readonly Instant _beganAt;
     private Instant? _wokenAt;
 
     /// <param name="client">The context of the client that runs the check.</param>
@@ -27,7 +27,7 @@ internal sealed class WaitingReader
     {
         _client = client;
         _partition = partition;
-        _mayBeThrottled = client.Expected.MayBeThrottled;
+        _beganAt = client.Expected.Now;
         _consumer = new PartitionConsumer(client.Cluster, new ConsumerOptions
         {
             FetchWaitMs = WaitMs,
@@ -54,7 +54,8 @@ internal sealed class WaitingReader
             await _client.Shard.Delay(1);
         }
         _consumer.Close();
-        if (_wokenAt is null && !_mayBeThrottled && !_client.Expected.IsDamaged)
+        var wasThrottled = _client.Expected.Quotas?.AppThrottledUntil > _beganAt;    // and so rightly late
+        if (_wokenAt is null && !wasThrottled && !_client.Expected.IsDamaged)
         {
             var words = $"{_partition}: a waiting fetch had not returned a new record "
                 + $"after {ResponseMsMax} ms";

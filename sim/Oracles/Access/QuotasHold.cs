@@ -29,6 +29,9 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
 
     private readonly List<Use> _uses = [];    // in the order of their responses
 
+    /// <summary>The end of the last throttle time of the ordinary clients.</summary>
+    public Instant AppThrottledUntil { get; private set; }
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not ClientThrottled throttled)
@@ -38,6 +41,10 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
 
         // A fetch keeps the quota that it had before it waited.
         var (user, isFetch) = (throttled.Principal.Split(':')[^1], throttled.Api == ApiKey.Fetch);
+        if (user == SimUsers.App && time.PlusMs(throttled.ThrottleMs) > AppThrottledUntil)
+        {
+            AppThrottledUntil = time.PlusMs(throttled.ThrottleMs);
+        }
         var bytesKey = isFetch ? QuotaRules.Fetched
             : throttled.Api == ApiKey.Produce ? QuotaRules.Produced
             : QuotaRules.Time;

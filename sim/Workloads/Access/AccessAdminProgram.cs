@@ -27,7 +27,7 @@ internal sealed class AccessAdminProgram(
 
     public async EngineTask Run()
     {
-        client.Expected.MayBeThrottled = true;
+        client.Expected.Quotas = oracles.Quotas;
         await client.Topics.Create(client.Expected.Topic(plan.Topic).Plan);
         foreach (var tenant in _tenants)
         {
@@ -50,7 +50,6 @@ internal sealed class AccessAdminProgram(
                 await client.Shard.Delay(RetryMs);
             }
         }
-        client.Expected.MayBeThrottled = false;
     }
 
     private EngineTask Change(TenantPlan tenant) => _random.Below(16) switch
