@@ -14,7 +14,7 @@ namespace Testbed.Runner.Commands;
 /// </summary>
 internal sealed class ConfigsCommand
 {
-    private const long TimeoutMs = 20_000;
+    private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
     private readonly ClusterTarget _target;
     private readonly ConfigsPrinter _printer;

@@ -14,7 +14,7 @@ namespace Testbed.Runner;
 /// </summary>
 internal sealed class ClientQuotas(ConfigsFlags flags, Output output, ParseResult parsed)
 {
-    private const long TimeoutMs = 20_000;
+    private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
     private readonly ClusterTarget _target = flags.Client.Target(parsed);
     private readonly IReadOnlyList<QuotaPart> _entity = flags.Quotas(parsed);

@@ -60,14 +60,13 @@ internal sealed class ClusterDescriber(ClusterClient cluster)
         IReadOnlyList<TopicDescription> topics, long timeoutMs)
     {
         var running = await new PartitionAdmin(cluster).ListReassignments(timeoutMs);
-        return running.With<IReadOnlyList<TopicDescription>>(moves => [.. topics.Select(topic => topic with
+        var moves = (running.Value ?? []).ToDictionary(static one => one.Partition);
+        return running.With<IReadOnlyList<TopicDescription>>(_ => [.. topics.Select(topic => topic with
         {
             Partitions =
             [
                 .. topic.Partitions.Select(partition =>
-                    moves.FirstOrDefault(
-                        one => one.Partition == new TopicPartition(topic.Name, partition.Index))
-                        is { } move
+                    moves.TryGetValue(new TopicPartition(topic.Name, partition.Index), out var move)
                         ? partition with { Adding = move.Adding, Removing = move.Removing }
                         : partition),
             ],
