@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -16,7 +17,8 @@ internal static partial class LinuxCalls
     public const int EventNonBlockingCloseOnExec = 0x80800;
     public const int OpenReadOnlyCloseOnExec = 0x80000;
 
-    public const int SendMore = 0x8000 | 0x4000 | 0x40;    // MSG_MORE, MSG_NOSIGNAL, MSG_DONTWAIT
+    private const int TcpLevel = 6;    // IPPROTO_TCP
+    private const int TcpCork = 3;
 
     public const int DescriptorsLimit = 7;    // RLIMIT_NOFILE
 
@@ -60,8 +62,12 @@ internal static partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     public static partial nint EventWrite(SafeFileHandle counter, ref ulong value, nint sizeBytes);
 
-    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
-    public static partial nint Send(SafeHandle socket, ref byte bytes, nint count, int flags);
+    /// <summary>Sets TCP_CORK; see tcp(7). If the socket is broken, the next send reports that.</summary>
+    public static void SetCork(Socket socket, bool isOn) =>
+        _ = SetSocketOption(socket.SafeHandle, TcpLevel, TcpCork, isOn ? 1 : 0, sizeof(int));
+
+    [LibraryImport("libc", EntryPoint = "setsockopt")]
+    private static partial int SetSocketOption(SafeHandle socket, int level, int name, in int value, int size);
 
     [LibraryImport("libc", EntryPoint = "sendfile", SetLastError = true)]
     public static partial nint SendFile(SafeHandle socket, SafeFileHandle file, ref long offset, nint count);

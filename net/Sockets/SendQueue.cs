@@ -43,6 +43,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             Advance(sentBytes);
             share -= sentBytes;
         }
+        writer.Uncork(socket);
         return progress;
     }
 
@@ -108,6 +109,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         private readonly List<ArraySegment<byte>> _segments = new(NetLimits.SegmentsPerSend);
         private readonly byte[] _scratch = new byte[NetLimits.SendScratchBytes];
         private int _scratchUsed;
+        private bool _isCorked;    // only during one SendTo
 
         /// <summary>
         /// Sends from the head of the queue, skipping the <paramref name="skip"/> bytes that were sent
@@ -118,6 +120,10 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             var head = pieces.Peek();
             if (head.File is not null)
             {
+                if (pieces.Count > 1)
+                {
+                    Cork(socket);
+                }
                 return portable
                     ? CopyFile(socket, head, skip, out sentBytes)
                     : SendFile(socket, head.File, head.Start + skip, head.Count - skip, out sentBytes);
@@ -129,6 +135,29 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
                 return ProgressOf(error, sentBytes < bytes.Count);
             }
             return WriteGathered(socket, pieces, skip, out sentBytes);
+        }
+
+        /// <summary>Sends the partial packet that <see cref="Cork"/> has held back.</summary>
+        public void Uncork(Socket socket)
+        {
+            if (_isCorked)
+            {
+                _isCorked = false;
+                LinuxCalls.SetCork(socket, isOn: false);
+            }
+        }
+
+        /// <summary>
+        /// Lets file data share packets with the bytes before and after it. A fetch response has both, and
+        /// each packet wakes the peer.
+        /// </summary>
+        private void Cork(Socket socket)
+        {
+            if (!_isCorked && !portable)
+            {
+                _isCorked = true;
+                LinuxCalls.SetCork(socket, isOn: true);
+            }
         }
 
         private SendProgress WriteGathered(
@@ -148,9 +177,9 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
                 offered += piece.Count - skip;
                 skip = 0;
             }
-            if (isFileNext && !portable && _segments.Count == 1)
+            if (isFileNext)
             {
-                return SendBeforeFile(socket, _segments[0], out sentBytes);
+                Cork(socket);
             }
             SocketError error;
             sentBytes = _segments.Count == 1
@@ -202,22 +231,6 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
             }
             _segments.Add(segment);
             return true;
-        }
-
-        /// <summary>
-        /// Sends with MSG_MORE, so that a response header shares a packet with the file data that follows.
-        /// </summary>
-        private static SendProgress SendBeforeFile(Socket socket, ArraySegment<byte> bytes, out int sentBytes)
-        {
-            ref var first = ref bytes.AsSpan()[0];
-            var sent = LinuxCalls.Send(socket.SafeHandle, ref first, bytes.Count, LinuxCalls.SendMore);
-            sentBytes = (int)Math.Max(sent, 0);
-            if (sent >= 0)
-            {
-                return sentBytes < bytes.Count ? SendProgress.Blocked : SendProgress.Sent;
-            }
-            var progress = ProgressOfErrno(Marshal.GetLastPInvokeError());
-            return progress == SendProgress.FileUnreadable ? SendProgress.Broken : progress;
         }
 
         private static SendProgress SendFile(
