@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Formats.Asn1;
+using System.Globalization;
 using System.Linq;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
@@ -11,9 +12,9 @@ namespace Testbed.Net;
 /// Maps the subject of a client certificate to a user name by ssl.principal.mapping.rules (KIP-371). A rule
 /// is DEFAULT, or RULE:pattern/replacement/ with an optional L or U for the case. The first match wins.
 /// </summary>
-internal sealed class PrincipalRules
+public sealed class PrincipalRules
 {
-    private const string Setting = "ssl.principal.mapping.rules";
+    internal const string Setting = "ssl.principal.mapping.rules";
 
     private static readonly TimeSpan MatchTimeout = TimeSpan.FromMilliseconds(500);
     private static readonly Regex Syntax = new(
@@ -21,15 +22,19 @@ internal sealed class PrincipalRules
         RegexOptions.ExplicitCapture,
         MatchTimeout);
     private static readonly Regex Special = new(@"[,=+<>#;""\\]|^ | $", RegexOptions.None, MatchTimeout);
-    private static readonly Regex Escape = new(@"\\(?<letter>.)", RegexOptions.None, MatchTimeout);
-    private static readonly Regex PatternPart =
-        new(@"\\p\{(?<class>\w+)\}|\\.|\[|\]", RegexOptions.None, MatchTimeout);
+    private static readonly Regex Reference = new(
+        @"\\(?<letter>.)|\$(?<digits>[0-9]+)|\$\{(?<name>\w+)\}|\$", RegexOptions.None, MatchTimeout);
 
-    private readonly List<(Regex From, string To, string Case)> _rules = [];
+    // A pattern treats line ends and characters of two UTF-16 units differently in Java and in .NET.
+    private static readonly Regex Untranslatable =
+        new(@"[\n\r\u0085\u2028\u2029\uD800-\uDFFF]", RegexOptions.None, MatchTimeout);
 
-    public PrincipalRules(SecuritySource settings)
+    // DEFAULT has no pattern.
+    private readonly List<(JavaPattern? From, string To, string Case)> _rules = [];
+
+    /// <exception cref="SecuritySettingException">A rule is malformed or cannot be translated.</exception>
+    public PrincipalRules(string text)
     {
-        var text = settings[Setting] ?? "DEFAULT";
         var rules = Syntax.Matches(text);
         if (rules.Sum(static rule => rule.Length) != text.Length)
         {
@@ -40,14 +45,14 @@ internal sealed class PrincipalRules
         {
             _rules.AddRange(rules.Select(static rule => RuleOf(rule.Groups)));
         }
-        catch (ArgumentException error)
+        catch (Exception error) when (error is ArgumentException or FormatException)
         {
             throw new SecuritySettingException($"{Setting}: {error.Message}");
         }
     }
 
     /// <summary>Returns a name as Java prints it (RFC 2253), such as CN=alice,OU=Sales,O=Example.</summary>
-    public static string Format(X500DistinguishedName name)
+    internal static string Format(X500DistinguishedName name)
     {
         var parts = new List<string>();
         for (var all = new AsnReader(name.RawData, AsnEncodingRules.BER).ReadSequence(); all.HasData;)
@@ -62,55 +67,56 @@ internal sealed class PrincipalRules
         return string.Join(',', parts);
     }
 
-    /// <summary>Returns the user name; null if no rule matches.</summary>
-    public string? Apply(string subject) => _rules
-        .Select(rule => rule.From.Match(subject) is not { Success: true } match ? null : rule.Case switch
-        {
-            "L" => match.Result(rule.To).ToLowerInvariant(),
-            "U" => match.Result(rule.To).ToUpperInvariant(),
-            _ => match.Result(rule.To),
-        })
-        .FirstOrDefault(static user => user is not null);
-
-    private static (Regex From, string To, string Case) RuleOf(GroupCollection parts) => parts["from"].Success
-        ? (Whole(parts["from"].Value), Replacement(parts["to"].Value), parts["case"].Value)
-        : (Whole("(?s).*"), "$0", "");
-
-    private static Regex Whole(string pattern) =>
-        new($@"\A(?:{WithoutPosixClasses(pattern)})\z", RegexOptions.None, MatchTimeout);
-
-    /// <summary>Rewrites Java's classes such as \p{Alnum}, which .NET lacks, as ranges.</summary>
-    private static string WithoutPosixClasses(string pattern)
+    /// <summary>Returns the user name; null if no rule matches, or if Kafka might choose another.</summary>
+    public string? Apply(string subject)
     {
-        var isInSet = false;
-        return PatternPart.Replace(pattern, part =>
+        foreach (var (from, to, letterCase) in _rules)
         {
-            isInSet = part.Value == "[" || (isInSet && part.Value != "]");
-            var ranges = part.Groups["class"].Value switch
+            if (from is null || Untranslatable.IsMatch(subject))
             {
-                "Lower" => "a-z",
-                "Upper" => "A-Z",
-                "Alpha" => "a-zA-Z",
-                "Digit" => "0-9",
-                "Alnum" => "a-zA-Z0-9",
-                "XDigit" => "0-9a-fA-F",
-                "Punct" => @"!-/:-@\x5B-`{-~",
-                "Graph" => "!-~",
-                "Print" => " -~",
-                "Blank" => @" \t",
-                "Space" => @" \t-\r",
-                "ASCII" => @"\x00-\x7F",
-                _ => null,
-            };
-            return ranges is null ? part.Value : isInSet ? ranges : $"[{ranges}]";
-        });
+                return from is null ? subject : null;
+            }
+            if (from.Whole.IsMatch(subject))
+            {
+                // Kafka replaces every match, which need not be the match of the whole subject.
+                var user = from.Anywhere.Replace(subject, to);
+                return letterCase == "L" ? user.ToLowerInvariant()
+                    : letterCase == "U" ? user.ToUpperInvariant()
+                    : user;
+            }
+        }
+        return null;
+    }
+
+    private static (JavaPattern? From, string To, string Case) RuleOf(GroupCollection parts)
+    {
+        var from = parts["from"].Success ? new JavaPattern(parts["from"].Value) : null;
+        return (from, Reference.Replace(parts["to"].Value, it => Translate(it, from!)), parts["case"].Value);
     }
 
     /// <summary>
-    /// Java escapes a replacement's characters by a backslash, and .NET only the dollar, by doubling.
+    /// Translates one escape or reference in a replacement. In Java, a reference takes as many digits as
+    /// still name a group. Kafka keeps a reference to a missing group as text.
     /// </summary>
-    private static string Replacement(string text) =>
-        Escape.Replace(text, static escape => escape.Value == @"\$" ? "$$" : escape.Value[1..]);
+    private static string Translate(Match reference, JavaPattern pattern)
+    {
+        if (reference.Groups["letter"] is { Success: true, Value: var letter })
+        {
+            return letter == "$" ? "$$" : letter;
+        }
+        if (reference.Groups["digits"].Value is { Length: > 0 and < 10 } digits)
+        {
+            var length = Enumerable.Range(1, digits.Length).LastOrDefault(
+                it => int.Parse(digits[..it], CultureInfo.InvariantCulture) <= pattern.GroupCount);
+            if (length > 0 || pattern.GroupCount > 0)
+            {
+                return length == 0 ? $"$${digits}" : $"${{{digits[..length]}}}{digits[length..]}";
+            }
+        }
+        return pattern.Names.TryGetValue(reference.Groups["name"].Value, out var number)
+            ? $"${{{number}}}"
+            : throw new FormatException($"'{reference.Value}' names no group; write \\$ for a dollar sign");
+    }
 
     private static string Format(AsnReader attribute)
     {

@@ -33,7 +33,7 @@ internal sealed class TlsSettings
     {
         Identity = KeyStores.Identity(settings);
         _trusted = KeyStores.Trusted(settings);
-        _rules = new PrincipalRules(settings);
+        _rules = new PrincipalRules(settings[PrincipalRules.Setting] ?? "DEFAULT");
         _clientAuth = settings["ssl.client.auth"]?.ToLowerInvariant() ?? "none";
         if (_clientAuth is not ("none" or "requested" or "required"))
         {

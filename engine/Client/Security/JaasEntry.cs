@@ -117,9 +117,25 @@ public sealed class JaasEntry
                 'n' => '\n',
                 'r' => '\r',
                 't' => '\t',
+                'a' => '\a',
+                'b' => '\b',
+                'f' => '\f',
+                'v' => '\v',
+                >= '0' and <= '7' => ReadOctal(rest, ref at),
                 var other => other,
             });
         }
         return null;
+    }
+
+    /// <summary>Reads up to three digits with a value below 256, and stops at the last one.</summary>
+    private static char ReadOctal(ReadOnlySpan<char> text, ref int at)
+    {
+        var (value, end) = (text[at] - '0', Math.Min(text.Length, at + (text[at] <= '3' ? 3 : 2)));
+        while (at + 1 < end && text[at + 1] is >= '0' and <= '7')
+        {
+            value = 8 * value + text[++at] - '0';
+        }
+        return (char)value;
     }
 }

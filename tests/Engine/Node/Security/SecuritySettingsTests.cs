@@ -61,6 +61,10 @@ public sealed class SecuritySettingsTests
             .Select(static one => $"{one.Key} {one.Value}"));
 
     [Fact]
+    public void A_JAAS_value_has_the_octal_escapes_of_Java() => Assert.Equal(
+        "Az\u00019 0", JaasEntry.Parse(@"a.Module required a='\101z\19\400';")!.Option("a"));
+
+    [Fact]
     public void Brokers_use_the_listener_PLAINTEXT_by_default_as_in_Kafka() => Assert.Equal(
         "PLAINTEXT", Read("listeners=SASL_SSL://h:1,PLAINTEXT://h:2").Settings!.Security.InterBrokerName);
 
