@@ -8,13 +8,15 @@ using Testbed.Foundation;
 namespace Testbed.Net;
 
 /// <summary>
-/// The path operations of a log directory, such as rename, delete and list. They are stateless and, except
-/// for path validation and IgnoreCase, run on the disk thread. The engine builds all paths itself, so a path
+/// The path operations of a log directory, such as rename, delete and list. Except for
+/// path validation and IgnoreCase, they run on the disk thread. The engine builds all paths itself, so a path
 /// outside the directory or to the lock file violates an invariant. If no file descriptor is free, an
 /// operation throws before it changes anything.
 /// </summary>
 internal sealed class PathOperations(FileDisk disk, string root, bool portable)
 {
+    private bool _wasClaimed;    // a node lists its log directories when it starts
+
     /// <summary>Validates a path relative to the log directory and returns its file system path.</summary>
     public string Of(string path)
     {
@@ -59,8 +61,18 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
         }
     });
 
-    public IoResult CreateDirectory(string path) =>
-        Try($"create directory {path}", () => Directory.CreateDirectory(OfDirectory(path)));
+    /// <summary>
+    /// Fails if the log directory has vanished. Otherwise a new partition would land below the mount point of
+    /// a lost disk, and mounting the disk again would hide its records.
+    /// </summary>
+    public IoResult CreateDirectory(string path) => Try($"create directory {path}", () =>
+    {
+        if (_wasClaimed && !IsClaimed())
+        {
+            throw new IOException("the files of the log directory are gone; was its disk unmounted?");
+        }
+        Directory.CreateDirectory(OfDirectory(path));
+    });
 
     public IoResult SyncDirectory(string path) => Try($"sync directory {path}", () =>
     {
@@ -105,6 +117,7 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
 
     public Listing List(string path)
     {
+        _wasClaimed = _wasClaimed || IsClaimed();
         try
         {
             var entries = new SortedDictionary<string, (long Size, long ModifiedMs)>(StringComparer.Ordinal);
@@ -239,6 +252,10 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
             throw;
         }
     }
+
+    private bool IsClaimed() =>
+        File.Exists(Path.Combine(root, DirectoryLock.FileName))
+        || File.Exists(Path.Combine(root, KeptNumbers.FileName));
 
     private static string ParentOf(string path)
     {

@@ -67,7 +67,8 @@ internal static partial class LinuxCalls
         _ = SetSocketOption(socket.SafeHandle, TcpLevel, TcpCork, isOn ? 1 : 0, sizeof(int));
 
     [LibraryImport("libc", EntryPoint = "setsockopt")]
-    private static partial int SetSocketOption(SafeHandle socket, int level, int name, in int value, int size);
+    private static partial int SetSocketOption(
+        SafeHandle socket, int level, int name, in int value, int size);
 
     [LibraryImport("libc", EntryPoint = "sendfile", SetLastError = true)]
     public static partial nint SendFile(SafeHandle socket, SafeFileHandle file, ref long offset, nint count);
