@@ -5,6 +5,7 @@ using Testbed.Node.Requests;
 using Testbed.Node.Requests.Admin;
 using Testbed.Node.Requests.Fetching;
 using Testbed.Node.Requests.Groups;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Producing;
 using Testbed.Node.Requests.Quorum;
 using Testbed.Node.Requests.Reading;
@@ -34,6 +35,7 @@ internal static class BrokerApis
         AddForController(served, admin);
         AddGroups(served, admin, coordinator);
         SecurityApis.AddTo(served, admin.Node);
+        new TelemetryHandlers(admin.Node).AddTo(served);
     }
 
     /// <summary>
@@ -112,7 +114,9 @@ internal static class BrokerApis
         served.Add(new ControllerRequestHandler<IncrementalAlterConfigsRequest>(
             admin, static _ => DefaultTimeoutMs, needsTime: false)
         {
-            Refusal = (request, access) => KeystoreChanges.Refusal(admin.Node, access, request),
+            OwnResponse = (request, access) =>
+                admin.Node.Loggers.TryAlter(request, access)
+                    ?? KeystoreChanges.Refusal(admin.Node, access, request),
         });
         Add<AlterConfigsRequest>(static _ => DefaultTimeoutMs);
         Add<AlterClientQuotasRequest>(static _ => DefaultTimeoutMs);

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Boot;
 using Testbed.Node.Controller;
@@ -32,6 +33,23 @@ internal sealed class BrokerServer(NodeContext node)
     /// <summary>True when another process has registered with this broker's id.</summary>
     public bool IsReplaced => _membership is { IsReplaced: true };
 
+    public int ConnectionCount => _server?.ConnectionCount ?? 0;
+
+    public bool IsServing => _server is { IsReady: true };
+
+    /// <summary>The reason why the broker does not serve its partitions; null if it does.</summary>
+    public string? NotReady =>
+        _membership is not { IsActive: true } ? "the controller has not admitted it to the cluster"
+        : !IsServing ? "it is opening its partitions"
+        : null;
+
+    public IEnumerable<GroupStatus> Groups =>
+        (_coordinator?.Loaded ?? []).SelectMany(static partition => partition.Groups.All).Select(
+            static group => new GroupStatus(
+                group.Id,
+                group.Members.StateName,
+                [.. group.Offsets.All.Select(static one => (one.Key, new Offset(one.Value.Offset)))]));
+
     /// <summary>
     /// Binds the listeners. Requests wait until <see cref="Start"/> has completed. Returns an error message,
     /// or null on success.
@@ -49,12 +67,16 @@ internal sealed class BrokerServer(NodeContext node)
         NodeStorage storage, BrokerIdentity self, ControllerLink controller)
     {
         _membership = new BrokerMembership(
-            node.Shard, self, node.Metadata, controller, storage.Directories);
+            node.Shard, self, node.Metadata, controller, storage.Directories)
+        {
+            ControllerAwaited = _server!.RefuseWhileWaiting,
+        };
         _partitions = new PartitionLifecycle(node, controller, storage.Directories);
         if (await _membership.Register(storage.PreviousEpoch) is { } problem)
         {
             return problem;
         }
+        _server.StopRefusing();
         await _partitions.OpenAll();
         if (storage.PreviousEpoch >= 0 && _partitions.HasLoss())
         {
@@ -80,7 +102,7 @@ internal sealed class BrokerServer(NodeContext node)
         _logs = new LogManager(node, storage.Directories);
         _logs.Start();
         node.Security.OnCaughtUp();
-        _server!.BecomeReady();
+        _server.BecomeReady();
         if (node.Shard.Trace.IsListening)
         {
             node.Shard.Trace.Emit(new NodeBooted(node.Settings.NodeId, _partitions.Count));

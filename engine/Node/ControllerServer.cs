@@ -22,6 +22,8 @@ internal sealed class ControllerServer(NodeContext node)
     private readonly List<int> _ports = [];
     private RequestServer? _server;
 
+    public int ConnectionCount => _server?.ConnectionCount ?? 0;
+
     /// <summary>Binds the controller listeners. Returns an error message, or null on success.</summary>
     public string? Listen()
     {

@@ -1,5 +1,8 @@
+using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
+using Testbed.Log;
 using Testbed.Node.Boot;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
@@ -19,6 +22,8 @@ public sealed class Node
     private readonly BrokerServer? _broker;
     private readonly ControllerServer? _controller;
     private MetadataQuorum? _quorum;    // null before Boot
+    private IReadOnlyList<LogDirectory> _directories = [];
+    private bool _isStopping;
 
     public Node(IShard shard, NodeSettings settings)
         : this(shard, settings, null)
@@ -43,6 +48,28 @@ public sealed class Node
 
     /// <summary>The replicas on this node. The table is empty before the node has booted.</summary>
     public PartitionTable Partitions => _context.Partitions;
+
+    /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>
+    /// <param name="isComplete">False to leave out the replicas and the groups.</param>
+    public NodeStatus Describe(bool isComplete) => new()
+    {
+        Id = _context.Settings.NodeId,
+        Image = Metadata.Image.Copy(),
+        Controller = _quorum?.Leader ?? NodeId.None,
+        QuorumEpoch = _quorum?.Epoch ?? LeaderEpoch.None,
+        MetadataLag = _quorum is null ? 0 : Math.Max(0, _quorum.HighWatermark - Metadata.Image.AppliedEnd),
+        IsServing = _broker is { IsServing: true },
+        NotReady = _isStopping ? "it is stopping"
+            : _quorum is null ? "it is opening its log directories"
+            : _quorum.Leader == NodeId.None ? "it knows no active controller"
+            : _broker is not null ? _broker.NotReady
+            : Metadata.Image.AppliedEnd == Offset.Zero ? "it is catching up with the metadata log"
+            : null,
+        ConnectionCount = (_broker?.ConnectionCount ?? 0) + (_controller?.ConnectionCount ?? 0),
+        Replicas = isComplete ? [.. Partitions.All.Select(ReplicaStatus.Of)] : [],
+        Directories = [.. _directories.Select(DirectoryStatus.Of)],
+        Groups = isComplete && _broker is not null ? [.. _broker.Groups] : [],
+    };
 
     /// <summary>
     /// Binds the listeners. This comes before any disk access, so a port conflict leaves the disk unchanged.
@@ -70,7 +97,7 @@ public sealed class Node
             return new BootOutcome($"log.dirs: the metadata log cannot be used: {reason}; "
                 + "repair the disk, or restore the directory from a backup");
         }
-        _context.Quorum = _quorum;
+        (_context.Quorum, _directories) = (_quorum, storage.Directories);
         _context.Security.OnOpened(_quorum);
         var values = _context.Settings.Values;
         _ = new SnapshotSchedule(
@@ -116,6 +143,7 @@ public sealed class Node
     /// </summary>
     public async EngineTask Stop()
     {
+        _isStopping = true;
         if (_quorum is null)
         {
             return;

@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
+using System.Net.Security;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node;
 using Testbed.Node.Settings;
 
 namespace Testbed.Net;
@@ -59,8 +61,20 @@ public sealed class NodeHost : IAsyncDisposable
     /// Cancels the start, which can otherwise wait for the cluster indefinitely. The result then contains
     /// neither a node nor an error, and data already written remains on disk.
     /// </param>
-    public static async Task<NodeStart> Start(
-        NodeSettings settings, ITrace trace, CancellationToken stop = default)
+    public static Task<NodeStart> Start(
+        NodeSettings settings, ITrace trace, CancellationToken stop = default) =>
+        StartObserved(settings, trace, static _ => null, stop);
+
+    /// <summary>Like <see cref="Start"/>, but shows the node to monitoring while it starts.</summary>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="trace">Receives the node's trace events.</param>
+    /// <param name="onListening">
+    /// Called when the ports are bound, before the node waits for its cluster. Returns an error message that
+    /// ends the start, or null.
+    /// </param>
+    /// <param name="stop">Cancels the start.</param>
+    public static async Task<NodeStart> StartObserved(
+        NodeSettings settings, ITrace trace, Func<NodeHost, string?> onListening, CancellationToken stop)
     {
         var preflight = new DirectoryPreflight(settings);
         if (preflight.Run() is { } found)
@@ -72,7 +86,7 @@ public sealed class NodeHost : IAsyncDisposable
             trace.Emit(new LogDirectoryFailed(directory, reason));
         }
         var host = new NodeHost(settings, preflight.Usable, trace);
-        var beginning = host.Begin();
+        var beginning = host.Begin(onListening);
         var stopping = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(beginning, stopping).ConfigureAwait(false) == stopping)
         {
@@ -89,6 +103,26 @@ public sealed class NodeHost : IAsyncDisposable
         }
         return new NodeStart(host, null);
     }
+
+    /// <summary>Returns the node's state, or null once the node has stopped. Thread-safe.</summary>
+    /// <param name="isComplete">False to leave out the replicas and the groups.</param>
+    public async Task<NodeStatus?> Describe(bool isComplete)
+    {
+        var status = new TaskCompletionSource<NodeStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _shard.Post(() => status.SetResult(_node!.Describe(isComplete)));
+        return await Task.WhenAny(status.Task, _shard.Completion).ConfigureAwait(false) == status.Task
+            ? await status.Task.ConfigureAwait(false)
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the options for another server that uses a TLS listener's current certificate, and checks
+    /// clients as that listener does. Thread-safe.
+    /// </summary>
+    public SslServerAuthenticationOptions ServerOptionsOf(ListenerSecurity listener) =>
+        ((TlsLayer)_security.TlsOf(listener))
+            .Current(reloaded => _shard.Post(() => _shard.Trace.Emit(reloaded)))
+            .ForServer(new TlsPeer());
 
     /// <summary>
     /// Stops the node cleanly and releases its ports and directories. Waits for disk I/O without a timeout,
@@ -135,7 +169,7 @@ public sealed class NodeHost : IAsyncDisposable
         _security.Dispose();
     }
 
-    private async Task<string?> Begin()
+    private async Task<string?> Begin(Func<NodeHost, string?> onListening)
     {
         var unusable = _security.Load(_settings.Security);
         var listening = NewCompletion();
@@ -145,7 +179,8 @@ public sealed class NodeHost : IAsyncDisposable
             listening.SetResult(unusable ?? _node!.Listen());
         });
         var problem = await FirstOf(listening.Task).ConfigureAwait(false)
-            ?? _claims.Claim(_logDirectories);
+            ?? _claims.Claim(_logDirectories)
+            ?? onListening(this);
         if (problem is not null)
         {
             return problem;

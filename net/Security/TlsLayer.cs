@@ -71,6 +71,20 @@ internal sealed class TlsLayer : ITlsLayer
         }
     }
 
+    /// <summary>Returns the settings for a new connection, after checking the files for changes.</summary>
+    public TlsSettings Current(Action<SecurityReloaded> report)
+    {
+        lock (_lock)
+        {
+            if (Environment.TickCount64 - _checkedAtMs >= NetLimits.KeystoreCheckMs)
+            {
+                _checkedAtMs = Environment.TickCount64;
+                ReloadIfChanged(report);
+            }
+            return _settings;
+        }
+    }
+
     public IConnectionHost Accepting(IShard shard, IConnectionHost host) => new Host(
         (ShardHost)shard,
         host,
@@ -104,20 +118,9 @@ internal sealed class TlsLayer : ITlsLayer
         return problem is null ? null : $"the other nodes would reject this one, because {problem}";
     }
 
-    private TlsSettings Current(IShard shard)
-    {
-        lock (_lock)
-        {
-            if (Environment.TickCount64 - _checkedAtMs >= NetLimits.KeystoreCheckMs)
-            {
-                _checkedAtMs = Environment.TickCount64;
-                ReloadIfChanged(shard.Trace);
-            }
-            return _settings;
-        }
-    }
+    private TlsSettings Current(IShard shard) => Current(reloaded => shard.Trace.Emit(reloaded));
 
-    private void ReloadIfChanged(ITrace trace)
+    private void ReloadIfChanged(Action<SecurityReloaded> report)
     {
         var before = _files;
         try
@@ -127,14 +130,14 @@ internal sealed class TlsLayer : ITlsLayer
             if (!_files.SequenceEqual(before))
             {
                 _settings = LoadSuccessor(_source);
-                trace.Emit(new SecurityReloaded(null));
+                report(new SecurityReloaded(null));
             }
         }
         catch (SecuritySettingException error)
         {
             if (!_files.SequenceEqual(before))
             {
-                trace.Emit(new SecurityReloaded(error.Message));
+                report(new SecurityReloaded(error.Message));
             }
         }
     }

@@ -14,6 +14,10 @@ public sealed class RealTrace : ITrace
 
     public bool WantsAppends => Listener is { WantsAppends: true };
 
+    public bool WantsTraffic => Listener is { WantsTraffic: true };
+
+    public bool WantsClientMetrics => Listener is { WantsClientMetrics: true };
+
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent => Listener?.OnEvent(in happened);
 
@@ -28,6 +32,12 @@ public interface ITraceListener
 {
     /// <summary>Return false to save the cost of the events that every append causes.</summary>
     bool WantsAppends => true;
+
+    /// <inheritdoc cref="ITrace.WantsTraffic"/>
+    bool WantsTraffic => false;
+
+    /// <inheritdoc cref="ITrace.WantsClientMetrics"/>
+    bool WantsClientMetrics => false;
 
     void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent;

@@ -37,6 +37,9 @@ public sealed class Admin(ClusterClient cluster)
 
     public FeatureAdmin Features { get; } = new(cluster);
 
+    /// <summary>The voters of the metadata quorum.</summary>
+    public QuorumVoterAdmin Voters { get; } = new(cluster);
+
     /// <summary>
     /// Creates topics. Topics rejected by the controller mutation quota are retried until the timeout.
     /// </summary>

@@ -68,6 +68,7 @@ public readonly record struct AdminResult<T>(ErrorCode Error, string? Message, T
         CloseReason.Timeout => "the broker did not answer in time",
         CloseReason.Malformed => "the response is not valid Kafka protocol",
         CloseReason.Authentication => "the TLS handshake or the SASL login has failed",
+        CloseReason.NoQuorum => "the broker is waiting for a majority of its controllers",
         _ => "the connection was lost",
     };
 }

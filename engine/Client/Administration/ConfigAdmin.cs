@@ -20,7 +20,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
     public async EngineTask<AdminResult<IReadOnlyList<ConfigDescription>>> Describe(
         ConfigResourceKind kind, IReadOnlyList<string> names, long timeoutMs)
     {
-        if (kind != ConfigResourceKind.Broker)
+        if (kind is not (ConfigResourceKind.Broker or ConfigResourceKind.BrokerLogger))
         {
             return await DescribeTogether(kind, names, timeoutMs);
         }
@@ -151,7 +151,7 @@ internal sealed class ConfigAdmin(ClusterClient cluster)
 
     /// <summary>Returns the broker that must receive the request, or null if any broker can.</summary>
     private static NodeId? BrokerOf(ConfigResourceKind kind, string name) =>
-        kind == ConfigResourceKind.Broker
+        kind is ConfigResourceKind.Broker or ConfigResourceKind.BrokerLogger
             && int.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
             ? new NodeId(id)
             : null;
@@ -177,6 +177,9 @@ public enum ConfigResourceKind : sbyte
 
     /// <summary>A broker, named by node id. The empty name means the cluster-wide defaults.</summary>
     Broker = 4,
+
+    /// <summary>The log levels of a broker, named by node id (KIP-412).</summary>
+    BrokerLogger = 8,
 
     /// <summary>A subscription to client metrics (KIP-714).</summary>
     ClientMetrics = 16,

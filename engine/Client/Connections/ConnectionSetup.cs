@@ -65,7 +65,8 @@ internal sealed class ConnectionSetup(
         }
         else
         {
-            channel.Close(CloseReason.Local);
+            var isWaiting = response.ErrorCode == ErrorCode.LeaderNotAvailable;
+            channel.Close(isWaiting ? CloseReason.NoQuorum : CloseReason.Local);
         }
     }
 

@@ -15,6 +15,12 @@ public interface ITrace
     /// </summary>
     bool WantsAppends => IsListening;
 
+    /// <summary>True if a listener wants an event for every request, as metrics do.</summary>
+    bool WantsTraffic => false;
+
+    /// <summary>True if a listener exports the metrics of clients, which are then asked for them.</summary>
+    bool WantsClientMetrics => false;
+
     void Emit<T>(in T happened)
         where T : struct, ITraceEvent;
 

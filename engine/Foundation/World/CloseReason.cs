@@ -26,4 +26,7 @@ public enum CloseReason
 
     /// <summary>The TLS handshake or the SASL login failed. A retry would fail in the same way.</summary>
     Authentication,
+
+    /// <summary>The broker has turned the client away, because it waits for its controllers.</summary>
+    NoQuorum,
 }

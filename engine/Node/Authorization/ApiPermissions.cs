@@ -34,6 +34,7 @@ public readonly record struct ApiPermissions(
         ApiKey.ApiVersions or ApiKey.SaslHandshake or ApiKey.SaslAuthenticate or ApiKey.DescribeCluster
             or ApiKey.CreateDelegationToken or ApiKey.RenewDelegationToken or ApiKey.ExpireDelegationToken
             or ApiKey.DescribeDelegationToken => default,
+        ApiKey.GetTelemetrySubscriptions or ApiKey.PushTelemetry => default,
 
         ApiKey.Produce => new(Topic: Write, TransactionalId: Write),
         ApiKey.Metadata or ApiKey.DescribeTopicPartitions => new(Topic: Describe),

@@ -34,6 +34,9 @@ public sealed class BrokerMembership(
     private bool _isBeating;
     private bool _isHeartbeatDue;    // send another heartbeat right after the one in flight
 
+    /// <summary>Called when a registration has waited for a controller unusually long.</summary>
+    public Action? ControllerAwaited { get; init; }
+
     /// <summary>True if the metadata shows this incarnation as registered and unfenced.</summary>
     public bool IsActive =>
         metadata.Image.Broker(self.Id) is { IsFenced: false } known && known.Epoch == _epoch;
@@ -74,6 +77,7 @@ public sealed class BrokerMembership(
             {
                 isTold = true;
                 shard.Trace.Emit(new ControllerAwaited(controller.Controllers));
+                ControllerAwaited?.Invoke();
             }
             if (response is { ErrorCode: ErrorCode.None })
             {

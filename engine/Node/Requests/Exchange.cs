@@ -1,6 +1,7 @@
 using System;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
@@ -16,6 +17,7 @@ public sealed class Exchange
     private readonly ServerConnection _connection;
     private readonly WireWriter _writer;
     private readonly Frame _frame;
+    private readonly long _beganTicks;
     private IAbandonable? _waiter;
     private bool _isForgotten;
     private int _throttleMs;
@@ -26,6 +28,8 @@ public sealed class Exchange
         _writer = writer;
         _frame = frame;
         Head = head;
+        IsMeasured = Shard.Trace.WantsTraffic;
+        _beganTicks = IsMeasured ? Shard.ReadWorkClock() : 0;
     }
 
     /// <summary>The request header.</summary>
@@ -51,6 +55,14 @@ public sealed class Exchange
     /// <summary>The sender's permissions.</summary>
     public RequestAccess Access =>
         new(Policy.Authorizer, _connection.Login.Peer, Head.Api.Key, Version, Head.ClientId);
+
+    /// <summary>True if the handler shall emit the events about traffic.</summary>
+    internal bool IsMeasured { get; }
+
+    /// <summary>Set by the handler of a follower's fetch, which metrics count separately.</summary>
+    internal bool IsOfFollower { get; set; }
+
+    internal ClientSoftware Client => _connection.Client;
 
     internal ListenerPolicy Policy => _connection.Policy;
 
@@ -160,6 +172,11 @@ public sealed class Exchange
         IsCompleted = true;
         _waiter = null;
         ReleaseRequest();
+        if (IsMeasured)
+        {
+            var ticks = Shard.ReadWorkClock() - _beganTicks;
+            Shard.Trace.Emit(new RequestAnswered(Head, Policy.IsOfController, IsOfFollower, Remote, ticks));
+        }
         _connection.OnCompleted();
     }
 }

@@ -8,6 +8,7 @@ using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Reading;
 using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
@@ -35,6 +36,7 @@ public sealed class NodeContext
         LeaderThrottle = new ReplicationThrottle(this, "leader.replication.throttled.rate");
         FollowerThrottle = new ReplicationThrottle(this, "follower.replication.throttled.rate");
         Security = new NodeSecurity(this, provider);
+        Loggers = new BrokerLoggers(this);
     }
 
     public IShard Shard { get; }
@@ -49,6 +51,8 @@ public sealed class NodeContext
     public short KRaftVersion => Quorum?.KRaftVersion ?? 0;
 
     internal NodeSecurity Security { get; }
+
+    internal BrokerLoggers Loggers { get; }
 
     internal MetadataQuorum? Quorum { get; set; }
 

@@ -31,6 +31,9 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     /// <summary>Whether requests may start. False while the node starts or stops.</summary>
     public bool IsReady { get; set; }
 
+    /// <summary>True while the node cannot start, because no controller responds.</summary>
+    public bool IsRefusing { get; set; }
+
     /// <summary>Resumes a connection in a later turn of the event loop.</summary>
     public void ResumeLater(Ticket ticket)
     {

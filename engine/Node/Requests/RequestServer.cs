@@ -46,12 +46,20 @@ public sealed class RequestServer : IDeadlineSink<long>
     /// <summary>Starts serving requests, beginning with those that have been waiting.</summary>
     public void BecomeReady()
     {
-        _scheduler.IsReady = true;
-        foreach (var accepted in _connections.Values)
-        {
-            accepted.Connection.ResumeLater();
-        }
+        (_scheduler.IsReady, _scheduler.IsRefusing) = (true, false);
+        ResumeAll();
     }
+
+    /// <summary>
+    /// Turns clients away instead of letting them wait, so that they report the error or try another broker.
+    /// </summary>
+    internal void RefuseWhileWaiting()
+    {
+        _scheduler.IsRefusing = true;
+        ResumeAll();
+    }
+
+    internal void StopRefusing() => _scheduler.IsRefusing = false;
 
     /// <summary>
     /// Starts no new requests and lets the running ones complete. Closes idle connections immediately, so
@@ -78,6 +86,14 @@ public sealed class RequestServer : IDeadlineSink<long>
             return;
         }
         accepted.IdleDeadline = _idle.Add(due > _shard.Now ? due : _shard.Now.PlusMs(_idleMaxMs), row);
+    }
+
+    private void ResumeAll()
+    {
+        foreach (var accepted in _connections.Values)
+        {
+            accepted.Connection.ResumeLater();
+        }
     }
 
     private ServerConnection Accept(IConnection opened, int listenerIndex, ListenerPolicy policy)

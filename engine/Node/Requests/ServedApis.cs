@@ -29,6 +29,19 @@ public sealed class ServedApis
         _entries.Sort(static (left, right) => left.Key.CompareTo(right.Key));
     }
 
+    /// <summary>Keeps serving an API, but leaves it out of <see cref="Entries"/>.</summary>
+    internal void Hide(ApiKey key) => _entries.RemoveAll(entry => entry.Key == key);
+
+    /// <summary>Reads the start of a header, or returns null if it is that of another API.</summary>
+    internal static RequestHead? ReadApiVersionsHead(ReadOnlyMemory<byte> frame)
+    {
+        var reader = new WireReader(frame);
+        return reader.ReadInt16() == (short)ApiKey.ApiVersions
+            ? new RequestHead(
+                ApiCatalogue.Of(ApiKey.ApiVersions), reader.ReadInt16(), reader.ReadInt32(), null, FixedBytes)
+            : null;
+    }
+
     internal IRequestHandler HandlerOf(ApiKey key) => _handlers[(int)key]!;
 
     /// <summary>

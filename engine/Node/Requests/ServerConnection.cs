@@ -1,8 +1,10 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests;
 
@@ -54,6 +56,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     public required ListenerPolicy Policy { get; init; }
 
     public ConnectionLogin Login { get; }
+
+    public ClientSoftware Client => field ??= new ClientSoftware();
 
     public IShard Shard => _shard;
 
@@ -146,6 +150,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
                 Login.OnFrame();
             }
             _frames.ReleaseIfIdle();
+            RefuseIfNotStarting();
             StartWaiting();
         }
         catch (MalformedMessageException malformed)
@@ -153,6 +158,31 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             CloseMalformed(malformed);
         }
         Throttle();
+    }
+
+    /// <summary>
+    /// Closes the connection of a node that waits for its quorum. ApiVersions first gets an error that all
+    /// clients retry.
+    /// </summary>
+    private void RefuseIfNotStarting()
+    {
+        if (!Scheduler.IsRefusing || _isClosed || _isEnding || !_waiting.TryPeek(out var frame))
+        {
+            return;
+        }
+        _shard.Trace.Mark("server-refused-without-quorum");
+        if (ServedApis.ReadApiVersionsHead(frame.Memory) is not { } head)
+        {
+            Close(CloseReason.Local);
+            return;
+        }
+        var exchange = new Exchange(this, Scheduler.RentWriter(), _waiting.Dequeue(), head);
+        _waitingBytes -= frame.SizeBytes;
+        _started.Enqueue(exchange);
+        CloseWhenSent();
+        exchange.RespondAs(
+            new ApiVersionsResponse { ErrorCode = ErrorCode.LeaderNotAvailable },
+            head.Api.Has(head.Version) ? head.Version : (short)0);
     }
 
     /// <summary>

@@ -23,6 +23,21 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the file that lists the operations that the authorizer has denied.</summary>
     public const string AuthorizerLog = "authorizer.log.file";
 
+    /// <summary>Testbed only: the address of metrics, health checks and the web console.</summary>
+    public const string HttpListener = "http.listener";
+
+    /// <summary>Testbed only: further host names under which a console without login may be opened.</summary>
+    public const string HttpHosts = "http.allowed.hosts";
+
+    /// <summary>Testbed only: whether the web console is on, read-only or off.</summary>
+    public const string HttpConsole = "http.console";
+
+    /// <summary>Testbed only: the level of the root logger at the start.</summary>
+    public const string LoggingLevel = "logging.level";
+
+    /// <summary>Testbed only: whether the node logs text or JSON.</summary>
+    public const string LoggingFormat = "logging.format";
+
     private const string ProtocolMapRow =
         "listener.security.protocol.map string dynamic "
         + "SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT";
@@ -41,7 +56,12 @@ public static class BrokerSettingTable
     private const string OurRows = """
         authorizer.log.file string static ~
         cluster.id          string static ~
+        http.allowed.hosts  list   static ""
+        http.console        string static on         on|read-only|off
+        http.listener       string static ~
         log.durability      string static replicated replicated|fsync
+        logging.format      string static text       text|json
+        logging.level       string static INFO       TRACE|DEBUG|INFO|WARN|ERROR|FATAL
         socket.transport    string static polling    polling|pipelines
         """;
 

@@ -24,17 +24,17 @@ public sealed class ControllerRequestHandler<TRequest>(
 {
     private const int TimeoutMinMs = 1_000;
 
-    /// <summary>A check that only this broker can make. Returns the response, or null to forward.</summary>
-    public Func<TRequest, RequestAccess, IResponse?>? Refusal { get; init; }
+    /// <summary>Handles the cases that only this broker can. Returns null to forward the request.</summary>
+    public Func<TRequest, RequestAccess, IResponse?>? OwnResponse { get; init; }
 
     protected override void Handle(Exchange exchange, TRequest request)
     {
-        var refusal = needsTime && timeoutMs(request) <= 0
+        var own = needsTime && timeoutMs(request) <= 0
             ? AdminFailures.NotAttempted.Respond(request, exchange.Access)
-            : Refusal?.Invoke(request, exchange.Access);
-        if (refusal is not null)
+            : OwnResponse?.Invoke(request, exchange.Access);
+        if (own is not null)
         {
-            exchange.Respond(refusal);
+            exchange.Respond(own);
         }
         else if (request is CreateAclsRequest acls && AclRequests.IsMalformed(acls))
         {

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -230,8 +231,28 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 var bytes = _context.Parts.Sum(static part => (long)part.Records.SizeBytes);
                 _exchange.Policy.Quotas!.Charge(_exchange, _quota, bytes);
             }
+            if (_exchange.IsMeasured)
+            {
+                Measure();
+            }
             _exchange.Respond(_context.ToResponse(_node, _exchange, _request));
             _context.Release();
+        }
+
+        private void Measure()
+        {
+            _exchange.IsOfFollower = _reading.IsReplica;
+            foreach (var part in _context.Parts)
+            {
+                if (part.Error != ErrorCode.None)
+                {
+                    _node.Shard.Trace.Emit(new PartitionRefused(ApiKey.Fetch, part.Error));
+                }
+                else if (part is { Records.SizeBytes: > 0 and var bytes, Partition.Name.Topic: var topic })
+                {
+                    _node.Shard.Trace.Emit(new RecordsFetched(topic, bytes, _reading.IsReplica));
+                }
+            }
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -172,6 +173,10 @@ internal sealed class PendingProduce(
     private void Fail(ProduceResponsePartitionProduceResponse reply, ErrorCode error, string? message)
     {
         _hasError = true;
+        if (exchange.IsMeasured)
+        {
+            node.Shard.Trace.Emit(new PartitionRefused(ApiKey.Produce, error));
+        }
         reply.ErrorCode = StorageErrors.FitVersion(error, exchange.Version, FirstVersionWithStorageError);
         reply.ErrorMessage = message;
         reply.BaseOffset = -1;

@@ -7,6 +7,7 @@ using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Authorization;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Transactions;
 using Testbed.Node.Transactions;
 using Testbed.Wire;
@@ -241,10 +242,9 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         {
             return refusal;
         }
-        var owner = attempt.Exchange.RequestBuffer;
         return verdict.Kind switch
         {
-            SequenceVerdictKind.Append => Write(partition, records, owner, facts),
+            SequenceVerdictKind.Append => Write(attempt.Exchange, partition, records, facts),
             SequenceVerdictKind.Duplicate => Known(partition, verdict),
             SequenceVerdictKind.OutOfOrder => ProduceOutcome.Refused(
                 ErrorCode.OutOfOrderSequenceNumber, null, partition.Log.StartOffset),
@@ -278,7 +278,8 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         return code == ErrorCode.None ? null : ProduceOutcome.Refused(code, message, Offset.None);
     }
 
-    private ProduceOutcome Write(Partition partition, Memory<byte> records, Lease owner, in BatchFacts facts)
+    private ProduceOutcome Write(
+        Exchange exchange, Partition partition, Memory<byte> records, in BatchFacts facts)
     {
         AppendedBatch appended;
         if (facts.NeedsReencode)
@@ -297,7 +298,12 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         else
         {
             RecordBatchPatch.Stamp(records.Span, facts);
-            appended = partition.Append(records, owner);
+            appended = partition.Append(records, exchange.RequestBuffer);
+        }
+        if (exchange.IsMeasured)
+        {
+            var count = appended.EndOffset - appended.BaseOffset;
+            _node.Shard.Trace.Emit(new RecordsProduced(partition.Name.Topic, count, records.Length));
         }
         return new ProduceOutcome(appended.BaseOffset, appended.EndOffset)
         {

@@ -16,6 +16,7 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
     private const short ProduceAdvertisedFrom = 0;
     private const short FirstVersionWithSoftwareName = 3;
     private const short FirstVersionWithZeroLevels = 4;
+    private const int SoftwareLengthMax = 256;
 
     public ApiKey Api => ApiKey.ApiVersions;
 
@@ -28,6 +29,12 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
         }
         var reader = new WireReader(exchange.Body);
         var request = ApiVersionsRequest.Read(ref reader, exchange.Version);
+        if (request.ClientSoftwareName.Length is > 0 and <= SoftwareLengthMax
+            && request.ClientSoftwareVersion.Length <= SoftwareLengthMax)
+        {
+            exchange.Client.Name = request.ClientSoftwareName;
+            exchange.Client.Version = request.ClientSoftwareVersion;
+        }
         exchange.Respond(Respond(exchange.Version, request));
     }
 

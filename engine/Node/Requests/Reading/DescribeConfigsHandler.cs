@@ -89,6 +89,9 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             case ConfigResourceType.Broker:
                 error = BrokerError(resource.ResourceName);
                 return ConfigEntries.OfBroker(node.Values);
+            case ConfigResourceType.BrokerLogger:
+                error = BrokerError(resource.ResourceName);
+                return node.Loggers.Entries;
             case ConfigResourceType.Group or ConfigResourceType.ClientMetrics
                 when resource.ResourceName.Length == 0:
                 error = new AdminError(ErrorCode.InvalidRequest, "name the group or subscription");
@@ -103,7 +106,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
                 error = new AdminError(
                     ErrorCode.InvalidRequest,
                     $"resource type {resource.ResourceType} has no settings here; "
-                    + "ask for topics (2), brokers (4), client metrics (16) or groups (32)");
+                    + "ask for topics (2), brokers (4), loggers (8), client metrics (16) or groups (32)");
                 return [];
         }
     }

@@ -22,6 +22,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
     private const long EarliestLocal = -4;
     private const long LatestTiered = -5;
     private const long EarliestPendingUpload = -6;
+    private const int DebuggingReplica = -2;    // asks any replica for its log end offset
     private const short FirstVersionWithEpoch = 4;
     private const short FirstVersionWithNotAvailable = 5;
     private const short FirstVersionWithMaxTimestamp = 7;
@@ -75,6 +76,12 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
         ListOffsetsRequest request)
     {
         var partition = node.Find(topic, part.PartitionIndex);
+        if (request.ReplicaId == DebuggingReplica && part.Timestamp == Latest
+            && partition is { Log.IsOffline: false })
+        {
+            SetResult(reply, partition.Log.WrittenEnd, partition.Epoch);
+            return;
+        }
         reply.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
             ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), part.PartitionIndex);
         if (reply.ErrorCode != ErrorCode.None)

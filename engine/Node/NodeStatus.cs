@@ -1,0 +1,78 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Controller;
+using Testbed.Node.Replication;
+
+namespace Testbed.Node;
+
+/// <summary>
+/// The state of a node at one moment, for metrics and health checks. It shares no mutable object with the
+/// node, so any thread may read it.
+/// </summary>
+public sealed record NodeStatus
+{
+    public required NodeId Id { get; init; }
+
+    /// <summary>A copy of the node's view of the cluster.</summary>
+    public required MetadataImage Image { get; init; }
+
+    /// <summary>The active controller; None while the node knows of none.</summary>
+    public NodeId Controller { get; init; } = NodeId.None;
+
+    public LeaderEpoch QuorumEpoch { get; init; }
+
+    /// <summary>The committed metadata records that the node has not applied yet.</summary>
+    public long MetadataLag { get; init; }
+
+    /// <summary>True while the broker answers requests, which it also does without a controller.</summary>
+    public bool IsServing { get; init; }
+
+    /// <summary>The reason why clients should use another node; null if there is none.</summary>
+    public string? NotReady { get; init; }
+
+    public int ConnectionCount { get; init; }
+
+    public IReadOnlyList<ReplicaStatus> Replicas { get; init; } = [];
+
+    public IReadOnlyList<DirectoryStatus> Directories { get; init; } = [];
+
+    /// <summary>The groups that this broker coordinates.</summary>
+    public IReadOnlyList<GroupStatus> Groups { get; init; } = [];
+}
+
+/// <summary>One replica on a node. The values about the ISR and the followers are set on a leader.</summary>
+public readonly record struct ReplicaStatus(
+    TopicPartition Partition, bool IsLeader, bool IsOffline, long SizeBytes, Offset Start, Offset End)
+{
+    public Offset HighWatermark { get; private init; }
+
+    public Offset LastStableOffset { get; private init; }
+
+    public bool IsUnderMinIsr { get; private init; }
+
+    /// <summary>The most records that a follower lacks, of those that have fetched in this epoch.</summary>
+    public long FollowerLag { get; private init; }
+
+    internal static ReplicaStatus Of(Partition it) =>
+        new(it.Name, it.IsLeader, it.Log.IsOffline, it.Log.SizeBytes, it.Log.StartOffset, it.Log.WrittenEnd)
+        {
+            HighWatermark = it.HighWatermark,
+            LastStableOffset = it.LastStableOffset,
+            IsUnderMinIsr = it.IsLeader && !it.HasEnoughInSync,
+            FollowerLag = it.Leading?.Followers
+                .Where(static follower => follower.End != Offset.None)
+                .Max(follower => (long?)(it.Log.WrittenEnd - follower.End)) ?? 0,
+        };
+}
+
+/// <summary>One log directory of a node.</summary>
+public sealed record DirectoryStatus(string Path, string? OfflineReason)
+{
+    internal static DirectoryStatus Of(LogDirectory it) => new(it.Disk.Name, it.OfflineReason);
+}
+
+/// <summary>One group and its committed offsets.</summary>
+public sealed record GroupStatus(
+    string Id, string State, IReadOnlyList<(TopicPartition Partition, Offset Offset)> Offsets);

@@ -1,0 +1,21 @@
+using System.Collections.Generic;
+using System.Globalization;
+using Testbed.Foundation;
+
+namespace Testbed.Node.Requests.Monitoring;
+
+/// <summary>A client that is asked for its metrics (KIP-714).</summary>
+public sealed record ClientInstance(
+    Uuid Id, string ClientId, string SoftwareName, string SoftwareVersion, NetworkAddress Source)
+{
+    /// <summary>The attributes that the setting `match` of a subscription can name.</summary>
+    public IReadOnlyList<(string Name, string Value)> Attributes =>
+    [
+        ("client_instance_id", Id.ToString()),
+        ("client_id", ClientId),
+        ("client_software_name", SoftwareName),
+        ("client_software_version", SoftwareVersion),
+        ("client_source_address", Source.Host),
+        ("client_source_port", Source.Port.ToString(CultureInfo.InvariantCulture)),
+    ];
+}
