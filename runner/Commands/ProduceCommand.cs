@@ -4,7 +4,6 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
-using Testbed.Foundation;
 
 namespace Testbed.Runner.Commands;
 
@@ -14,8 +13,6 @@ namespace Testbed.Runner.Commands;
 /// </summary>
 internal sealed class ProduceCommand
 {
-    private const long FlushTimeoutMs = 2 * ProduceLimits.DeliveryTimeoutMs;
-
     private readonly Output _output;
     private readonly bool _isJson;
     private readonly ClusterTarget _target;
@@ -23,7 +20,6 @@ internal sealed class ProduceCommand
     private readonly ProducerOptions _options;
     private readonly string _topic;
     private readonly bool _isSync;
-    private readonly ProduceTally _tally = new("line");
 
     private ProduceCommand(ProduceFlags flags, Output output, ParseResult parsed)
     {
@@ -51,31 +47,32 @@ internal sealed class ProduceCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_target, allowTopicCreation: true);
-        var producer = await session.OpenProducer(_options, _topic, cancel);
+        var sender = await RecordSender.Open(session, _options, _topic, "line", cancel);
+        sender.IsSync = _isSync;
         CommandException? mistake = null;
         var isWhole = false;
         try
         {
-            isWhole = await SendAll(session, producer, cancel);
+            isWhole = await SendAll(sender, cancel);
         }
         catch (CommandException inInput)
         {
             mistake = inInput;    // the lines before the invalid line are still sent
         }
-        await session.Run(cluster => Finish(cluster, producer), CancellationToken.None);
-        Report();
+        await sender.Finish();
+        Report(sender.Tally);
         if (mistake is not null)
         {
             throw mistake;
         }
-        return !isWhole ? ExitCode.Interrupted : _tally.FailedCount > 0 ? ExitCode.Failed : ExitCode.Ok;
+        return !isWhole ? ExitCode.Interrupted : sender.Tally.FailedCount > 0 ? ExitCode.Failed : ExitCode.Ok;
     }
 
     /// <summary>
     /// Returns true at the end of the input, or false if the command was interrupted first. Lines already
     /// read are sent in both cases.
     /// </summary>
-    private async Task<bool> SendAll(ClientSession session, Producer producer, CancellationToken cancel)
+    private async Task<bool> SendAll(RecordSender sender, CancellationToken cancel)
     {
         var input = new Utf8Stream(_output.In) { NeedsMark = !_isJson };
         var reader = new LineReader(input, ProduceLimits.RecordBytesMax);
@@ -97,7 +94,7 @@ internal sealed class ProduceCommand
             {
                 return true;
             }
-            await SendBlock(session, producer, lines, first, cancel);
+            await SendBlock(sender, lines, first, cancel);
         }
         return false;
     }
@@ -106,11 +103,7 @@ internal sealed class ProduceCommand
     /// Parses and sends a block of lines. At an invalid line, sends the earlier lines and then throws.
     /// </summary>
     private async Task SendBlock(
-        ClientSession session,
-        Producer producer,
-        List<ReadOnlyMemory<byte>> lines,
-        long first,
-        CancellationToken cancel)
+        RecordSender sender, List<ReadOnlyMemory<byte>> lines, long first, CancellationToken cancel)
     {
         var records = new List<(long Line, ProducerRecord Record)>(lines.Count);
         try
@@ -125,72 +118,20 @@ internal sealed class ProduceCommand
         }
         finally
         {
-            await session.Run(cluster => Send(cluster, producer, records, cancel), CancellationToken.None);
+            await sender.Send(records, cancel);
         }
     }
 
-    /// <summary>
-    /// Sends all records of a block, even after an interrupt; the delivery timeout limits the wait. After an
-    /// interrupt, --sync no longer waits for each record's result.
-    /// </summary>
-    private async EngineTask<bool> Send(
-        ClusterClient cluster,
-        Producer producer,
-        List<(long Line, ProducerRecord Record)> records,
-        CancellationToken cancel)
+    private void Report(ProduceTally tally)
     {
-        foreach (var (line, record) in records)
-        {
-            ThrowIfNoPartition(cluster, record, line);
-            while (!producer.HasRoom)
-            {
-                await producer.WaitForRoom(Instant.Never);
-            }
-            if (_isSync && !cancel.IsCancellationRequested)
-            {
-                _tally.OnProduced(line, await producer.Send(record));
-            }
-            else
-            {
-                producer.Send(record, _tally, line);
-            }
-        }
-        return true;
-    }
-
-    private void ThrowIfNoPartition(ClusterClient cluster, in ProducerRecord record, long line)
-    {
-        if (record.Partition is { } partition
-            && cluster.Metadata.TryTopic(_topic, out var topic)
-            && partition >= topic.PartitionCount)
-        {
-            throw new CommandException(
-                $"line {line}: topic '{_topic}' has partitions 0 to {topic.PartitionCount - 1}, "
-                + $"and no partition {partition}");
-        }
-    }
-
-    private static async EngineTask<bool> Finish(ClusterClient cluster, Producer producer)
-    {
-        var isFlushed = await producer.Flush(cluster.Shard.Now.PlusMs(FlushTimeoutMs));
-        producer.Close();
-        while (producer.UnsettledCount > 0)
-        {
-            await cluster.Shard.Delay(1);
-        }
-        return isFlushed;
-    }
-
-    private void Report()
-    {
-        foreach (var failure in _tally.Failures)
+        foreach (var failure in tally.Failures)
         {
             _output.Error.WriteLine(failure);
         }
-        if (_tally.FailedCount > 0)
+        if (tally.FailedCount > 0)
         {
-            _output.Error.WriteLine($"{_tally.FailedCount} records failed");
+            _output.Error.WriteLine($"{tally.FailedCount} records failed");
         }
-        _output.Error.WriteLine($"{_tally.StoredCount} records produced");
+        _output.Error.WriteLine($"{tally.StoredCount} records produced");
     }
 }

@@ -8,9 +8,11 @@ internal static class QuorumCommand
     public static Command Build(Output output)
     {
         var client = new ClientFlags();
-        var command = new Command("quorum", "Shows the state of the controllers' metadata quorum.")
+        var command = new Command("quorum", "Shows and changes the controllers' metadata quorum.")
         {
             QuorumDescribeCommand.Build(client, output),
+            new QuorumVoterCommands(client, output).Add(),
+            new QuorumVoterCommands(client, output).Remove(),
         };
         client.AddTo(command);
         return command;

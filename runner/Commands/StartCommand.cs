@@ -1,11 +1,13 @@
 using System;
 using System.CommandLine;
-using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
 using Testbed.Net;
+using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Settings;
+using Testbed.Runner.Monitoring;
 using Testbed.Runner.Serving;
 
 namespace Testbed.Runner.Commands;
@@ -15,14 +17,17 @@ internal sealed class StartCommand
 {
     private readonly Output _output;
     private readonly StartSettings _settings;
-    private readonly ConsoleLog _log;
+    private readonly NodeLog _log;
+    private readonly ILogger _logger;
+    private readonly SystemdNotice? _systemd = SystemdNotice.Find();
     private readonly bool _isWhileInput;
 
-    private StartCommand(StartFlags flags, Output output, ParseResult parsed)
+    private StartCommand(StartFlags flags, Output output, ParseResult parsed, NodeLog log)
     {
         _output = output;
         _settings = flags.Settings(parsed);
-        _log = new ConsoleLog(output.Error);
+        _log = log;
+        _logger = _log.CreateLogger("node");
         _isWhileInput = parsed.GetValue(flags.IsWhileInput);
     }
 
@@ -36,7 +41,8 @@ internal sealed class StartCommand
         flags.AddTo(command);
         command.SetAction(async (parsed, stop) =>
         {
-            var start = new StartCommand(flags, output, parsed);
+            using var log = new NodeLog(output.Error);
+            var start = new StartCommand(flags, output, parsed, log);
             using var input = start._isWhileInput ? new InputEnd(output.In) : null;
             return await start.Run(input?.Token ?? stop);
         });
@@ -50,12 +56,8 @@ internal sealed class StartCommand
         {
             return Refuse(problem);
         }
-        _settings.PrintNotice(_output);
         var reading = NodeSettingsReader.Read(given, ThisMachine.HostName, DirectoryOwner.Of);
-        foreach (var warning in reading.Warnings)
-        {
-            _output.Error.WriteLine($"warning: {warning}");
-        }
+        BeginLog(reading);
         if (reading.Settings is not { } settings)
         {
             return Refuse(string.Join(Environment.NewLine + "error: ", reading.Errors));
@@ -69,19 +71,48 @@ internal sealed class StartCommand
             }
         }
         _output.OpenError();
-        _log.DenialsFile = settings.Values.Text(BrokerSettingTable.AuthorizerLog)
-            ?? Path.Combine(settings.LogDirectories[0], "authorizer.log");
-        var started = await NodeHost.Start(
-            settings, new RealTrace { Listener = _log }, stop);
+        try
+        {
+            await using var services = new NodeServices(settings, _log);
+            return await Run(settings, services, stop);
+        }
+        catch (CommandException mistake)
+        {
+            return Refuse(mistake.Message);
+        }
+    }
+
+    private void BeginLog(SettingsReading reading)
+    {
+        if (reading.Settings?.Values is { } values)
+        {
+            _log.IsJson = values.Text(BrokerSettingTable.LoggingFormat) == "json";
+            _log.SetLevel(BrokerLoggers.Root, values.Text(BrokerSettingTable.LoggingLevel));
+        }
+        if (_settings.Notice is { } notice)
+        {
+            _logger.Say(LogLevel.Information, "settings", notice);
+        }
+        foreach (var warning in reading.Warnings)
+        {
+            _logger.Say(LogLevel.Warning, "settings", warning);
+        }
+    }
+
+    private async Task<int> Run(NodeSettings settings, NodeServices services, CancellationToken stop)
+    {
+        var started = await NodeHost.StartObserved(settings, services.Trace, services.OnListening, stop);
         if (started.Node is not { } node)
         {
             return started.Problem is { } why ? Refuse(why) : Stopped();
         }
         await using (node)
         {
+            _systemd?.Send("READY=1");
             // Print on another thread, because the write blocks if standard output is a full pipe. A signal
             // must still stop the node in that case.
-            var announcing = Task.Run(() => Announce(settings, node), CancellationToken.None);
+            var announcing =
+                Task.Run(() => Announce(settings, node, services.Announcement), CancellationToken.None);
             await Task.WhenAny(announcing, node.Failure, Task.Delay(Timeout.Infinite, stop));
             return await Serve(node, stop);
         }
@@ -95,26 +126,28 @@ internal sealed class StartCommand
         {
             return Stopped();
         }
-        _output.Error.WriteLine($"error: {await node.Failure}");
+        _logger.Say(LogLevel.Critical, "failed", await node.Failure);
         return ExitCode.Failed;
     }
 
     private int Stopped()
     {
-        _log.Say("stopping");
+        _systemd?.Send("STOPPING=1");
+        _logger.Say(LogLevel.Information, "stopping", "stopping");
         return ExitCode.Ok;
     }
 
-    private void Announce(NodeSettings settings, NodeHost node)
+    private void Announce(NodeSettings settings, NodeHost node, string? http)
     {
         var data = $"data in {string.Join(", ", settings.LogDirectories)}";
         var lines = settings.Listeners.Select((listener, index) =>
             $"broker {settings.NodeId} of cluster {node.ClusterId} serves "
             + $"{listener with { Address = listener.Address with { Port = node.Ports[index] } }}, {data}");
-        _output.Announce(settings.IsBroker
+        var serving = settings.IsBroker
             ? string.Join('\n', lines)
             : $"controller {settings.NodeId} of cluster {node.ClusterId} serves "
-                + $"{string.Join(", ", settings.ControllerListeners)}, {data}");
+                + $"{string.Join(", ", settings.ControllerListeners)}, {data}";
+        _output.Announce(http is null ? serving : $"{serving}\n{http}");
     }
 
     private int Refuse(string problem)

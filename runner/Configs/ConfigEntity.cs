@@ -16,6 +16,7 @@ internal readonly record struct ConfigEntity(ConfigResourceKind Kind, string? Na
     public DescribedConfigSource OwnSource => Kind switch
     {
         ConfigResourceKind.Topic => DescribedConfigSource.DynamicTopic,
+        ConfigResourceKind.BrokerLogger => DescribedConfigSource.DynamicBrokerLogger,
         ConfigResourceKind.Group => DescribedConfigSource.DynamicGroup,
         ConfigResourceKind.ClientMetrics => DescribedConfigSource.DynamicClientMetrics,
         _ => this == BrokerDefaults

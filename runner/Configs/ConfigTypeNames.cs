@@ -13,6 +13,7 @@ internal static class ConfigTypeNames
     {
         ConfigResourceKind.Topic => "topics",
         ConfigResourceKind.Broker => "brokers",
+        ConfigResourceKind.BrokerLogger => "broker-loggers",
         ConfigResourceKind.Group => "groups",
         ConfigResourceKind.ClientMetrics => "client-metrics",
         _ => throw new InvariantException($"no such kind: {kind}"),
@@ -22,6 +23,7 @@ internal static class ConfigTypeNames
     {
         "topics" => ConfigResourceKind.Topic,
         "brokers" => ConfigResourceKind.Broker,
+        "broker-loggers" => ConfigResourceKind.BrokerLogger,
         "groups" => ConfigResourceKind.Group,
         "client-metrics" => ConfigResourceKind.ClientMetrics,
         _ => throw new InvariantException($"no such type: {type}"),

@@ -17,7 +17,7 @@ internal sealed class EntityFlags
     private readonly Option<string[]> _type = new("--entity-type")
     {
         Description = "The entity type. Give it twice to combine users and clients.",
-        HelpName = "topics|brokers|groups|client-metrics|users|clients|ips",
+        HelpName = "topics|brokers|broker-loggers|groups|client-metrics|users|clients|ips",
     };
 
     private readonly Option<string[]> _name = new("--entity-name")
@@ -35,6 +35,7 @@ internal sealed class EntityFlags
 
     private readonly Option<string?> _topic = Short("--topic", "topics");
     private readonly Option<string?> _broker = Short("--broker", "brokers");
+    private readonly Option<string?> _logger = Short("--broker-logger", "broker-loggers");
     private readonly Option<string?> _group = Short("--group", "groups");
     private readonly Option<string?> _clientMetrics = Short("--client-metrics", "client-metrics");
 
@@ -46,10 +47,11 @@ internal sealed class EntityFlags
     public void AddTo(Command command)
     {
         _type.AcceptOnlyFromAmong(
-            "topics", "brokers", "groups", "client-metrics", "users", "clients", "ips");
+            "topics", "brokers", "broker-loggers", "groups", "client-metrics", "users", "clients", "ips");
         Option[] options =
         [
-            _type, _name, _default, _topic, _broker, _group, _clientMetrics, _brokerDefaults, .. _quotas.All,
+            _type, _name, _default, _topic, _broker, _logger, _group, _clientMetrics, _brokerDefaults,
+            .. _quotas.All,
         ];
         foreach (var option in options)
         {
@@ -61,6 +63,7 @@ internal sealed class EntityFlags
     public ConfigEntity Read(CommandResult result) =>
         result.GetValue(_topic) is { } topic ? new(ConfigResourceKind.Topic, topic)
         : result.GetValue(_broker) is { } broker ? new(ConfigResourceKind.Broker, broker)
+        : result.GetValue(_logger) is { } logger ? new(ConfigResourceKind.BrokerLogger, logger)
         : result.GetValue(_group) is { } group ? new(ConfigResourceKind.Group, group)
         : result.GetValue(_clientMetrics) is { } metrics ? new(ConfigResourceKind.ClientMetrics, metrics)
         : result.GetValue(_brokerDefaults) ? ConfigEntity.BrokerDefaults
@@ -83,7 +86,7 @@ internal sealed class EntityFlags
     /// <summary>Adds usage errors to the result. Returns false if the result has any errors.</summary>
     public bool Validate(CommandResult result)
     {
-        Option[] settings = [_type, _topic, _broker, _group, _clientMetrics, _brokerDefaults];
+        Option[] settings = [_type, _topic, _broker, _logger, _group, _clientMetrics, _brokerDefaults];
         var isPair = _quotas.Read(result).Count > 1
             && !settings.Any(flag => FlagRules.IsGiven(result, flag));
         if (!isPair && !FlagRules.RequireOne(result, [.. settings, .. _quotas.All]))
@@ -93,9 +96,9 @@ internal sealed class EntityFlags
         FlagRules.Allow(result, _name, _type);
         FlagRules.Allow(result, _default, _type);
         ValidateType(result, Types(result), Names(result));
-        if (result.GetValue(_broker) is { } broker)
+        foreach (var flag in new[] { _broker, _logger }.Where(flag => result.GetValue(flag) is not null))
         {
-            RequireBrokerId(result, _broker, broker);
+            RequireBrokerId(result, flag, result.GetValue(flag)!);
         }
         QuotaFlags.Validate(result, ReadQuotas(result));
         return !result.Errors.Any();
@@ -107,7 +110,8 @@ internal sealed class EntityFlags
         {
             result.AddError("give --entity-type once, or twice for users and clients together.");
         }
-        else if (result.GetValue(_default) && types is ["topics" or "groups" or "client-metrics"])
+        else if (result.GetValue(_default)
+            && types is ["topics" or "groups" or "client-metrics" or "broker-loggers"])
         {
             result.AddError($"--entity-default cannot be used with {types[0]}. It applies to brokers, "
                 + "users, clients and ips.");
@@ -125,7 +129,7 @@ internal sealed class EntityFlags
         {
             result.AddError("give --entity-name once for each --entity-type.");
         }
-        if (types is ["brokers"] && names is [var id, ..])
+        if (types is ["brokers" or "broker-loggers"] && names is [var id, ..])
         {
             RequireBrokerId(result, _name, id);
         }
@@ -138,7 +142,7 @@ internal sealed class EntityFlags
     private static Option<string?> Short(string name, string type) => new(name)
     {
         Description = $"Short for --entity-type {type} --entity-name.",
-        HelpName = type == "brokers" ? "id" : "name",
+        HelpName = type is "brokers" or "broker-loggers" ? "id" : "name",
     };
 
     private static void RequireBrokerId(CommandResult result, Option flag, string id)

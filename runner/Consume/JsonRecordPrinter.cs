@@ -15,7 +15,7 @@ public sealed class JsonRecordPrinter(Output output) : IRecordPrinter
         output.WriteJson(json => Write(json, topic, partition, printed));
     }
 
-    private static void Write(Utf8JsonWriter json, string topic, int partition, in ConsumedRecord record)
+    internal static void Write(Utf8JsonWriter json, string topic, int partition, in ConsumedRecord record)
     {
         json.WriteStartObject();
         json.WriteString("topic", topic);

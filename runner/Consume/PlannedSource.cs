@@ -29,6 +29,8 @@ internal sealed class PlannedSource(ClientSession session, PartitionConsumer con
     public Task<ConsumerPoll> Poll(long waitMs, CancellationToken cancel) =>
         session.Run(_ => consumer.Poll(waitMs), cancel);
 
+    public void Pause(TopicPartition partition) => session.Post(_ => consumer.Pause(partition));
+
     public void OnPrinted(TopicPartition partition, Offset next)
     {
     }

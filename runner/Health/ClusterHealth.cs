@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Wire;
 
 namespace Testbed.Runner;
@@ -18,17 +19,27 @@ public static class ClusterHealth
         (PartitionTrouble.Unavailable, "unavailable-partitions", "without a leader", "Start their brokers"),
         (PartitionTrouble.UnderMinIsr, "under-min-isr-partitions", "below min.insync.replicas",
             "They refuse writes with acks=all. Start their brokers"),
-        (PartitionTrouble.UnderReplicated, "under-replicated-partitions",
-            "with replicas that are not in sync",
+        (PartitionTrouble.UnderReplicated, "under-replicated-partitions", "under-replicated",
             "Start their brokers, or wait until those have caught up"),
     ];
 
     public static IEnumerable<HealthProblem> OfBrokers(ClusterDescription cluster) => cluster.Brokers
         .Where(static broker => broker.IsFenced)
-        .Select(static broker => new HealthProblem(
-            "broker-down",
-            $"broker {broker.Id} at {broker.Address} is down or still starting",
-            $"Start it. If it is gone for good: testbed unregister --id {broker.Id}"));
+        .Select(static broker => BrokerDown(broker.Id, broker.Address));
+
+    public static HealthProblem BrokerDown(NodeId id, NetworkAddress address) => new(
+        "broker-down",
+        $"broker {id} at {address} is down, cut off or still starting",
+        $"Start it, or check its network. If it is gone for good: testbed unregister --id {id}");
+
+    /// <summary>Returns the problem of a disk that is almost full; otherwise null.</summary>
+    public static HealthProblem? OfSpace(string directory, long? usableBytes, long? totalBytes) =>
+        usableBytes < totalBytes / 100 * UsablePercentMin
+            ? new(
+                "disk-almost-full",
+                $"the log directory {directory} has less than {UsablePercentMin} % of its disk free",
+                "Lower the retention of topics, move replicas away, or enlarge the disk")
+            : null;
 
     public static IEnumerable<HealthProblem> OfQuorum(AdminResult<QuorumDescription> result)
     {
@@ -38,14 +49,17 @@ public static class ClusterHealth
                 "Check that a majority of the controllers runs, and that this user may describe the "
                     + "cluster")];
         }
-        var nowMs = quorum.Voters.Max(static voter => voter.LastCaughtUpMs);
         return quorum.Voters
-            .Where(voter => voter.Id != quorum.Leader && !(nowMs - voter.LastCaughtUpMs <= VoterLagMsMax))
+            .Where(voter => IsBehind(quorum, voter))
             .Select(static voter => new HealthProblem(
                 "controller-behind",
                 $"controller {voter.Id} does not keep up with the metadata log",
                 "Start it, or check its network. testbed quorum describe --replication shows its lag"));
     }
+
+    public static bool IsBehind(QuorumDescription quorum, QuorumReplica replica) =>
+        replica.Id != quorum.Leader
+        && !(quorum.Voters.Max(static it => it.LastCaughtUpMs) - replica.LastCaughtUpMs <= VoterLagMsMax);
 
     public static IEnumerable<HealthProblem> OfPartitions(
         IReadOnlyList<TopicDescription> topics, IReadOnlyList<ConfigDescription> configs) =>
@@ -74,18 +88,17 @@ public static class ClusterHealth
         }
         foreach (var directory in result.Value ?? [])
         {
-            var subject = $"the log directory {directory.Path} of broker {broker}";
+            var name = $"{directory.Path} of broker {broker}";
             if (directory.Error != ErrorCode.None)
             {
                 yield return new(
-                    "directory-offline", $"{subject} is offline", "The broker's log has the cause");
+                    "directory-offline",
+                    $"the log directory {name} is offline",
+                    "The broker's log has the cause");
             }
-            else if (directory.UsableBytes < directory.TotalBytes / 100 * UsablePercentMin)
+            else if (OfSpace(name, directory.UsableBytes, directory.TotalBytes) is { } full)
             {
-                yield return new(
-                    "disk-almost-full",
-                    $"{subject} has less than {UsablePercentMin} % of its disk free",
-                    "Lower the retention of topics, move replicas away, or enlarge the disk");
+                yield return full;
             }
         }
     }

@@ -90,16 +90,12 @@ internal sealed class ProduceFlags
             "0" => Testbed.Client.Acks.None,
             _ => Testbed.Client.Acks.All,
         };
-        return new ProducerOptions
+        return RecordSender.Durable with
         {
             Acks = acks,
             IsIdempotent = acks == Testbed.Client.Acks.All,
             Codec = CodecOf(parsed),
             LingerMs = parsed.GetValue(Sync) ? 0 : ProduceLimits.LingerMs,
-            RequestBytesMax = ProduceLimits.RequestBytesMax,
-            RecordBytesMax = ProduceLimits.RecordBytesMax,
-            RequestTimeoutMs = ProduceLimits.DeliveryTimeoutMs / 2,
-            DeliveryTimeoutMs = ProduceLimits.DeliveryTimeoutMs,
         };
     }
 

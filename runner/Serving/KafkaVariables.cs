@@ -42,6 +42,11 @@ public static class KafkaVariables
                 settings[SettingOf(name)] = value;
             }
         }
+        if (environment.GetValueOrDefault("KAFKA_LOG4J_ROOT_LOGLEVEL")?.Trim().ToUpperInvariant()
+            is "TRACE" or "DEBUG" or "INFO" or "WARN" or "ERROR" or "FATAL" && AreForNode(environment))
+        {
+            settings.TryAdd("logging.level", environment["KAFKA_LOG4J_ROOT_LOGLEVEL"].ToUpperInvariant());
+        }
         if (environment.TryGetValue("CLUSTER_ID", out var cluster))
         {
             settings["cluster.id"] = cluster;

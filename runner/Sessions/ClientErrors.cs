@@ -9,11 +9,14 @@ namespace Testbed.Runner;
 internal static class ClientErrors
 {
     private const string Closed = "the connection was closed";
+    private const string NoQuorum = "the broker is waiting for a majority of its controllers";
 
     /// <summary>Creates the failure for a cluster in which no broker responded.</summary>
     public static CommandException Unreachable(
         IReadOnlyList<NetworkAddress> bootstrap, string? detail) => new(
-        $"no broker of {string.Join(',', bootstrap)} has answered: {detail ?? "no answer in time"}. "
+        detail == NoQuorum
+        ? $"no broker of {string.Join(',', bootstrap)} is ready: {detail}. Start the other controllers."
+        : $"no broker of {string.Join(',', bootstrap)} has answered: {detail ?? "no answer in time"}. "
         + "Is it running, and does --bootstrap-server name it?"
         + (detail is Closed or "the connection was lost"
             ? " If its listener uses TLS or SASL, set security.protocol in a file for --command-config."
@@ -69,6 +72,7 @@ internal static class ClientErrors
         CloseReason.Refused => "the connection was refused",
         CloseReason.Unreachable => "the host name is unknown or no route leads there",
         CloseReason.Malformed => "the server does not speak Kafka's protocol",
+        CloseReason.NoQuorum => NoQuorum,
         CloseReason.Reset or CloseReason.Remote => Closed,
         _ => "no answer in time",
     };

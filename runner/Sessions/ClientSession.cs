@@ -23,30 +23,34 @@ internal sealed class ClientSession : IAsyncDisposable
 
     private static readonly NodeId ClientNode = new(0);
     private readonly ShardHost _shard;
-    private readonly ClientSecurity _security;
+    private readonly ClientSecurity? _security;
     private readonly ClusterOptions _options;
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
     public ClientSession(ClusterTarget target, bool allowTopicCreation = false)
+        : this(target, Load(target), allowTopicCreation)
     {
-        try
+    }
+
+    /// <summary>Creates the session of a user of the web console.</summary>
+    public ClientSession(NetworkAddress broker, ConnectionSecurity security)
+        : this(new() { Bootstrap = [broker], AllowAutoTopicCreation = false }, "testbed-console", security)
+    {
+    }
+
+    private ClientSession(ClusterTarget target, ClientSecurity security, bool allowTopicCreation)
+        : this(
+            new ClusterOptions { Bootstrap = target.Bootstrap, AllowAutoTopicCreation = allowTopicCreation },
+            target.Settings.GetValueOrDefault("client.id", "testbed-cli").Trim(),
+            security.Connections) =>
+        _security = security;
+
+    private ClientSession(ClusterOptions options, string clientId, ConnectionSecurity security)
+    {
+        _options = options with
         {
-            _security = new ClientSecurity(target.Settings);
-        }
-        catch (SecuritySettingException error)
-        {
-            throw new CommandException($"--command-config: {error.Message}", ExitCode.Usage);
-        }
-        _options = new ClusterOptions
-        {
-            Bootstrap = target.Bootstrap,
-            AllowAutoTopicCreation = allowTopicCreation,
-            Connections = new ConnectionOptions
-            {
-                ClientId = target.Settings.GetValueOrDefault("client.id", "testbed-cli").Trim(),
-                SetupTimeoutMs = QueryTimeoutMs / 2,
-                Security = _security.Connections,
-            },
+            Connections =
+                new() { ClientId = clientId, SetupTimeoutMs = QueryTimeoutMs / 2, Security = security },
         };
         _shard = new ShardHost(new ShardOptions { Id = new ShardId(ClientNode, 0) });
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));
@@ -92,8 +96,7 @@ internal sealed class ClientSession : IAsyncDisposable
 
     /// <summary>Creates a producer, and waits until it knows the topic's partitions.</summary>
     public Task<Producer> OpenProducer(ProducerOptions options, string topic, CancellationToken cancel) =>
-        Run(
-        async cluster =>
+        Run(async cluster =>
         {
             var producer = new Producer(cluster, options);
             return await producer.Prepare(topic, cluster.Shard.Now.PlusMs(QueryTimeoutMs)) switch
@@ -104,8 +107,7 @@ internal sealed class ClientSession : IAsyncDisposable
                         _options.Bootstrap, ClientErrors.Words(cluster.LastFailure)),
                 var error => throw ClientErrors.OfTopic(topic, error),
             };
-        },
-        cancel);
+        }, cancel);
 
     /// <summary>Queues an action on the shard without waiting for it.</summary>
     public void Post(Action<ClusterClient> action) => _shard.Post(() => action(_cluster!));
@@ -119,7 +121,19 @@ internal sealed class ClientSession : IAsyncDisposable
             _shard.Stop();
         });
         await _shard.Completion;
-        _security.Dispose();
+        _security?.Dispose();
+    }
+
+    private static ClientSecurity Load(ClusterTarget target)
+    {
+        try
+        {
+            return new ClientSecurity(target.Settings);
+        }
+        catch (SecuritySettingException error)
+        {
+            throw new CommandException($"--command-config: {error.Message}", ExitCode.Usage);
+        }
     }
 
     private async EngineTask<bool> FindBrokers(ClusterClient cluster) =>

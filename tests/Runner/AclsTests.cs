@@ -9,7 +9,7 @@ using Testbed.Client;
 using Testbed.Node.Authorization;
 using Testbed.Node.Settings;
 using Testbed.Runner;
-using Testbed.Runner.Serving;
+using Testbed.Runner.Monitoring;
 using Testbed.Wire;
 using Xunit;
 
@@ -119,7 +119,8 @@ public sealed class AclsTests : IAsyncLifetime
     {
         using var folder = new TemporaryFolder();
         using var console = new StringWriter();
-        var log = new ConsoleLog(console) { DenialsFile = Path.Combine(folder.Path, "denied") };
+        var log =
+            new ConsoleLog(new NodeLog(console)) { DenialsFile = Path.Combine(folder.Path, "denied") };
         var denial = new AccessDenied(
             Requester.Of("a", "10.0.0.1"), ApiKey.Produce, AclOperation.Write, AclResource.Topic,
                 "t\nforged");

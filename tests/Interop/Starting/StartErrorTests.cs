@@ -134,20 +134,19 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
     public async Task A_name_that_nobody_knows_is_one_warning_with_the_nearest_name()
     {
         await using var broker = await BrokerProcess.Start("num.partition=3");
-        Assert.Equal(
-            "warning: num.partition is not a setting of Kafka or of Testbed and is ignored; "
-                + $"did you mean num.partitions?{Environment.NewLine}",
-            broker.Log);
+        Assert.EndsWith(
+            "Z warning: num.partition is not a setting of Kafka or of Testbed and is ignored; "
+                + "did you mean num.partitions?",
+            Assert.Single(broker.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
     }
 
     [Fact]
     public async Task A_setting_of_Kafka_that_does_nothing_here_is_one_warning()
     {
         await using var broker = await BrokerProcess.Start("log.cleaner.threads=1");
-        Assert.Equal(
-            "warning: log.cleaner.threads is a setting of Kafka that Testbed does not have yet; it is ignored"
-                + Environment.NewLine,
-            broker.Log);
+        Assert.EndsWith(
+            "log.cleaner.threads is a setting of Kafka that Testbed does not have yet; it is ignored",
+            Assert.Single(broker.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries)));
     }
 
     /// <summary>Folders that a broker has been in, each as a broker and cluster of its own.</summary>

@@ -69,7 +69,7 @@ public sealed class FewDescriptorsTests
         Assert.DoesNotContain("offline", broker.Log);
     }
 
-    private static CommandLine Limited(CommandLine command, int descriptorsMax) => CommandLine.Of(
+    internal static CommandLine Limited(CommandLine command, int descriptorsMax) => CommandLine.Of(
         "sh",
         ["-c", $"ulimit -n {descriptorsMax} && exec \"$@\"", "sh", command.Program, .. command.Arguments]);
 

@@ -43,6 +43,9 @@ internal sealed partial class BrokerProcess : IAsyncDisposable
     /// <summary>The log directory.</summary>
     public string Directory => _folder.Inside("data");
 
+    /// <summary>The address of its metrics and console, which changes with each start.</summary>
+    public string HttpUrl => _process!.OutputText.Split(" health at ")[1].Trim();
+
     public int ProcessId => _process!.Id;
 
     /// <summary>Everything the broker has said on its error stream, through all its lives.</summary>

@@ -15,7 +15,11 @@ internal static class Clients
     public const string KafkaJs = "kafkajs";
     public const string JavaTools = "Kafka's Java tools";
     public const string Chromium = "Chromium";
+    public const string Prometheus = "Prometheus";
+    public const string FakeTime = "libfaketime";
     public const string Conformance = "the conformance scenarios";
+
+    public const string FakeTimeLibrary = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
     /// <summary>Debian's own interpreter: the one that Debian's modules are installed for.</summary>
     private const string Python = "/usr/bin/python3";
@@ -40,6 +44,8 @@ internal static class Clients
         new(Chromium, "apt-get install chromium nodejs npm && npm ci --prefix tests/Interop/node", false,
             new(() => OnPath("chromium") && OnPath("node")
                 && Directory.Exists(Path.Combine(NodeScripts, "node_modules", "playwright-core")))),
+        new(Prometheus, "apt-get install prometheus", false, new(() => OnPath("promtool"))),
+        new(FakeTime, "apt-get install libfaketime", false, new(() => File.Exists(FakeTimeLibrary))),
         new(JavaTools, "put a Kafka into ../shared/kafka or name it by KAFKA_HOME; it needs Java 17", false,
             new(() => JavaTool.Home is not null && OnPath("java"))),
         new(Conformance, "put them into ../shared/conformance or name the folder by CONFORMANCE", false,
@@ -84,8 +90,8 @@ internal static class Clients
             "node", [Path.Combine(NodeScripts, script), bootstrap, .. arguments]));
 
     /// <summary>A script of `node/` that opens a page in the browser.</summary>
-    public static CommandLine BrowserCommand(string script, string page) =>
-        Required(Chromium, CommandLine.Of("node", [Path.Combine(NodeScripts, script), page]));
+    public static CommandLine BrowserCommand(string script, params string[] arguments) =>
+        Required(Chromium, CommandLine.Of("node", [Path.Combine(NodeScripts, script), .. arguments]));
 
     /// <summary>A tool by its name without kafka- and .sh.</summary>
     public static CommandLine JavaCommand(string tool, BrokerProcess broker, params string[] arguments) =>

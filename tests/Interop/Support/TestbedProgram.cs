@@ -13,11 +13,15 @@ internal static class TestbedProgram
 
     public static string Assembly { get; } = Find();
 
-    /// <summary>`testbed start` with these settings, each as name=value.</summary>
+    /// <summary>`testbed start` with these settings, each as name=value. HTTP gets a free port.</summary>
     public static CommandLine Start(IEnumerable<string> settings) =>
         CommandLine.Of(
             "dotnet",
-            [Assembly, "start", .. settings.SelectMany(static one => new[] { "--override", one })]);
+            [
+                Assembly, "start",
+                .. settings.Prepend("http.listener=http://127.0.0.1:0")
+                    .SelectMany(static one => new[] { "--override", one }),
+            ]);
 
     /// <summary>Any other command.</summary>
     public static CommandLine Run(params string[] arguments) =>

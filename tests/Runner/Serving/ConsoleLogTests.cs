@@ -8,7 +8,7 @@ using Testbed.Node.Coordinators;
 using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
-using Testbed.Runner.Serving;
+using Testbed.Runner.Monitoring;
 using Xunit;
 
 namespace Testbed.Tests.Runner.Serving;
@@ -85,7 +85,7 @@ public sealed class ConsoleLogTests
     public void A_console_that_cannot_be_written_harms_nobody()
     {
         var full = new OutputOfErrors(static () => new IOException("No space left on device"));
-        var log = new ConsoleLog(new StreamWriter(full) { AutoFlush = true });
+        var log = new ConsoleLog(new NodeLog(new StreamWriter(full) { AutoFlush = true }));
         log.OnEvent(new DescriptorsAwaited("/data"));
         log.OnEvent(new ControllerAwaited("1@localhost:9093"));
     }
@@ -105,8 +105,9 @@ public sealed class ConsoleLogTests
     public void A_line_begins_with_the_time_in_utc()
     {
         using var output = new StringWriter { NewLine = "\n" };
-        new ConsoleLog(output, new StoppedClock()).OnEvent(new ControllerAwaited("1@localhost:9093"));
-        Assert.StartsWith("2026-02-03T04:05:06.007Z waiting for the controllers: ", output.ToString());
+        new ConsoleLog(new NodeLog(output, new StoppedClock()))
+            .OnEvent(new ControllerAwaited("1@localhost:9093"));
+        Assert.StartsWith("2026-02-03T04:05:06.007Z warning: waiting for the controllers", output.ToString());
     }
 
     [Fact]
@@ -158,17 +159,17 @@ public sealed class ConsoleLogTests
         return new PartitionChanged(new TopicPartition("orders", index), before, after, toCome);
     }
 
-    /// <summary>The lines without their times.</summary>
+    /// <summary>The lines without their times, and without the level info.</summary>
     private static string Told<T>(params T[] happened)
         where T : struct, ITraceEvent
     {
         using var output = new StringWriter { NewLine = "\n" };
-        var log = new ConsoleLog(output, new StoppedClock());
+        var log = new ConsoleLog(new NodeLog(output, new StoppedClock()));
         foreach (var one in happened)
         {
             log.OnEvent(one);
         }
-        return output.ToString().Replace("2026-02-03T04:05:06.007Z ", "");
+        return output.ToString().Replace("2026-02-03T04:05:06.007Z ", "").Replace("info: ", "");
     }
 
     private sealed class StoppedClock : TimeProvider

@@ -1,6 +1,4 @@
-using System;
-using System.Globalization;
-using System.IO;
+using Microsoft.Extensions.Logging;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
@@ -11,53 +9,56 @@ using Testbed.Node.Metadata;
 using Testbed.Node.Placement;
 using Testbed.Node.Quorum;
 using Testbed.Node.Requests;
+using Testbed.Node.Requests.Monitoring;
 
-namespace Testbed.Runner.Serving;
+namespace Testbed.Runner.Monitoring;
 
 /// <summary>
-/// Writes a node's log for operators: warnings with advice, and changes in the cluster. Each line starts with
-/// the time in UTC.
+/// Turns a node's trace events into log entries for operators: warnings with advice, and changes in the
+/// cluster.
 /// </summary>
-/// <param name="output">Receives the log lines.</param>
-/// <param name="time">The clock for timestamps; null for the system clock.</param>
-public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : ITraceListener
+public sealed class ConsoleLog(NodeLog log) : ITraceListener
 {
-    private const string MoreFiles =
+    internal const string MoreFiles =
         "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit)";
 
-    private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ClusterChangeReporter _news = new();
+    private readonly ILogger _cluster = log.CreateLogger("cluster");
+    private readonly ILogger _requests = log.CreateLogger("requests");
+    private readonly ILogger _events = log.CreateLogger("events");
 
     // The reason for the last log directory failure. Partitions that go offline for the same reason get no
     // warning of their own.
     private string? _failure;
 
-    public bool WantsAppends => false;
+    public bool WantsAppends => _events.IsEnabled(LogLevel.Trace);
+
+    public bool WantsTraffic => _requests.IsEnabled(LogLevel.Debug);
 
     /// <summary>The file that lists denied operations; null for none.</summary>
     public string? DenialsFile { get; set; }
 
-    private SecurityLog Security => field ??= new SecurityLog(this, _time);
+    private SecurityLog Security => field ??= new SecurityLog(log, DenialsFile);
 
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {
+        if (happened is RequestAnswered or RecordsProduced or RecordsFetched or PartitionRefused)
+        {
+            if (WantsTraffic)
+            {
+                _requests.Say(happened is RequestAnswered ? LogLevel.Debug : LogLevel.Trace, happened);
+            }
+            return;
+        }
+        if (_events.IsEnabled(LogLevel.Debug))
+        {
+            _events.Say(LogLevel.Debug, happened);
+        }
         switch (happened)
         {
-            case PartitionsOpening opening:
-                Say(
-                    $"opening partitions: {opening.OpenCount} of {opening.PartitionCount}, "
-                        + $"{opening.ExaminedBytes >> 20} MiB of logs examined");
-                return;
-            case ControllerAwaited { Voters: "" }:
-                Say("waiting for the controllers that controller.quorum.bootstrap.servers names: none of "
-                    + "them has reported the voters. If the cluster is new, it needs a first voter: stop one "
-                    + "controller, empty its log directories, prepare them with `testbed format "
-                    + "--standalone`, and start it again. The other nodes then find it");
-                return;
-            case ControllerAwaited awaited:
-                Say("waiting for the controllers: a majority must be running, or all of them at the first "
-                    + $"start of a cluster. Voters: {awaited.Voters}");
+            case LoggerChanged it:
+                log.SetLevel(it.Logger, it.Level);
                 return;
             case LoginRefused or LoginFailed or SecurityReloaded or AccessDenied:
                 Security.OnEvent(happened);
@@ -70,11 +71,12 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
         }
         if (Words(happened) is { } words)
         {
-            Say($"warning: {words}");
+            var (logger, level) = PlaceOf(happened);
+            log.CreateLogger(logger).Say(level, happened, words);
         }
         foreach (var line in _news.LinesFor(happened))
         {
-            Say(line);
+            _cluster.Say(LogLevel.Information, happened.Name, line);
         }
     }
 
@@ -82,31 +84,30 @@ public sealed class ConsoleLog(TextWriter output, TimeProvider? time = null) : I
     {
     }
 
-    /// <summary>
-    /// Writes a line with a timestamp. Ignores write failures, such as a full disk, because an exception here
-    /// would stop the node.
-    /// </summary>
-    public void Say(string line)
+    private static (string Logger, LogLevel Level) PlaceOf(ITraceEvent happened) => happened switch
     {
-        try
-        {
-            output.WriteLine(Stamp(line));
-        }
-        catch (Exception)
-        {
-            // The failure cannot be reported anywhere else.
-        }
-    }
+        PartitionsOpening => ("storage", LogLevel.Information),
+        ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
+            ("cluster", LogLevel.Warning),
+        AcceptingPaused => ("network", LogLevel.Warning),
+        TransactionTimedOut or CoordinatorFailed => ("coordinator", LogLevel.Warning),
+        _ => ("storage", LogLevel.Warning),
+    };
 
-    internal string Stamp(string line) =>
-        string.Create(
-            CultureInfo.InvariantCulture, $"{_time.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {line}");
-
-    /// <summary>Returns the warning text for an event; null if the event needs no warning.</summary>
+    /// <summary>Returns the text for an event; null if the event needs none.</summary>
     private string? Words<T>(T happened)
         where T : struct, ITraceEvent =>
         happened switch
         {
+            PartitionsOpening it => $"opening partitions: {it.OpenCount} of {it.PartitionCount}, "
+                + $"{it.ExaminedBytes >> 20} MiB of logs examined",
+            ControllerAwaited { Voters: "" } => "waiting for the controllers that "
+                + "controller.quorum.bootstrap.servers names: none of them has reported the voters. If the "
+                + "cluster is new, it needs a first voter: stop one controller, empty its log directories, "
+                + "prepare them with `testbed format --standalone`, and start it again. The other nodes "
+                + "then find it",
+            ControllerAwaited it => "waiting for the controllers: a majority must be running, or all of them "
+                + $"at the first start of a cluster. Voters: {it.Voters}",
             LogDirectoryFailed directory => $"log directory {directory.Directory} is offline with all its "
                 + $"partitions: {directory.Reason}. Clients get KAFKA_STORAGE_ERROR for them; other log "
                 + "directories are not affected. Repair the disk and "

@@ -1,27 +1,29 @@
 using System;
 using System.IO;
 using System.Linq;
+using Microsoft.Extensions.Logging;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Net;
 using Testbed.Node.Authorization;
 using Testbed.Node.Requests;
 
-namespace Testbed.Runner.Serving;
+namespace Testbed.Runner.Monitoring;
 
 /// <summary>
 /// Reports failed logins in the node's log, and denied operations in a file of their own. Peers cause both,
 /// so the number of lines and the size of the file are limited.
 /// </summary>
-/// <param name="console">The node's log.</param>
-/// <param name="time">The clock for the limits.</param>
-internal sealed class SecurityLog(ConsoleLog console, TimeProvider time)
+/// <param name="log">The node's log.</param>
+/// <param name="denialsFile">The file that lists denied operations; null for none.</param>
+internal sealed class SecurityLog(NodeLog log, string? denialsFile)
 {
     private const long FileMaxBytes = 16 * 1024 * 1024;
     private const int LineMaxLength = 1000;
 
-    private readonly LineLimit _logins = new(time, lines: 10, TimeSpan.FromSeconds(10));
-    private readonly LineLimit _denials = new(time, lines: 1000, TimeSpan.FromSeconds(1));
+    private readonly ILogger _logger = log.CreateLogger("security");
+    private readonly LineLimit _logins = new(log.Time, lines: 10, TimeSpan.FromSeconds(10));
+    private readonly LineLimit _denials = new(log.Time, lines: 1000, TimeSpan.FromSeconds(1));
 
     public void OnEvent(ITraceEvent happened)
     {
@@ -33,10 +35,12 @@ internal sealed class SecurityLog(ConsoleLog console, TimeProvider time)
             case LoginFailed it:
                 Warn($"this node cannot log in at {it.Server}: {it.Problem}");
                 break;
+            case SecurityReloaded { Problem: null } it:
+                _logger.Say(
+                    LogLevel.Information, it, "a keystore or truststore has changed; new connections use it");
+                break;
             case SecurityReloaded it:
-                console.Say(it.Problem is null
-                    ? "a keystore or truststore has changed; new connections use it"
-                    : $"warning: {it.Problem}. The previous keys stay in use.");
+                _logger.Say(LogLevel.Warning, it, $"{it.Problem}. The previous keys stay in use.");
                 break;
             case AccessDenied it:
                 OnDenied(it);
@@ -52,9 +56,9 @@ internal sealed class SecurityLog(ConsoleLog console, TimeProvider time)
         {
             Warn($"{line}. If it is a node of this cluster, add it to super.users");
         }
-        if (console.DenialsFile is { } file && _denials.Admit(Printable(line)) is { } admitted)
+        if (denialsFile is { } file && _denials.Admit(Printable(line)) is { } admitted)
         {
-            Append(file, console.Stamp(admitted));
+            Append(file, $"{log.Timestamp} {admitted}");
         }
     }
 
@@ -67,7 +71,7 @@ internal sealed class SecurityLog(ConsoleLog console, TimeProvider time)
     {
         if (_logins.Admit(Printable(line)) is { } admitted)
         {
-            console.Say($"warning: {admitted}");
+            _logger.Say(LogLevel.Warning, "access-refused", admitted);
         }
     }
 

@@ -1,0 +1,79 @@
+# Rules for Prometheus. They expect the job name testbed; see docs/metrics.md.
+groups:
+  - name: testbed
+    rules:
+      # A coordinator knows the committed offsets, and a leader the ends of the partitions.
+      - record: kafka_consumergroup_lag
+        expr: >-
+          clamp_min(-(max by (job, consumergroup, topic, partition) (kafka_consumergroup_current_offset)
+          - on (job, topic, partition) group_left
+          max by (job, topic, partition) (kafka_topic_partition_current_offset)), 0)
+      - alert: TestbedNodeDown
+        expr: up{job="testbed"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not respond. Start the node, or check its network."
+      - alert: TestbedNodeNotReady
+        expr: testbed_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not serve clients. Its log has the reason."
+      - alert: TestbedNoActiveController
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No controller is active. Start a majority of the controllers."
+      - alert: TestbedOfflinePartitions
+        expr: kafka_controller_kafkacontroller_offlinepartitionscount > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions have no leader. Start their brokers; testbed health lists them."
+      - alert: TestbedUnderMinIsr
+        expr: kafka_server_replicamanager_underminisrpartitioncount > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partitions refuse writes with acks=all. Start their brokers."
+      - alert: TestbedUnderReplicated
+        expr: kafka_server_replicamanager_underreplicatedpartitions > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.instance }} lack replicas. Run testbed health."
+      - alert: TestbedDirectoryOffline
+        expr: testbed_problem{kind="directory-offline"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A log directory of {{ $labels.instance }} has failed. Repair the disk and restart the node."
+      - alert: TestbedDiskAlmostFull
+        expr: testbed_problem{kind="disk-almost-full"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A disk of {{ $labels.instance }} is almost full. Lower the retention, or enlarge the disk."
+      - alert: TestbedNodeCutOff
+        expr: testbed_problem{kind="no-controller"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no controller. Check its network."
+      - alert: TestbedFollowerBehind
+        expr: testbed_problem{kind="follower-behind"} > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A follower of {{ $labels.instance }} runs, but does not catch up. Check its disk and network."
+      - alert: TestbedFewDescriptors
+        expr: testbed_problem{kind="no-descriptors"} > 0 or process_open_fds{job="testbed"} / process_max_fds > 0.8
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs out of file descriptors. Raise LimitNOFILE or ulimit -n."
+      - alert: TestbedClockJump
+        expr: testbed_problem{kind="clock-jump"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} has jumped. Check its time synchronization."

@@ -1,0 +1,13 @@
+#!/bin/sh
+# Packs one log directory of a stopped node.
+. "$(dirname "$0")/common.sh"
+[ $# -eq 2 ] || usage 'LOG-DIRECTORY FILE.tar.gz'
+[ -f "$1/meta.properties" ] || fail "$1 is not a log directory"
+[ ! -e "$2" ] || fail "$2 exists"
+
+# A running node holds this lock. Holding it also keeps the node from starting.
+exec 9<"$1/.lock"
+flock -n 9 || fail "a node is using $1. Stop it first"
+tar --create --gzip --sparse --directory "$1" --file - . >"$2.part"
+mv "$2.part" "$2"
+say "wrote $2"

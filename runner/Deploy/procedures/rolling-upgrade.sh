@@ -1,0 +1,16 @@
+#!/bin/sh
+# Restarts the nodes one at a time. NODE_UPGRADE, if set, runs while a node is stopped.
+. "$(dirname "$0")/common.sh"
+[ $# -gt 0 ] || usage 'ID...'
+require_id "$@"
+require NODE_STOP NODE_START
+
+wait_until_healthy
+for id; do
+    say "restarting node $id"
+    hook "$NODE_STOP" "$id"
+    hook "${NODE_UPGRADE:-true}" "$id"
+    hook "$NODE_START" "$id"
+    wait_until_healthy
+done
+elect_preferred_leaders

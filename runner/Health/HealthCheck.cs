@@ -1,0 +1,62 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+
+namespace Testbed.Runner;
+
+/// <summary>Asks a cluster for everything that <see cref="ClusterHealth"/> judges.</summary>
+internal sealed record HealthCheck(string Summary, List<HealthProblem> Problems)
+{
+    private const long TimeoutMs = ClientSession.QueryTimeoutMs;
+
+    public IReadOnlyList<BrokerDescription> Brokers { get; private init; } = [];
+
+    public IReadOnlyList<TopicDescription> Topics { get; private init; } = [];
+
+    public static async Task<HealthCheck> Run(ClientSession session, CancellationToken cancel)
+    {
+        try
+        {
+            return await Ask(session, cancel);
+        }
+        catch (CommandException error)
+        {
+            return new(
+                "the state is unknown",
+                [new("cluster-unknown", error.Message.TrimEnd('.', '?'), "Check the brokers' logs")]);
+        }
+    }
+
+    private static async Task<HealthCheck> Ask(ClientSession session, CancellationToken cancel)
+    {
+        var cluster = await session.Query(
+            static admin => admin.DescribeCluster(TimeoutMs, withFenced: true), cancel);
+        var running = cluster.Brokers.Where(static one => !one.IsFenced).ToList();
+        var directories = Task.WhenAll(running.Select(async one => ClusterHealth.OfDirectories(
+            one.Id.Value, await new ReplicaQueries(session, cancel).Directories(one.Id.Value))));
+        var quorum = await session.Run(static client => new Admin(client).DescribeQuorum(TimeoutMs), cancel);
+        var queries = new TopicAdminQueries(session, cancel);
+        var topics = quorum.IsOk
+            ? await queries.AddReassignments(await queries.List())
+            : await queries.List();
+        // A topic whose replicas are all in sync is healthy with any settings.
+        var troubled = topics.Where(static topic => topic.Partitions.Any(
+            static it => it.Leader.Value < 0 || it.Isr.Count < it.Replicas.Count)).ToList();
+        return new(
+            $"{running.Count} of {cluster.Brokers.Count} brokers, "
+                + $"{topics.Sum(static topic => topic.Partitions.Count)} partitions"
+                + (quorum.IsOk ? $", controller {quorum.Value.Leader} is active" : ""),
+            [
+                .. ClusterHealth.OfQuorum(quorum),
+                .. ClusterHealth.OfBrokers(cluster),
+                .. (await directories).SelectMany(static problems => problems),
+                .. ClusterHealth.OfPartitions(troubled, await queries.Configs(troubled)),
+            ])
+        {
+            Brokers = cluster.Brokers,
+            Topics = topics,
+        };
+    }
+}

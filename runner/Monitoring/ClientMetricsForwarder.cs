@@ -1,0 +1,138 @@
+using System;
+using System.Buffers.Binary;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Http;
+using System.Text;
+using System.Threading.Channels;
+using System.Threading.Tasks;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Testbed.Foundation;
+using Testbed.Node.Requests.Monitoring;
+
+namespace Testbed.Runner.Monitoring;
+
+/// <summary>
+/// Posts the metrics that clients push (KIP-714) to the OTLP endpoint. They are already in OTLP's format, so
+/// only the client's attributes are added. Pushes are dropped while the endpoint does not keep up.
+/// </summary>
+internal sealed class ClientMetricsForwarder : IDisposable
+{
+    private const int WaitingMax = 64;
+    private const int PostedBytesMax = 4 * 1024 * 1024;    // the default limit of gRPC servers
+    private const uint FirstField = 1 << 3 | 2;    // the tag of field 1 with a length
+
+    private readonly Channel<ClientMetricsPushed> _waiting =
+        Channel.CreateBounded<ClientMetricsPushed>(WaitingMax);
+    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(10) };
+    private readonly OtlpVariables _variables;
+    private readonly Uri _url;
+    private readonly NodeId _node;
+
+    public ClientMetricsForwarder(OtlpVariables variables, NodeId node, ILogger logger)
+    {
+        (_variables, _url, _node) = (variables, variables.MetricsUrl, node);
+        _ = Task.Run(() => Run(logger));
+    }
+
+    public void Add(ClientMetricsPushed pushed) => _waiting.Writer.TryWrite(pushed);
+
+    public void Dispose()
+    {
+        _waiting.Writer.Complete();
+        _http.Dispose();
+    }
+
+    private async Task Run(ILogger logger)
+    {
+        var isFailing = false;
+        await foreach (var pushed in _waiting.Reader.ReadAllAsync())
+        {
+            try
+            {
+                await Post(Label(pushed));
+                isFailing = false;
+            }
+            catch (InvalidProtocolBufferException)
+            {
+                logger.Say(LogLevel.Debug, pushed, "the metrics of a client are malformed");
+            }
+            catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+            {
+                logger.Say(
+                    isFailing ? LogLevel.Debug : LogLevel.Warning,
+                    "export-failed",
+                    $"the metrics of clients are not exported: {error.Message} Check the collector.");
+                isFailing = true;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Appends a second `resource` to each ResourceMetrics. Protobuf merges it with the first.
+    /// </summary>
+    private byte[] Label(ClientMetricsPushed pushed)
+    {
+        var attributes = pushed.Client.Attributes
+            .Concat([("principal", pushed.Principal), ("node_id", $"{_node}")])
+            .SelectMany(static it => Field(1, [.. Text(1, it.Item1), .. Field(2, Text(1, it.Item2))]));
+        var resource = Field(1, [.. attributes]);
+        using var input = new CodedInputStream(pushed.Metrics.ToArray());
+        using var labelled = new MemoryStream();
+        while (input.ReadTag() is not 0 and var tag && labelled.Length < PostedBytesMax)
+        {
+            if (tag == FirstField)
+            {
+                labelled.Write(Field(1, [.. input.ReadBytes(), .. resource]));
+            }
+            else
+            {
+                input.SkipLastField();
+            }
+        }
+        return labelled.ToArray();
+    }
+
+    private static byte[] Text(int number, string text) => Field(number, Encoding.UTF8.GetBytes(text));
+
+    private static byte[] Field(int number, byte[] content)
+    {
+        using var bytes = new MemoryStream();
+        using (var output = new CodedOutputStream(bytes, leaveOpen: true))
+        {
+            output.WriteTag(number, WireFormat.WireType.LengthDelimited);
+            output.WriteBytes(UnsafeByteOperations.UnsafeWrap(content));
+        }
+        return bytes.ToArray();
+    }
+
+    private async Task Post(byte[] message)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Post, _url);
+        if (_variables.IsGrpc)
+        {
+            var prefix = new byte[5];    // not compressed, and the length
+            BinaryPrimitives.WriteInt32BigEndian(prefix.AsSpan(1), message.Length);
+            message = [.. prefix, .. message];
+            request.Version = HttpVersion.Version20;
+            request.VersionPolicy = HttpVersionPolicy.RequestVersionExact;
+            request.Headers.TE.ParseAdd("trailers");
+        }
+        request.Content = new ByteArrayContent(message);
+        request.Content.Headers.ContentType =
+            new(_variables.IsGrpc ? "application/grpc" : "application/x-protobuf");
+        foreach (var (name, value) in _variables.Headers)
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+        using var response = (await _http.SendAsync(request)).EnsureSuccessStatusCode();
+        var status = response.Headers.Concat(response.TrailingHeaders)
+            .FirstOrDefault(static it => it.Key == "grpc-status").Value?.First();
+        if (status is not (null or "0"))
+        {
+            throw new HttpRequestException($"The gRPC status is {status}.");
+        }
+    }
+}

@@ -1,0 +1,173 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics.Metrics;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+using Testbed.Node;
+using Testbed.Node.Controller;
+
+namespace Testbed.Runner.Monitoring;
+
+/// <summary>
+/// The instruments of a node. Gauges come from one <see cref="NodeReading"/> for each collection. With
+/// underscores for the dots, a name is that of Kafka's JMX exporter if the meaning is the same.
+/// </summary>
+internal sealed class NodeMeters
+{
+    public const string Name = "Testbed";
+
+    private const string Replicas = "kafka.server.replicamanager.";
+    private const string Controller = "kafka.controller.kafkacontroller.";
+    private const long ReadingKeptMs = 1_000;
+
+    private readonly NodeMonitor _monitor;
+    private volatile NodeReading? _reading;
+    private long _readAtMs;
+
+    public NodeMeters(NodeMonitor monitor)
+    {
+        _monitor = monitor;
+        Traffic = new TrafficMeters(Meter);
+        AddBroker();
+        AddPartitions();
+        AddController();
+        AddMachine();
+    }
+
+    public Meter Meter { get; } = new(Name);
+
+    public TrafficMeters Traffic { get; }
+
+    public static Measurement<long> Of(long value, params ReadOnlySpan<(string Name, object Value)> labels)
+    {
+        var tags = new KeyValuePair<string, object?>[labels.Length];
+        for (var i = 0; i < labels.Length; i++)
+        {
+            tags[i] = new(labels[i].Name, labels[i].Value);
+        }
+        return new(value, tags);
+    }
+
+    /// <summary>Reads the node for the next collection. Returns false if it does not respond.</summary>
+    public async Task<bool> Refresh()
+    {
+        var reading = await _monitor.Read(isComplete: true);
+        (_reading, _readAtMs) = (reading, Environment.TickCount64);
+        if (reading is not null)
+        {
+            Traffic.ForgetDeletedTopics(reading.Status.Image);
+        }
+        return reading is not null;
+    }
+
+    private void AddBroker()
+    {
+        Gauge("testbed.ready", "1 if /health/ready succeeds.", static it =>
+            it.Status.NotReady is null ? 1 : 0);
+        Gauge("testbed.connections", "Open connections.", static it => it.Status.ConnectionCount);
+        Gauge("testbed.metadata.lag", "Unapplied metadata records.", static it => it.Status.MetadataLag);
+        Gauges("testbed.problem", "The number of problems of one kind.", static it =>
+            NodeReading.ProblemKinds.Select(
+                kind => Of(it.Problems.Count(one => one.Kind == kind), ("kind", kind))));
+        Count("partitioncount", "Replicas on this broker.", static _ => true);
+        Count("leadercount", "Partitions that this broker leads.", static it => it.IsLeader);
+        Count("offlinereplicacount", "Replicas whose logs are offline.", static it => it.IsOffline);
+        Count("underminisrpartitioncount", "Led partitions that refuse acks=all.", static it =>
+            it.IsUnderMinIsr);
+        Gauge(Replicas + "underreplicatedpartitions", "Led partitions with a shrunk ISR.", static it =>
+            it.Partitions.Count(
+                one => one.State.Leader == it.Status.Id && NodeReading.IsUnderReplicated(one.State)));
+        Gauge("testbed.follower.lag.max", "The most records that a follower lacks.", static it =>
+            it.Status.Replicas.Max(static one => (long?)one.FollowerLag) ?? 0);
+        Gauges("testbed.groups", "Groups that this broker coordinates.", static it =>
+            it.Status.Groups.CountBy(static one => one.State)
+                .Select(static one => Of(one.Value, ("state", one.Key))));
+        Gauges("kafka.consumergroup.current.offset", "The committed offset of a group.", static it =>
+            from one in it.Status.Groups
+            from committed in one.Offsets
+            select Of(
+                committed.Offset.Value,
+                ("consumergroup", one.Id),
+                ("topic", committed.Partition.Topic),
+                ("partition", committed.Partition.Partition)));
+
+        void Count(string name, string text, Func<ReplicaStatus, bool> counts) =>
+            Gauge(Replicas + name, text, it => it.Status.Replicas.Count(counts));
+    }
+
+    private void AddPartitions()
+    {
+        Each("kafka.log.log.size", "Bytes of a replica.", static it => it.SizeBytes);
+        Each("kafka.log.log.logstartoffset", "A replica's log start offset.", static it => it.Start.Value);
+        Each("kafka.log.log.logendoffset", "A replica's log end offset.", static it => it.End.Value);
+        Each("kafka.topic.partition.current.offset", "The high watermark of a led partition.", static it =>
+            it.IsLeader ? it.HighWatermark.Value : null);
+        Gauge("testbed.transaction.lag.max", "The most records that a transaction hides.", static it =>
+            it.Status.Replicas.Max(static one => (long?)(one.HighWatermark - one.LastStableOffset)) ?? 0);
+
+        void Each(string name, string text, Func<ReplicaStatus, long?> read) => Gauges(name, text, it =>
+            from one in it.Status.Replicas
+            let value = read(one)
+            where value is not null
+            select Of(value.Value, ("topic", one.Partition.Topic), ("partition", one.Partition.Partition)));
+    }
+
+    /// <summary>Only the active controller reports these, so that their sum is the cluster's value.</summary>
+    private void AddController()
+    {
+        Gauge("kafka.server.raft.metrics.current.epoch", "The quorum's epoch.", static it =>
+            it.Status.QuorumEpoch.Value);
+        Active("activecontrollercount", "1 on the active controller.", static _ => 1);
+        Active("activebrokercount", "Unfenced brokers.", static it => it.Status.Image.LiveBrokers.Count());
+        Active("fencedbrokercount", "Fenced brokers.", static it =>
+            it.Status.Image.Brokers.Count(static one => one.IsFenced));
+        Active("globaltopiccount", "Topics.", static it => it.Status.Image.Topics.Count());
+        Count("globalpartitioncount", "Partitions.", static _ => true);
+        Count("offlinepartitionscount", "Leaderless partitions.", static it => it.Leader == NodeId.None);
+        Count("preferredreplicaimbalancecount", "Partitions not led by their first replica.", static it =>
+            it.Leader.Value != it.Replicas[0]);
+
+        void Active(string name, string text, Func<NodeReading, long> read) =>
+            Gauge(Controller + name, text, it => it.Status.Controller == it.Status.Id ? read(it) : 0);
+
+        void Count(string name, string text, Func<PartitionImage, bool> counts) =>
+            Active(name, text, it => it.Partitions.Count(one => counts(one.State)));
+    }
+
+    private void AddMachine()
+    {
+        Gauge("kafka.log.logmanager.offlinelogdirectorycount", "Failed log directories.", static it =>
+            it.Disks.Count(static one => one.OfflineReason is not null));
+        Disks("testbed.disk.total.bytes", "The size of a log directory's disk.", static it => it.TotalBytes);
+        Disks("testbed.disk.usable.bytes", "Free space on that disk.", static it => it.UsableBytes);
+        Gauge("process.resident.memory.bytes", "Resident memory.", static _ => Environment.WorkingSet);
+        Gauge("process.open.fds", "Open file descriptors.", static _ => ProcessDescriptors.Count());
+        Gauge("process.max.fds", "The limit of file descriptors.", static _ => ProcessDescriptors.Max);
+        Meter.CreateObservableCounter(
+            "process.cpu.seconds",
+            static () => Environment.CpuUsage.TotalTime.TotalSeconds,
+            description: "Processor time.");
+
+        void Disks(string name, string text, Func<DiskReading, long?> read) => Gauges(name, text, it =>
+            from one in it.Disks
+            where read(one) is not null
+            select Of(read(one)!.Value, ("directory", one.Path)));
+    }
+
+    private void Gauge(string name, string text, Func<NodeReading, long?> read) =>
+        Gauges(name, text, it => read(it) is { } value ? [new(value)] : []);
+
+    private void Gauges(string name, string text, Func<NodeReading, IEnumerable<Measurement<long>>> read) =>
+        Meter.CreateObservableGauge(name, () => Current() is { } it ? read(it) : [], description: text);
+
+    /// <summary>Blocks for a new reading if the last is old, because collection is synchronous.</summary>
+    private NodeReading? Current()
+    {
+        if (Environment.TickCount64 - _readAtMs > ReadingKeptMs)
+        {
+            Task.WaitAny(Refresh());
+        }
+        return _reading;
+    }
+}

@@ -1,0 +1,121 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using Testbed.Foundation;
+using Testbed.Net;
+using Testbed.Node.Requests.Monitoring;
+
+namespace Testbed.Runner.Monitoring;
+
+/// <summary>
+/// Listens to the trace of a real node and passes each event to the log and the metrics. It also reads the
+/// node's state periodically, and logs the problems that begin or end.
+/// </summary>
+internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListener
+{
+    /// <summary>A node whose event loop does not respond within this time is not alive.</summary>
+    public static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan CheckPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DescriptorsRemembered = TimeSpan.FromSeconds(30);
+
+    private readonly ClockWatch _clock = new(log.Time);
+    private readonly Lock _lock = new();
+    private volatile NodeMeters? _meters;
+    private long _descriptorsLackedAt;    // a timestamp of the log's clock; 0 for never
+
+    /// <summary>Set once the node listens.</summary>
+    public NodeHost? Node { get; set; }
+
+    /// <summary>Set before the node starts, if metrics are exported.</summary>
+    public Action<ClientMetricsPushed>? OnClientMetrics { get; set; }
+
+    /// <summary>The instruments. They cost nothing until their first use, and count from then on.</summary>
+    public NodeMeters Meters
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _meters ??= new NodeMeters(this);
+            }
+        }
+    }
+
+    public bool WantsAppends => console.WantsAppends;
+
+    public bool WantsTraffic => _meters is not null || console.WantsTraffic;
+
+    public bool WantsClientMetrics => OnClientMetrics is not null;
+
+    public void OnEvent<T>(in T happened)
+        where T : struct, ITraceEvent
+    {
+        console.OnEvent(happened);
+        _meters?.Traffic.OnEvent(happened);
+        if (happened is AcceptingPaused or DescriptorsAwaited)
+        {
+            Volatile.Write(ref _descriptorsLackedAt, log.Time.GetTimestamp());
+        }
+        else if (happened is ClientMetricsPushed pushed)
+        {
+            OnClientMetrics?.Invoke(pushed);
+        }
+    }
+
+    public void OnMark(string name)
+    {
+    }
+
+    /// <summary>Returns null if the node has stopped, or does not respond in time.</summary>
+    /// <param name="isComplete">False to leave out the replicas and the groups.</param>
+    public async Task<NodeReading?> Read(bool isComplete)
+    {
+        try
+        {
+            var lackedAt = Volatile.Read(ref _descriptorsLackedAt);
+            return Node is null || await Node.Describe(isComplete).WaitAsync(ResponseLimit) is not { } status
+                ? null
+                : new NodeReading(status, [.. status.Directories.Select(DiskReading.Of)])
+                {
+                    LacksDescriptors =
+                        lackedAt != 0 && log.Time.GetElapsedTime(lackedAt) < DescriptorsRemembered,
+                    ClockJump = _clock.RecentJump(),
+                };
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Logs each problem that two checks in a row find, which excludes quick restarts.</summary>
+    public async Task Watch(CancellationToken stop)
+    {
+        var logger = log.CreateLogger("node");
+        var (seen, told) = (new List<HealthProblem>(), new List<HealthProblem>());
+        using var timer = new PeriodicTimer(CheckPause);
+        await using var stopping = stop.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        {
+            if (await Read(isComplete: false) is not { Problems: var now })
+            {
+                continue;
+            }
+            foreach (var ended in told.Except(now).ToList())
+            {
+                logger.Say(LogLevel.Information, ended.Kind, $"no longer true: {ended.Words}");
+                told.Remove(ended);
+            }
+            foreach (var begun in now.Intersect(seen).Except(told).ToList())
+            {
+                logger.Say(LogLevel.Warning, begun.Kind, $"{begun.Words}. {begun.Fix}.");
+                told.Add(begun);
+            }
+            seen = [.. now];
+        }
+    }
+}

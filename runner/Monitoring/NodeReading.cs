@@ -1,0 +1,118 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node;
+using Testbed.Node.Controller;
+
+namespace Testbed.Runner.Monitoring;
+
+/// <summary>A node's state at one moment, with the values that its machine adds.</summary>
+public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> Disks)
+{
+    private const int NamesMax = 3;
+
+    /// <summary>The kinds that <see cref="Problems"/> can have.</summary>
+    public static IReadOnlyList<string> ProblemKinds { get; } =
+    [
+        "directory-offline", "disk-almost-full", "no-controller", "broker-down", "follower-behind",
+        "no-descriptors", "clock-jump",
+    ];
+
+    /// <summary>True if the node has lately waited for a file descriptor.</summary>
+    public bool LacksDescriptors { get; init; }
+
+    /// <summary>The size of a recent jump of the machine's clock; null if there was none.</summary>
+    public TimeSpan? ClockJump { get; init; }
+
+    /// <summary>All partitions of the cluster, as this node knows them.</summary>
+    public IReadOnlyList<(string Topic, PartitionImage State)> Partitions => field ??=
+        [.. Status.Image.Topics.SelectMany(static it => it.Partitions, static (it, one) => (it.Name, one))];
+
+    public IReadOnlyList<HealthProblem> Problems => field ??= [.. OfMachine(), .. OfCluster()];
+
+    /// <summary>Whether replicas are outside the ISR, apart from those that a reassignment adds.</summary>
+    public static bool IsUnderReplicated(PartitionImage it) =>
+        it.Isr.Count < it.Replicas.Count - it.AddingReplicas.Count;
+
+    private IEnumerable<HealthProblem> OfMachine()
+    {
+        foreach (var disk in Disks)
+        {
+            if (disk.OfflineReason is { } reason)
+            {
+                yield return new(
+                    "directory-offline",
+                    $"the log directory {disk.Path} is offline: {reason}",
+                    "Repair or mount the disk, or free some space, and restart the node");
+            }
+            else if (ClusterHealth.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
+            {
+                yield return full;
+            }
+        }
+        if (LacksDescriptors)
+        {
+            yield return new(
+                "no-descriptors",
+                "the node has run out of file descriptors",
+                $"Reduce the number of connections, or {ConsoleLog.MoreFiles}");
+        }
+        if (ClockJump is { } jump)
+        {
+            yield return new(
+                "clock-jump",
+                $"the machine's clock has jumped {(jump > TimeSpan.Zero ? "forward" : "back")} by "
+                    + $"{jump.Duration().TotalSeconds:F0} s",
+                "Check its time synchronization (timedatectl), because retention and expiry use that clock");
+        }
+    }
+
+    private IEnumerable<HealthProblem> OfCluster()
+    {
+        if (Status.Controller == NodeId.None)
+        {
+            // Without a controller, the node's view of the other brokers is out of date.
+            return
+            [
+                new("no-controller", "the node reaches no active controller",
+                    "Check its network, and that a majority of the controllers runs"),
+            ];
+        }
+        var down = Status.Image.Brokers.Where(it => it.IsFenced && it.Id != Status.Id)
+            .Select(static it => ClusterHealth.BrokerDown(it.Id, it.Endpoints[0].Address));
+        var behind =
+            from one in Partitions
+            where one.State.Leader == Status.Id && IsUnderReplicated(one.State)
+            from replica in one.State.Replicas.Except(one.State.Isr).Except(one.State.AddingReplicas)
+            where Status.Image.Broker(new NodeId(replica)) is { IsActive: true }
+            group $"{one.Topic}-{one.State.Index}" by replica into names
+            select new HealthProblem(
+                "follower-behind",
+                $"broker {names.Key} runs, but is not in sync for {string.Join(", ", names.Take(NamesMax))}"
+                    + (names.Skip(NamesMax).Any() ? " and more" : ""),
+                "Check its disk, its network to this broker, and the replication throttles");
+        return down.Concat(behind);
+    }
+}
+
+/// <summary>A log directory and the space on its disk. The sizes are null if they cannot be read.</summary>
+public sealed record DiskReading(string Path, string? OfflineReason, long? TotalBytes, long? UsableBytes)
+{
+    /// <summary>Also notices a vanished directory, which the engine finds only at its next use.</summary>
+    public static DiskReading Of(DirectoryStatus directory)
+    {
+        var reason = directory.OfflineReason
+            ?? (File.Exists($"{directory.Path}/meta.properties") ? null : "its files are gone");
+        try
+        {
+            var drive = new DriveInfo(System.IO.Path.GetFullPath(directory.Path));
+            return new(directory.Path, reason, drive.TotalSize, drive.AvailableFreeSpace);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return new(directory.Path, reason, null, null);
+        }
+    }
+}

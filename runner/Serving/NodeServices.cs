@@ -1,0 +1,76 @@
+using System;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using Testbed.Foundation;
+using Testbed.Net;
+using Testbed.Node.Settings;
+using Testbed.Runner.Monitoring;
+using Testbed.Runner.Web;
+
+namespace Testbed.Runner.Serving;
+
+/// <summary>Starts and stops a node's monitoring: its log, its HTTP address and the OTLP export.</summary>
+internal sealed class NodeServices : IAsyncDisposable
+{
+    private readonly NodeLog _log;
+    private readonly NodeMonitor _monitor;
+    private readonly WebSettings? _webSettings;
+    private readonly IDisposable? _export;
+    private readonly CancellationTokenSource _stop = new();
+    private WebListener? _web;
+    private Task _watching = Task.CompletedTask;
+
+    /// <exception cref="CommandException">A setting or a variable is invalid.</exception>
+    public NodeServices(NodeSettings settings, NodeLog log)
+    {
+        (_log, _webSettings) = (log, WebSettings.Read(settings));
+        _monitor = new NodeMonitor(log, new ConsoleLog(log)
+        {
+            DenialsFile = settings.Values.Text(BrokerSettingTable.AuthorizerLog)
+                ?? Path.Combine(settings.LogDirectories[0], "authorizer.log"),
+        });
+        if (new OtlpVariables(ThisMachine.Variables) is var variables
+            && (variables.ExportsMetrics || variables.ExportsTraces))
+        {
+            _export = OtlpExport.Start(variables, settings.NodeId, _monitor, log.CreateLogger("node"));
+        }
+    }
+
+    public ITrace Trace => new RealTrace { Listener = _monitor };
+
+    /// <summary>The line that tells where the HTTP address is; null if the node has none.</summary>
+    public string? Announcement => _web is null ? null
+        : $"{(_webSettings!.HasConsole ? "console, " : "")}metrics and health at {_web.Url}";
+
+    /// <summary>Binds the HTTP address. Returns an error message that ends the start, or null.</summary>
+    public string? OnListening(NodeHost node)
+    {
+        _monitor.Node = node;
+        _watching = _monitor.Watch(_stop.Token);
+        try
+        {
+            _web = _webSettings is null ? null : WebListener.Bind(_webSettings, _monitor, _log);
+            return null;
+        }
+        catch (CommandException error) when (_webSettings!.IsDefault)
+        {
+            _log.CreateLogger("http").Say(LogLevel.Warning, "http-failed", error.Message);
+            return null;
+        }
+        catch (CommandException error)
+        {
+            return error.Message;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _watching;
+        await (_web?.DisposeAsync() ?? default);
+        _export?.Dispose();
+        _stop.Dispose();
+    }
+}

@@ -1,0 +1,128 @@
+// The list of consumer groups, and the page of one group with its lag and the reset of its offsets.
+import { uPlot, useEffect, useRef, useState } from './vendor.js';
+import { get, post, useData, useWork } from './api.js';
+import { Choice, count, Field, Form, href, html, Loaded, Outcome, plural, Table, Title } from './parts.js';
+
+const samplesMax = 1200;
+const chartHeight = 200;
+
+// The times and the lags of each group that this tab has shown.
+const histories = new Map();
+
+export const Groups = () => html`
+  <${Title}>Consumer groups<//>
+  <${Loaded} from=${useData('groups')}>${rows => html`
+    <${Table} label="Groups" rows=${rows} find=${it => it.id} empty="There are no groups that you may see." columns=${[
+      ['Group', it => html`<a href=${href('group', { id: it.id })}>${it.id}</a>`, 'long'],
+      ['State', it => it.state],
+      ['Protocol', it => it.type],
+    ]} />`}
+  <//>`;
+
+// Null if the end of a partition is unknown, because the sum would be too small.
+const lagOf = ({ partitions }) =>
+  partitions.some(it => it.end == null) ? null : partitions.reduce((sum, it) => sum + Math.max(0, it.lag ?? 0), 0);
+
+function LagChart({ id, group }) {
+  const box = useRef();
+  const chart = useRef();
+  useEffect(() => {
+    const element = box.current;
+    const axis = { stroke: () => getComputedStyle(element).color, grid: { stroke: '#8883' }, ticks: { show: false } };
+    chart.current = new uPlot({
+      width: element.clientWidth,
+      height: chartHeight,
+      legend: { show: false },
+      cursor: { show: false },
+      scales: {
+        x: { range: (_, first, last) => [first, Math.max(last, first + 60)] },
+        y: { range: (_, low, high) => [0, Math.max(10, 1.1 * high)] },
+      },
+      tzDate: seconds => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC'),
+      axes: [{ ...axis, space: 90, values: '{HH}:{mm}:{ss}' }, { ...axis, size: 80 }],
+      series: [{}, { stroke: '#4c86e8', fill: '#4c86e833', width: 2, points: { show: (it) => it.data[0].length < 20 } }],
+    }, [[], []], element);
+    const resizing = new ResizeObserver(() => chart.current.setSize({ width: element.clientWidth, height: chartHeight }));
+    resizing.observe(element);
+    const scheme = matchMedia('(prefers-color-scheme: dark)');
+    scheme.onchange = () => chart.current.redraw();
+    return () => {
+      scheme.onchange = null;
+      resizing.disconnect();
+      chart.current.destroy();
+    };
+  }, []);
+  useEffect(() => {
+    const samples = [...histories.get(id) ?? [], [Date.now() / 1000, lagOf(group)]].slice(-samplesMax);
+    histories.set(id, samples);
+    chart.current.setData([samples.map(it => it[0]), samples.map(it => it[1])]);
+  }, [group]);
+  return html`<div class="chart" ref=${box} role="img" aria-label=${`Lag over time, now ${count(lagOf(group))}`} />`;
+}
+
+const targets = { earliest: 'earliest', latest: 'latest', time: 'a time', offset: 'an offset', shift: 'a shift' };
+
+function Reset({ id, isActive, reload }) {
+  const [to, setTo] = useState('earliest');
+  const [plan, setPlan] = useState();
+  const work = useWork();
+  const preview = ({ topic, value }) => work.start(async signal => {
+    setPlan(await get('reset', { group: id, topic, to, value: to === 'time' ? Date.parse(`${value}Z`) : value }, signal));
+    return 'Nothing has been changed yet.';
+  });
+  const apply = () => work.isBusy || work.start(async () => {
+    const { changed } = await post('reset', { group: id }, JSON.stringify(plan));
+    setPlan();
+    reload();
+    return `Reset ${plural(changed, 'offset')}.`;
+  });
+  return html`
+    <h2>Reset offsets</h2>
+    ${isActive && html`<p class="quiet">Stop the group's consumers before you apply a reset.</p>`}
+    <${Form} work=${work} onValues=${preview} onInput=${() => setPlan()}>
+      <${Field} label="Topic" name="topic" placeholder="all of the group" />
+      <${Choice} label="Reset to" options=${targets} value=${to} onInput=${event => setTo(event.target.value)} />
+      ${to === 'time' && html`<${Field} label="Time (UTC)" name="value" type="datetime-local" step="1" required />`}
+      ${to === 'offset' && html`<${Field} label="Offset" name="value" type="number" min="0" required />`}
+      ${to === 'shift' && html`<${Field} label="Records" name="value" type="number" required />`}
+      <button>Preview</button>
+    <//>
+    <${Outcome} of=${work} />
+    ${plan && html`
+      <${Table} label="Preview" rows=${plan} empty="The group has no offsets. Name a topic." columns=${[
+        ['Topic', it => it.topic],
+        ['Partition', it => it.partition, 'number'],
+        ['Now', it => count(it.committed), 'number'],
+        ['New', it => count(it.offset), 'number'],
+      ]} />
+      ${plan.length > 0 && html`<div class="row"><button class="main" onClick=${apply}>Apply these offsets</button></div>`}`}`;
+}
+
+export function Group({ parameters: { id }, readOnly }) {
+  const described = useData('group', { group: id });
+  return html`
+    <${Title}>Group ${id}<//>
+    <${Loaded} from=${described}>${group => html`
+      <p>${group.state}, with ${plural(group.members.length, 'member')}. Broker ${group.coordinator} coordinates it.</p>
+      <h2>Lag: ${lagOf(group) == null ? 'unknown' : plural(lagOf(group), 'record')}</h2>
+      <${LagChart} id=${id} group=${group} />
+      <p class="quiet">The chart records while this page is open. Times are in UTC.</p>
+      <h2>Offsets</h2>
+      <${Table} label="Offsets" rows=${group.partitions} empty="The group has no offsets." columns=${[
+        ['Topic', it => html`<a href=${href('topic', { name: it.topic })}>${it.topic}</a>`],
+        ['Partition', it => it.partition, 'number'],
+        ['Lag', it => count(it.lag), 'number'],
+        ['Committed', it => count(it.committed), 'number'],
+        ['End', it => count(it.end), 'number'],
+        ['Client', it => it.member ?? '–'],
+      ]} />
+      <h2>Members</h2>
+      <${Table} label="Members" rows=${group.members} empty="The group has no members." columns=${[
+        ['Client', it => it.clientId],
+        ['Host', it => it.host],
+        ['Partitions', it => it.partitions, 'number'],
+        ['Member id', it => it.id, 'long'],
+      ]} />
+      ${!readOnly && html`<${Reset} id=${id} isActive=${group.members.length > 0} reload=${described.reload} />`}`}
+    <//>`;
+}

@@ -1,0 +1,131 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+using Testbed.Wire;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>The console's data about brokers, controllers, disks and settings.</summary>
+internal sealed class ClusterPages(WebCall call, ClientSession session)
+{
+    public async Task Overview()
+    {
+        var health = await HealthCheck.Run(session, call.Cancel);
+        var partitions = health.Topics.SelectMany(static it => it.Partitions).ToList();
+        await call.Respond(new
+        {
+            health.Summary,
+            health.Problems,
+            brokers = health.Brokers.OrderBy(static it => it.Id.Value).Select(it => new
+            {
+                id = it.Id.Value,
+                address = $"{it.Address}",
+                it.Rack,
+                it.IsFenced,
+                leaders = partitions.Count(one => one.Leader == it.Id),
+                replicas = partitions.Count(one => one.Replicas.Contains(it.Id.Value)),
+            }),
+        });
+    }
+
+    public async Task Quorum()
+    {
+        var quorum = await session.Query(static it => it.DescribeQuorum(WebCall.TimeoutMs), call.Cancel);
+        var end = quorum.Voters.Max(static it => it.LogEnd.Value);
+        await call.Respond(new
+        {
+            leader = quorum.Leader.Value,
+            epoch = quorum.Epoch.Value,
+            highWatermark = quorum.HighWatermark.Value,
+            replicas = quorum.Voters.Concat(quorum.Observers).Select((it, index) => new
+            {
+                id = it.Id.Value,
+                role = it.Id == quorum.Leader ? "leader" : index < quorum.Voters.Count ? "voter" : "observer",
+                lag = it.LogEnd == Offset.None ? (long?)null : end - it.LogEnd.Value,
+                it.LastCaughtUpMs,
+                isBehind = ClusterHealth.IsBehind(quorum, it),
+            }),
+        });
+    }
+
+    public async Task Disks()
+    {
+        var cluster = await session.Query(
+            static it => it.DescribeCluster(WebCall.TimeoutMs, withFenced: true), call.Cancel);
+        var disks = await Task.WhenAll(cluster.Brokers.OrderBy(static it => it.Id.Value).Select(DisksOf));
+        await call.Respond(disks.SelectMany(static it => it));
+    }
+
+    public async Task Settings()
+    {
+        var (kind, name) = Resource();
+        var described =
+            (await session.Query(it => it.DescribeConfigs(kind, [name], WebCall.TimeoutMs), call.Cancel))[0];
+        ThrowIfFailed(described.Error, described.Message);
+        await call.Respond(described.Entries.OrderBy(static it => it.Name, StringComparer.Ordinal).Select(
+            static it => new
+            {
+                it.Name,
+                it.Value,
+                it.IsDefault,
+                it.IsReadOnly,
+                it.IsSensitive,
+                source = ConfigTypeNames.Source(it.Source),
+                documentation = SettingDocumentation.Of(it.Name),
+            }));
+    }
+
+    /// <summary>The body is the value, because URLs are logged. An empty body removes the setting.</summary>
+    public async Task ChangeSetting()
+    {
+        var (kind, name) = Resource();
+        using var body = await call.Body();
+        var value = body.Length == 0 ? null : Encoding.UTF8.GetString(body.ToArray());
+        var change = new AlterConfigOp(call.Required("name"), value);
+        var outcome = await session.Query(
+            it => it.AlterConfigs(kind, name, [change], ClientSession.ChangeTimeoutMs), call.Cancel);
+        ThrowIfFailed(outcome.Error, outcome.Message);
+        await call.Respond(new { changed = change.Name });
+    }
+
+    private static void ThrowIfFailed(ErrorCode error, string? message)
+    {
+        if (error != ErrorCode.None)
+        {
+            throw new CommandException(ClientErrors.Words(error, message));
+        }
+    }
+
+    private (ConfigResourceKind Kind, string Name) Resource() => call["topic"] is { } topic
+        ? (ConfigResourceKind.Topic, topic)
+        : (ConfigResourceKind.Broker, call.Required("broker"));
+
+    private async Task<IEnumerable<object>> DisksOf(BrokerDescription broker)
+    {
+        var id = broker.Id.Value;
+        var result =
+            broker.IsFenced ? default : await new ReplicaQueries(session, call.Cancel).Directories(id);
+        if (!result.IsOk)
+        {
+            var problem = broker.IsFenced ? "broker down" : ClientErrors.Words(result.Error, result.Message);
+            return [new { broker = id, problem }];
+        }
+        return result.Value.Select(it => new
+        {
+            broker = id,
+            it.Path,
+            it.TotalBytes,
+            it.UsableBytes,
+            problem = it.Error != ErrorCode.None ? "offline"
+                : ClusterHealth.OfSpace(it.Path, it.UsableBytes, it.TotalBytes) is null ? null
+                : "almost full",
+            replicas = it.Replicas.Count,
+            sizeBytes = it.Replicas.Sum(static one => one.SizeBytes),
+        });
+    }
+}

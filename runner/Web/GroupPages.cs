@@ -1,0 +1,102 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>The console's data about consumer groups, and the reset of their offsets.</summary>
+internal sealed class GroupPages(WebCall call, ClientSession session)
+{
+    private readonly GroupAdminQueries _queries = new(session, WebCall.TimeoutMs, call.Cancel);
+
+    public async Task List() => await call.Respond(await _queries.List());
+
+    public async Task Describe()
+    {
+        var group = await _queries.Describe(call.Required("group"));
+        var progress = await _queries.Progress(group);
+        await call.Respond(new
+        {
+            group.State,
+            group.Type,
+            coordinator = group.Coordinator.Value,
+            members = group.Members.Select(
+                static it => new { it.Id, it.ClientId, it.Host, partitions = it.Assignment.Count }),
+            partitions = progress.Select(static it => new
+            {
+                it.Partition.Topic,
+                it.Partition.Partition,
+                committed = it.Committed?.Offset.Value,
+                end = it.End?.Value,
+                it.Lag,
+                member = it.Member?.ClientId,
+            }),
+        });
+    }
+
+    /// <summary>Computes the offsets of a reset without changing anything.</summary>
+    public async Task Preview()
+    {
+        var (group, to) = (call.Required("group"), call.Required("to"));
+        var kind = Enum.GetValues<ResetKind>().Where(static it => it != ResetKind.File)
+            .Cast<ResetKind?>()
+            .FirstOrDefault(it => to.Equals($"{it}", StringComparison.OrdinalIgnoreCase))
+            ?? throw WebCall.Refusal(400, "to: give earliest, latest, offset, shift or time");
+        var value = kind is ResetKind.Offset or ResetKind.Shift or ResetKind.Time
+            ? call.Number("value", min: -long.MaxValue) ?? throw WebCall.Refusal(400, "give a value")
+            : 0;
+        var plan = await new OffsetsReset(_queries, new ResetTarget(kind, value), null, TextWriter.Null)
+            .Plan(group, call["topic"] is { } topic ? [new TopicScope(topic, null)] : []);
+        var committed = await _queries.Committed(group);
+        await call.Respond(plan.Select(it => new PlannedOffset(it.Key.Topic, it.Key.Partition, it.Value.Value)
+        {
+            Committed = committed.TryGetValue(it.Key, out var now) ? now.Offset.Value : null,
+        }));
+    }
+
+    /// <summary>Commits exactly the offsets of a preview, which are the body.</summary>
+    public async Task Reset()
+    {
+        var group = call.Required("group");
+        var offsets = new SortedDictionary<TopicPartition, OffsetAndMetadata>();
+        foreach (var it in await ReadPlan())
+        {
+            offsets[new TopicPartition(it.Topic, it.Partition)] = new(new Offset(it.Offset));
+        }
+        if (await _queries.Find(group) is { Members.Count: > 0 })
+        {
+            throw new CommandException($"group '{group}' has active members; stop its consumers first");
+        }
+        var result = await session.Run(
+            it => new Admin(it).AlterGroupOffsets(group, offsets, WebCall.TimeoutMs), call.Cancel);
+        await call.Respond(result.IsOk
+            ? new { changed = offsets.Count }
+            : throw GroupAdminQueries.Failure(group, result.Error));
+    }
+
+    private async Task<PlannedOffset[]> ReadPlan()
+    {
+        try
+        {
+            using var body = await call.Body();
+            var plan = JsonSerializer.Deserialize<PlannedOffset[]>(body, JsonSerializerOptions.Web);
+            return plan?.All(static it => it is { Topic.Length: > 0 and < 250, Offset: >= 0 }) == true
+                ? plan
+                : throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw WebCall.Refusal(400, "the body must be the result of a preview");
+        }
+    }
+
+    private sealed record PlannedOffset(string Topic, int Partition, long Offset = -1)
+    {
+        public long? Committed { get; init; }
+    }
+}

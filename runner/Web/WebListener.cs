@@ -1,0 +1,90 @@
+using System;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using Testbed.Runner.Monitoring;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>
+/// Binds a node's HTTP address, and starts the <see cref="WebServer"/> when the first client connects. A node
+/// that nobody watches therefore spends no time or memory on ASP.NET Core.
+/// </summary>
+internal sealed class WebListener : IAsyncDisposable
+{
+    /// <summary>Loading the server opens each of its assemblies.</summary>
+    private const int DescriptorsToStart = 256;
+    private const int RetryMs = 1_000;
+
+    private readonly Socket _socket;
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _serving;
+
+    private WebListener(Socket socket, WebSettings settings, NodeMonitor monitor, NodeLog log)
+    {
+        _socket = socket;
+        Url = $"{(settings.IsHttps ? "https" : "http")}://{socket.LocalEndPoint}";
+        _serving = Task.Factory.StartNew(
+            () => Serve(settings, monitor, log),
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default).Unwrap();
+    }
+
+    public string Url { get; }
+
+    /// <exception cref="CommandException">The address cannot be bound.</exception>
+    public static WebListener Bind(WebSettings settings, NodeMonitor monitor, NodeLog log)
+    {
+        var socket = new Socket(settings.Endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(settings.Endpoint);
+            socket.Listen();
+            return new WebListener(socket, settings, monitor, log);
+        }
+        catch (SocketException error)
+        {
+            socket.Dispose();
+            throw new CommandException(
+                $"http.listener: {settings.Endpoint} cannot be bound ({error.Message}); choose another "
+                    + "address for metrics, health and console, or none");
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        _socket.Dispose();
+        await _serving;
+        _stop.Dispose();
+    }
+
+    private async Task Serve(WebSettings settings, NodeMonitor monitor, NodeLog log)
+    {
+        var logger = log.CreateLogger("http");
+        try
+        {
+            _socket.Poll(Timeout.Infinite, SelectMode.SelectRead);
+            for (var isTold = false; !_stop.IsCancellationRequested; isTold = true)
+            {
+                if (ProcessDescriptors.AreFree(DescriptorsToStart))
+                {
+                    await WebServer.Run(_socket, settings, monitor, log, _stop.Token);
+                    return;
+                }
+                var text = $"{Url} waits for {DescriptorsToStart} file descriptors; {ConsoleLog.MoreFiles}.";
+                logger.Say(isTold ? LogLevel.Debug : LogLevel.Warning, "no-descriptors", text);
+                await Task.Delay(RetryMs, _stop.Token);
+            }
+        }
+        catch (Exception error)
+        {
+            // Clients of Kafka do not need this server, so its failure must not stop the node.
+            var level = _stop.IsCancellationRequested ? LogLevel.Trace : LogLevel.Error;
+            logger.Say(level, "http-failed", $"{Url} has stopped: {error.Message} Restart the node.");
+            _socket.Dispose();
+        }
+    }
+}

@@ -1,0 +1,196 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Net;
+using Testbed.Node.Settings;
+using Testbed.Runner.Monitoring;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>
+/// Connects to the node's Kafka listener with the credentials of an HTTP request. The broker therefore checks
+/// the login and every permission itself. Nothing is cached, so a revoked password or ACL applies at once.
+/// </summary>
+internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDisposable
+{
+    private const int SessionsMax = 16;
+    private const int DescriptorsForSession = 24;
+    private const int UsersRememberedMax = 1_000;
+
+    private readonly SemaphoreSlim _sessions = new(SessionsMax);
+
+    // The mechanism of each user's last login. It is tried first, because failed logins are logged.
+    private readonly ConcurrentDictionary<string, string> _mechanisms = new(StringComparer.Ordinal);
+
+    private ListenerSecurity Listener => settings.Security;
+
+    private NetworkAddress Address => settings.Kafka.Port != 0
+        ? settings.Kafka
+        : settings.Kafka with { Port = monitor.Node!.Ports[settings.ListenerIndex] };
+
+    private bool NamesUsersByCertificate => settings.NeedsCertificate && !Listener.Protocol.UsesSasl();
+
+    private ITlsLayer? Tls => !Listener.Protocol.UsesTls() ? null : field ??= LoadTls();
+
+    /// <summary>Runs a page of the console as the user of the request.</summary>
+    public Task AsUser(WebCall call, Func<ClientSession, Task> page) => NamesUsersByCertificate
+        ? throw WebCall.Refusal(
+            403, "the console cannot act with the certificate of a user; add a listener with SASL_SSL")
+        : Try(call, async session =>
+        {
+            var isKnown = await session.Run(
+                async it => await it.FindBrokers(it.Shard.Now.PlusMs(WebCall.TimeoutMs)) ? true
+                    : it.LastFailure == CloseReason.Authentication ? Refused(it.LoginProblem)
+                    : throw Unreachable(it.Options.Bootstrap[0], it.LastFailure),
+                call.Cancel);
+            if (isKnown)
+            {
+                await page(session);
+            }
+            return isKnown;
+        });
+
+    /// <summary>Requires a user who may describe the cluster, or a certificate checked by HTTPS.</summary>
+    public Task RequireOperator(WebCall call, bool isOpenOnLoopback) =>
+        (isOpenOnLoopback && settings.IsLoopback) || settings.IsOpen
+            || (NamesUsersByCertificate && settings.IsHttps)
+            ? Task.CompletedTask
+            : Try(call, async session => await session.Run(Probe, call.Cancel) switch
+            {
+                ErrorCode.ClusterAuthorizationFailed =>
+                    throw WebCall.Refusal(403, "this needs the permission Describe on the cluster"),
+                var error => error != ErrorCode.SaslAuthenticationFailed,
+            });
+
+    public void Dispose() => _sessions.Dispose();
+
+    /// <summary>Returns false for wrong credentials. A failure of TLS is a mistake of the node.</summary>
+    private bool Refused(string? problem) => Listener.Protocol.UsesSasl() && !IsOfTls(problem)
+        ? false
+        : throw new CommandException($"the node cannot connect to its listener {Listener.Name}: {problem}");
+
+    private static bool IsOfTls(string? problem) =>
+        problem?.Contains("certificate", StringComparison.Ordinal) == true;
+
+    private static CommandException Unreachable(NetworkAddress address, CloseReason? reason) => new(
+        $"the node cannot reach its advertised address {address}: {ClientErrors.Words(reason)}");
+
+    /// <summary>Sends a request that needs Describe on the cluster, and no other node.</summary>
+    private async EngineTask<ErrorCode> Probe(ClusterClient client)
+    {
+        var connection = new BrokerConnection(client.Shard, Address, client.Options.Connections);
+        var outcome = await connection.Send<DescribeAclsResponse>(
+            new DescribeAclsRequest
+            {
+                ResourceTypeFilter = (sbyte)AclResource.Cluster,
+                PatternTypeFilter = 1,
+                Operation = 1,
+                PermissionType = 1,
+            },
+            new RequestOptions(WebCall.TimeoutMs));
+        var problem = connection.LoginProblem;
+        connection.Close();
+        return outcome.TryResponse(out var response) ? response.ErrorCode
+            : outcome.Reason == CloseReason.Authentication && !Refused(problem)
+                ? ErrorCode.SaslAuthenticationFailed
+            : throw Unreachable(Address, outcome.Reason);
+    }
+
+    /// <summary>Calls the work with each possible mechanism, until it reports a successful login.</summary>
+    private async Task Try(WebCall call, Func<ClientSession, Task<bool>> work)
+    {
+        if (!ProcessDescriptors.AreFree(DescriptorsForSession)
+            || !await _sessions.WaitAsync(TimeSpan.FromMilliseconds(WebCall.TimeoutMs), call.Cancel))
+        {
+            throw WebCall.Refusal(503, "the node lacks file descriptors, or its console is busy; try again");
+        }
+        try
+        {
+            foreach (var sasl in Candidates(call.Http.Request.Headers.Authorization.ToString()))
+            {
+                await using var session = new ClientSession(Address, new() { Tls = Tls, Sasl = sasl });
+                if (await work(session))
+                {
+                    if (sasl is not null && _mechanisms.Count < UsersRememberedMax)
+                    {
+                        _mechanisms[sasl.User] = sasl.Mechanism;
+                    }
+                    return;
+                }
+            }
+        }
+        finally
+        {
+            _sessions.Release();
+        }
+        call.Http.Response.Headers.WWWAuthenticate = "Basic realm=\"Testbed\", charset=\"UTF-8\"";
+        throw WebCall.Refusal(401, $"log in with a user and password of listener {Listener.Name}");
+    }
+
+    /// <summary>A token comes as Bearer or, from a browser, as the password of the user `token`.</summary>
+    private IEnumerable<SaslCredentials?> Candidates(string authorization)
+    {
+        if (!Listener.Protocol.UsesSasl())
+        {
+            return [null];
+        }
+        if (Parse(authorization) is not var (user, secret))
+        {
+            return [];
+        }
+        return Listener.Mechanisms
+            .OrderBy(it => it != _mechanisms.GetValueOrDefault(user))
+            .Select(it => it == SaslCredentials.BearerName
+                ? user == "token" ? SaslCredentials.Bearer(() => secret) : null
+                : ScramMechanism.Find(it) is { } scram ? SaslCredentials.Scram(scram, user, secret)
+                : SaslCredentials.Plain(user, secret))
+            .Where(static it => it is not null)
+            .OrderBy(static it => it!.Mechanism != SaslCredentials.BearerName);
+    }
+
+    private static (string User, string Secret)? Parse(string authorization)
+    {
+        var bytes = new byte[authorization.Length];
+        return authorization.Split(' ', 2, StringSplitOptions.TrimEntries) switch
+        {
+            [var kind, var token] when kind.Equals("Bearer", StringComparison.OrdinalIgnoreCase) =>
+                ("token", token),
+            [var kind, var packed] when kind.Equals("Basic", StringComparison.OrdinalIgnoreCase)
+                && Convert.TryFromBase64String(packed, bytes, out var count)
+                && Encoding.UTF8.GetString(bytes, 0, count).Split(':', 2) is [[_, ..] user, [_, ..] secret] =>
+                (user, secret),
+            _ => null,
+        };
+    }
+
+    /// <summary>
+    /// Trusts what the listener trusts. The node's own certificate is sent only if SASL names the user,
+    /// because it would otherwise lend the node's permissions.
+    /// </summary>
+    private ITlsLayer LoadTls()
+    {
+        string[] trust =
+        [
+            "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates",
+            "ssl.endpoint.identification.algorithm", "ssl.enabled.protocols", "ssl.cipher.suites",
+        ];
+        string[] identity = !settings.NeedsCertificate || NamesUsersByCertificate ? [] :
+        [
+            "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.key", "ssl.key.password",
+            "ssl.keystore.certificate.chain",
+        ];
+        var given = trust.Concat(identity).Where(it => Listener.Text(it) is not null)
+            .ToDictionary(static it => it, it => Listener.Text(it)!);
+        given["security.protocol"] = "SSL";
+        using var security = new ClientSecurity(given);
+        return security.Connections.Tls!;
+    }
+}

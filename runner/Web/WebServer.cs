@@ -1,0 +1,76 @@
+using System;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Testbed.Runner.Monitoring;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>Runs Kestrel on a bound socket, without reading settings or handling signals itself.</summary>
+internal static class WebServer
+{
+    private const int ConnectionsMax = 256;
+    private const int BodyBytesMax = 32 * 1024 * 1024;
+
+    /// <summary>The runtime aborts the process if it has no descriptor for a new thread.</summary>
+    private const int DescriptorsKept = 12;
+
+    public static async Task Run(
+        Socket socket, WebSettings settings, NodeMonitor monitor, NodeLog log, CancellationToken stop)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddSingleton<ILoggerFactory>(log).AddSingleton<IHostLifetime, NoSignals>();
+        builder.WebHost.UseKestrelCore()
+            .UseSockets(options =>
+            {
+                options.CreateBoundListenSocket = _ => socket;
+                options.IOQueueCount = 0;
+            })
+            .ConfigureKestrel(options =>
+            {
+                options.AddServerHeader = false;
+                options.Limits.MaxConcurrentConnections = ConnectionsMax;
+                options.Limits.MaxRequestBodySize = BodyBytesMax;
+                options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
+                options.Listen(socket.LocalEndPoint!, it => Configure(it, settings, monitor));
+            });
+        await using var app = builder.Build();
+        using var requests = new WebRequests(settings, monitor, log.CreateLogger("http"));
+        app.Run(requests.Handle);
+        await app.StartAsync(stop);
+        await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await app.StopAsync(stop);
+    }
+
+    private static void Configure(ListenOptions listen, WebSettings settings, NodeMonitor monitor)
+    {
+        listen.Protocols = HttpProtocols.Http1;
+        listen.Use(static next => connection =>
+            connection.Features.Get<IConnectionSocketFeature>()!.Socket.Handle
+                >= ProcessDescriptors.Max - DescriptorsKept
+                ? Task.CompletedTask
+                : next(connection));
+        if (settings.IsHttps)
+        {
+            listen.UseHttps(new TlsHandshakeCallbackOptions
+            {
+                OnConnection = _ => new(monitor.Node!.ServerOptionsOf(settings.Security)),
+            });
+        }
+    }
+
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

@@ -1,0 +1,114 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Net;
+using System.Net.Sockets;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>The validated settings of a node's HTTP address.</summary>
+/// <param name="Endpoint">The address to bind.</param>
+/// <param name="IsHttps">True to use the certificate of <paramref name="Security"/>.</param>
+/// <param name="Security">The Kafka listener whose authentication applies.</param>
+public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecurity Security)
+{
+    private const string Setting = BrokerSettingTable.HttpListener;
+    private const int ToHttpPort = 2_000;
+
+    /// <summary>True if the setting is missing. A port conflict then does not stop the node.</summary>
+    public bool IsDefault { get; private init; }
+
+    public bool HasConsole { get; private init; }
+
+    public bool IsReadOnly { get; private init; }
+
+    /// <summary>The advertised address of the listener. Port 0 stands for the bound port.</summary>
+    public NetworkAddress Kafka { get; private init; }
+
+    /// <summary>The position of the listener among the node's client listeners.</summary>
+    public int ListenerIndex { get; private init; }
+
+    public IReadOnlyList<string> AllowedHosts { get; private init; } = [];
+
+    /// <summary>True if the listener lets any client do anything.</summary>
+    public bool IsOpen { get; private init; }
+
+    public bool IsLoopback => IPAddress.IsLoopback(Endpoint.Address);
+
+    public bool NeedsCertificate => Security.Protocol.UsesTls() && string.Equals(
+        Security.Protocol.UsesSasl() ? Security.OwnText("ssl.client.auth") : Security.Text("ssl.client.auth"),
+        "required",
+        StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Returns null if the node has no HTTP address.</summary>
+    /// <exception cref="CommandException">The setting is malformed or would weaken the listener.</exception>
+    public static WebSettings? Read(NodeSettings node)
+    {
+        var text = node.Values.Text(Setting) is { Length: > 0 } given ? given : null;
+        var listeners = node.IsBroker ? node.Listeners : node.ControllerListeners;
+        var port = listeners[0].Address.Port is > 0 and var first ? first + ToHttpPort : 0;
+        if (text is null ? port > IPEndPoint.MaxPort : text.ToLowerInvariant() is "none")
+        {
+            return null;
+        }
+        var (index, strictest) = listeners.Select(node.Security.Of).Index().MaxBy(
+            static it => (it.Item.Protocol.UsesSasl() ? 2 : 0) + (it.Item.Protocol.UsesTls() ? 1 : 0));
+        var (endpoint, isHttps) = text is null ? (new(IPAddress.Loopback, port), false) : Parse(text);
+        var kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address;
+        var settings = new WebSettings(endpoint, isHttps, strictest)
+        {
+            IsOpen = strictest.Protocol == SecurityProtocol.Plaintext && !node.Security.HasAuthorizer,
+            IsDefault = text is null,
+            HasConsole = node.IsBroker && node.Values.Text(BrokerSettingTable.HttpConsole) != "off",
+            IsReadOnly = node.Values.Text(BrokerSettingTable.HttpConsole) == "read-only",
+            Kafka = kafka,
+            ListenerIndex = index,
+            AllowedHosts =
+            [
+                .. node.Values.List(BrokerSettingTable.HttpHosts),
+                .. node.AdvertisedListeners.Select(static it => it.Address.Host),
+                .. text is null ? [] : new[] { Listener.TryParse(text.TrimEnd('/'))!.Address.Host },
+            ],
+        };
+        return isHttps && !strictest.Protocol.UsesTls()
+            ? throw Mistake(text, "https needs a listener with SSL or SASL_SSL, whose certificate it uses")
+            : !isHttps && strictest.Protocol.UsesTls() && !settings.IsLoopback
+            ? throw Mistake(text, $"listener {strictest.Name} uses TLS, so use https outside loopback")
+            : settings;
+    }
+
+    /// <summary>
+    /// Whether a request may name this host. Another site could point a name of its own at this machine, and
+    /// then use the console through a visitor's browser (DNS rebinding).
+    /// </summary>
+    public bool Allows(string host) =>
+        IPAddress.TryParse(host, out _)
+        || !host.Contains('.')
+        || AllowedHosts.Any(it => it == "*" || it.Equals(host, StringComparison.OrdinalIgnoreCase));
+
+    private static (IPEndPoint Endpoint, bool IsHttps) Parse(string text)
+    {
+        if (Listener.TryParse(text.TrimEnd('/')) is not { Name: "HTTP" or "HTTPS" } parsed)
+        {
+            throw Mistake(text, "give http://HOST:PORT, https://HOST:PORT or none");
+        }
+        var (host, port) = (parsed.Address.Host, parsed.Address.Port);
+        try
+        {
+            var address = host == "" ? IPAddress.Any
+                : IPAddress.TryParse(host, out var literal) ? literal
+                : Dns.GetHostAddresses(host).OrderBy(static it => it.AddressFamily).First();
+            return (new IPEndPoint(address, port), parsed.Name == "HTTPS");
+        }
+        catch (Exception error) when (error is SocketException or ArgumentException)
+        {
+            throw Mistake(text, "the host is unknown; use an address of this machine");
+        }
+    }
+
+    private static CommandException Mistake(string? text, string fix) =>
+        new($"{Setting}={text}: {fix}", ExitCode.Usage);
+}

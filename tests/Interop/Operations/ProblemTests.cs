@@ -1,0 +1,126 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net.Sockets;
+using System.Threading.Tasks;
+using Testbed.Tests.Shared;
+using Xunit;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>Provokes problems. Each must show in the metrics, in the console and in the log.</summary>
+public sealed class ProblemTests
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
+
+    [MountTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_full_or_lost_disk_shows(bool isLost)
+    {
+        using var folder = new TemporaryFolder();
+        var small = Directory.CreateDirectory(folder.Inside("small")).FullName;
+        using var disk = SmallFileSystem.Over(small, 8 << 10);
+        await using var broker = await BrokerProcess.Start($"log.dirs={folder.Inside("large")},{small}");
+        using var http = new NodeHttp(broker.HttpUrl);
+        // An empty file system on top hides the files, as an unmount would.
+        using var cover = isLost ? SmallFileSystem.Over(small, 8 << 10) : null;
+        if (!isLost)
+        {
+            await File.WriteAllBytesAsync(Path.Combine(small, "ballast"), new byte[7_700 << 10]);
+            await Shows(broker, path => http.Get(path), "disk-almost-full", "enlarge the disk");
+        }
+
+        await http.Post("/api/topics?name=t&partitions=2");
+        await using var producer = ChildProcess.Start(TestbedProgram.Run(
+            "perf", "produce", "--topic", "t", "--num-records", "5000", "--record-size", "1000",
+            "--bootstrap-server", broker.Bootstrap));
+
+        await Shows(broker, path => http.Get(path), "directory-offline", "Repair or mount the disk");
+        Assert.Contains("\"problem\":\"offline\"", await http.Get("/api/disks"));
+        Assert.True(!isLost || Directory.GetFileSystemEntries(small) is [], "a lost disk was written");
+    }
+
+    [SeparateNetworksTheory]
+    [InlineData(3)]
+    public async Task A_cut_network_shows_on_both_sides(int cut)
+    {
+        await using var network = await SeparateNetworks.Create();
+        await using var cluster = await ClusterProcesses.Start(network, "broker.session.timeout.ms=4000");
+
+        await network.CutOff(cut);
+
+        await Shows(cluster.Node(cut), path => Get(cut, path), "no-controller", "Check its network");
+        await Shows(cluster.Node(1), path => Get(1, path), "broker-down", "check its network");
+        await network.Heal(cut);
+        Assert.True(await cluster.Node(cut).Says("no longer true: the node reaches no", Limit));
+
+        async Task<string> Get(int node, string path) => (await ClientProgram.Run(network.At(
+            node, CommandLine.Of("curl", "--noproxy", "*", cluster.Node(node).HttpUrl + path)))).Text;
+    }
+
+    [LongClientFact]
+    public async Task A_slow_follower_shows()
+    {
+        await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
+        using var http = new NodeHttp(cluster.Node(1).HttpUrl);
+        await Run("topics", "--create", "--topic", "t", "--replica-assignment", "1:2");
+        await http.Post("/api/settings?topic=t&name=leader.replication.throttled.replicas", "*");
+        await http.Post("/api/settings?broker=1&name=leader.replication.throttled.rate", "1000");
+        await cluster.Node(2).Stop();
+        await Run("perf", "produce", "--topic", "t", "--num-records", "20000", "--record-size", "1000");
+
+        await cluster.Node(2).Restart();
+
+        await Shows(cluster.Node(1), path => http.Get(path), "follower-behind", "replication throttles");
+        Assert.Matches("\"isInSync\":false,\"lag\":[1-9]", await http.Get("/api/partitions?topic=t"));
+        Assert.Matches("\ntestbed_follower_lag_max [1-9]", await http.Get("/metrics"));
+
+        async Task Run(params string[] arguments) =>
+            (await ClientProgram.Run(cluster.TestbedCommand(arguments))).Succeeded();
+    }
+
+    [LongClientFact]
+    public async Task A_lack_of_descriptors_shows()
+    {
+        await using var broker =
+            await BrokerProcess.StartAt(static command => FewDescriptorsTests.Limited(command, 600));
+        using var http = new NodeHttp(broker.HttpUrl);
+        await http.Get("/metrics");
+        var crowd = Enumerable.Range(0, 600).Select(_ => new TcpClient(broker.Host, broker.Port)).ToList();
+
+        await Shows(broker, path => http.Get(path), "no-descriptors", "LimitNOFILE");
+
+        crowd.ForEach(static one => one.Dispose());
+        await NodeHttp.Until(() => http.Send("/api/topics", null), static it => it == (200, "[]"));
+    }
+
+    [LongClientFact(Clients.FakeTime)]
+    public async Task A_jump_of_the_clock_shows()
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.Inside("clock"), "+0");
+        var variables = new Dictionary<string, string>
+        {
+            ["LD_PRELOAD"] = Clients.FakeTimeLibrary,
+            ["FAKETIME_TIMESTAMP_FILE"] = folder.Inside("clock"),
+            ["FAKETIME_CACHE_DURATION"] = "1",
+            ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
+        };
+        await using var broker = await BrokerProcess.StartAt(it => it with { Environment = variables });
+        using var http = new NodeHttp(broker.HttpUrl);
+
+        await File.WriteAllTextAsync(folder.Inside("clock"), "+1h");
+
+        await Shows(broker, path => http.Get(path), "clock-jump", "forward by 3600 s");
+    }
+
+    private static async Task Shows(
+        BrokerProcess node, Func<string, Task<string>> get, string kind, string words)
+    {
+        await NodeHttp.Until(() => get("/metrics"), it => it.Contains($"problem{{kind=\"{kind}\"}} 1"));
+        Assert.Matches($"\"kind\":\"{kind}\"[^}}]*{words}", await get("/api/node"));
+        Assert.True(await node.Says(words, Limit), node.Log);
+    }
+}

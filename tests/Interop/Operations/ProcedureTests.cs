@@ -1,0 +1,38 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Tests.Shared;
+using Xunit;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>The scripts in runner/Deploy/procedures, on three processes with a dynamic quorum.</summary>
+public sealed class ProcedureTests
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+
+    [Fact]
+    public async Task Each_procedure_keeps_all_records_and_offsets() => Assert.Equal(
+        ["rolling-upgrade", "add-node", "remove-node", "replace-disk", "backup and restore"],
+        await Run("maintain"));
+
+    [LongClientFact(Clients.JavaTools)]
+    public async Task MirrorMaker_brings_topics_and_offsets_from_Kafka() =>
+        Assert.Equal(["mirror-from-kafka"], await Run("mirror", KafkaLauncher.Path!));
+
+    private static async Task<IEnumerable<string>> Run(params string[] arguments)
+    {
+        using var folder = new TemporaryFolder();
+        await using var script = ChildProcess.Start(CommandLine.Of(
+            "bash",
+            [
+                Path.Combine(Clients.TestFolder, "Operations", "procedures.sh"), folder.Path,
+                new LoopbackNetwork().AddressOf(1), TestbedProgram.Assembly, .. arguments,
+            ]));
+        Assert.True(await script.Ends(Limit), script.ErrorText);
+        return script.Result().Succeeded().Lines.Where(static it => it.StartsWith("ok "))
+            .Select(static it => it["ok ".Length..]);
+    }
+}

@@ -1,0 +1,110 @@
+#!/usr/bin/env bash
+# procedures.sh FOLDER HOST TESTBED.dll maintain | mirror KAFKA: runs the procedures as their docs page shows.
+set -euo pipefail
+procedures=$(cd "$(dirname "$0")/../../../runner/Deploy/procedures" && pwd)
+cd "$1"
+host=$2
+printf '#!/bin/sh\nexec dotnet "%s" "$@"\n' "$3" >testbed
+chmod +x testbed
+
+export TESTBED=$PWD/testbed WAIT_SECONDS=120 BOOTSTRAP_SERVER=$host:19091,$host:19092,$host:19093,$host:19094
+export NODE_START='"$TESTBED" start --config "$1.properties" >>"$1.log" 2>&1 & echo $! >"$1.pid"'
+export NODE_STOP='kill "$(cat "$1.pid")"; rm "$1.pid"; flock "data$1/.lock" true'
+export NODE_REPLACE_DISK='rm -r "data$1"'
+export NODE_UPGRADE='touch "$1.upgraded"'
+trap 'code=$?; kill -9 $(cat ./*.pid); ((code == 0)) || tail -n 4 ./*.log >&2' EXIT
+
+tb() { "$TESTBED" "$@" --bootstrap-server "$BOOTSTRAP_SERVER"; }
+hook() { sh -c "$1" hook "$2"; }
+controller() { echo "CONTROLLER://$host:1919$1"; }
+
+# Passes if the topic has each number up to $count once, and the group its offsets.
+check() {
+    tb consume --topic t --from-beginning --exit-at-end | sort -n | cmp - <(seq "$count")
+    [[ $(tb groups --describe --group g | awk '$2 == "t" { sum += $4 } END { print sum }') == 100 ]]
+    echo "ok $1"
+}
+
+for id in 1 2 3 4; do
+    cat >$id.properties <<END
+node.id=$id
+cluster.id=q1Sh-9_ISia_zwGINzRvyQ
+process.roles=broker,controller
+listeners=PLAINTEXT://$host:1909$id,$(controller $id)
+controller.listener.names=CONTROLLER
+controller.quorum.bootstrap.servers=$host:19191,$host:19192,$host:19193,$host:19194
+log.dirs=data$id
+http.listener=none
+offsets.topic.num.partitions=1
+END
+done
+voters=$(for id in 1 2 3; do echo "$id@$host:1919$id:AAAAAAAAAAAAAAAAAAA${id}AA"; done | paste -sd,)
+for id in 1 2 3; do
+    "$TESTBED" format --config $id.properties --cluster-id q1Sh-9_ISia_zwGINzRvyQ --initial-controllers "$voters"
+    hook "$NODE_START" $id
+done
+until [[ $(tb health --wait 120) == 'healthy: 3 of 3'* ]]; do sleep 0.2; done
+
+# Creates the topic t with 100 records, which the group g has read.
+fill() {
+    tb topics --create --topic t --partitions 4 --replication-factor "$1"
+    count=100
+    seq 100 | tb produce --topic t
+    tb groups --reset-offsets --group g --topic t --to-latest --execute
+}
+
+if [[ $4 == mirror ]]; then
+    source=$("$5" start kafka -p 29392 -h 256M offsets.topic.num.partitions=1)
+    cp kafka/node1.pid kafka.pid
+    BOOTSTRAP_SERVER=$source fill 1
+    printf '#!/bin/sh\nexec "%s" mirror-maker "$@"\n' "$5" >mirror-maker
+    chmod +x mirror-maker
+    MIRROR_MAKER=$PWD/mirror-maker "$procedures/mirror-from-kafka.sh" "$source" "$BOOTSTRAP_SERVER" >mirror.log 2>&1 &
+    echo $! >mirror.pid
+    until [[ $(tb groups --describe --group g | awk '$2 == "t" { sum += $4 } END { print sum }') == 100 ]]; do
+        kill -0 "$(cat mirror.pid)"
+        sleep 2
+    done
+    check mirror-from-kafka
+    exit
+fi
+
+fill 3
+(for ((count = 101; ; count++)); do
+    echo $count
+    [[ ! -e enough ]] || { echo $count >count; break; }
+    sleep 0.02
+done) | tb produce --topic t &
+producer=$!
+"$procedures/rolling-upgrade.sh" 1 2 3
+touch enough
+wait $producer
+count=$(cat count)
+ls {1,2,3}.upgraded
+check rolling-upgrade
+
+"$procedures/add-node.sh" 4 "$(controller 4)"
+ls -d data4/t-*
+tb quorum describe --replication | grep -E '^4\s.*Follower'
+check add-node
+
+"$procedures/remove-node.sh" 1
+[[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
+check remove-node
+
+"$procedures/replace-disk.sh" 2 "$(controller 2)"
+ls -d data2/t-{0,1,2,3}
+check replace-disk
+
+if "$procedures/backup.sh" data2 running.tar.gz; then exit 1; fi
+for id in 2 3 4; do hook "$NODE_STOP" $id & done
+wait
+for id in 2 3 4; do
+    "$procedures/backup.sh" data$id $id.tar.gz
+    if "$procedures/restore.sh" $id.tar.gz data$id; then exit 1; fi
+    rm -r data$id
+    "$procedures/restore.sh" $id.tar.gz data$id
+    hook "$NODE_START" $id
+done
+tb health --wait 120
+check 'backup and restore'
