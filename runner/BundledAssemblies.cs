@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Reflection;
 using System.Threading;
 
@@ -15,6 +16,11 @@ internal static class BundledAssemblies
     /// <summary>Short commands end before this time, and a broker's start is not slowed down.</summary>
     private const int DelayMs = 500;
 
+    // Most nodes need neither, and together they take 200 file descriptors.
+    private static readonly string[] Web =
+        ["Microsoft.AspNetCore", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Options"];
+    private static readonly string[] Export = ["OpenTelemetry", "Google.Protobuf"];
+
     public static bool IsSingleFile { get; } =
         !File.Exists(Path.Combine(AppContext.BaseDirectory, "testbed.dll"));
 
@@ -26,21 +32,49 @@ internal static class BundledAssemblies
         }
     }
 
+    /// <summary>Loads the web server. Returns false if the program's file has been replaced.</summary>
+    public static bool TryLoadWeb()
+    {
+        if (!IsSingleFile)
+        {
+            return true;
+        }
+        var program = new FileInfo("/proc/self/exe").LinkTarget;
+        if (program?.EndsWith(" (deleted)", StringComparison.Ordinal) == true)
+        {
+            return false;
+        }
+        LoadReferences(typeof(Program).Assembly, Export, []);
+        return true;
+    }
+
+    public static void LoadExport()
+    {
+        if (IsSingleFile)
+        {
+            LoadReferences(typeof(Program).Assembly, ["Microsoft.AspNetCore"], []);
+        }
+    }
+
     private static void Load()
     {
         Thread.Sleep(DelayMs);
-        LoadReferences(typeof(Program).Assembly, new HashSet<string>(StringComparer.Ordinal));
+        LoadReferences(typeof(Program).Assembly, [.. Web, .. Export], []);
     }
 
-    private static void LoadReferences(Assembly assembly, HashSet<string> seen)
+    private static void LoadReferences(Assembly assembly, string[] skipped, HashSet<string> seen)
     {
-        foreach (var name in assembly.GetReferencedAssemblies())
+        // This assembly refers to all of ASP.NET Core. Building a server loads the needed parts.
+        var wanted =
+            assembly.GetName().Name == "Microsoft.AspNetCore" ? [] : assembly.GetReferencedAssemblies();
+        foreach (var name in wanted.Where(
+            it => !skipped.Any(prefix => it.Name!.StartsWith(prefix, StringComparison.Ordinal))))
         {
             try
             {
                 if (seen.Add(name.Name!))
                 {
-                    LoadReferences(Assembly.Load(name), seen);
+                    LoadReferences(Assembly.Load(name), skipped, seen);
                 }
             }
             catch (Exception failure) when (failure is IOException or BadImageFormatException)

@@ -36,7 +36,7 @@ internal static class MountIdentity
         const uint Wanted = LinuxCalls.FileInode | LinuxCalls.FileUniqueMount;
         if (!OperatingSystem.IsLinux()
             || LinuxFiles.StatusOf(directory, Wanted) is not { } status
-            || new DriveInfo(directory).DriveFormat == "zfs")
+            || MayBeZfs(directory))
         {
             return "";
         }
@@ -48,6 +48,18 @@ internal static class MountIdentity
         return (status.Filled & LinuxCalls.FileUniqueMount) != 0
             ? $"{OfMount}{status.Mount.ToString(CultureInfo.InvariantCulture)}"
             : "";
+    }
+
+    private static bool MayBeZfs(string directory)
+    {
+        try
+        {
+            return new DriveInfo(directory).DriveFormat == "zfs";
+        }
+        catch (DriveNotFoundException)
+        {
+            return true;    // inside a chroot, the list of mounts can lack the directory's
+        }
     }
 
     private static FileStatus? InSysfs(string directory, in FileStatus status)

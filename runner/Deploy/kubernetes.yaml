@@ -67,7 +67,7 @@ spec:
                   matchLabels: {app: testbed}
       containers:
         - name: testbed
-          image: testbed:1.0.0
+          image: registry.example/testbed:1.0.0
           env:
             - name: KAFKA_NODE_ID
               valueFrom:

@@ -34,6 +34,7 @@ internal sealed class NodeServices : IAsyncDisposable
         if (new OtlpVariables(ThisMachine.Variables) is var variables
             && (variables.ExportsMetrics || variables.ExportsTraces))
         {
+            BundledAssemblies.LoadExport();
             _export = OtlpExport.Start(variables, settings.NodeId, _monitor, log.CreateLogger("node"));
         }
     }

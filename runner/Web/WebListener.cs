@@ -71,6 +71,10 @@ internal sealed class WebListener : IAsyncDisposable
             {
                 if (ProcessDescriptors.AreFree(DescriptorsToStart))
                 {
+                    if (!BundledAssemblies.TryLoadWeb())
+                    {
+                        throw new CommandException("The program was upgraded before its first request.");
+                    }
                     await WebServer.Run(_socket, settings, monitor, log, _stop.Token);
                     return;
                 }

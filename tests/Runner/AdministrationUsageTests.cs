@@ -9,7 +9,7 @@ public sealed class AdministrationUsageTests
 {
     [Theory]
     [InlineData("configs --topic t", "exactly one of --describe and --alter")]
-    [InlineData("configs --describe", "exactly one of --entity-type, --topic, --broker, --group")]
+    [InlineData("configs --describe", "exactly one of --entity-type, --topic, --broker, --broker-")]
     [InlineData("configs --describe --topic t --broker 1", "exactly one of --entity-type")]
     [InlineData("configs --describe --entity-type people", "people")]
     [InlineData("configs --describe --entity-type users --topic t", "exactly one of --entity-type")]

@@ -16,7 +16,7 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
     /// <summary>A pipe takes this many bytes at once or none (PIPE_BUF).</summary>
     private const int AtOnceBytes = 4096;
 
-    private const string Stopping = "^[0-9T:.-]+Z stopping\r?\n$";
+    private const string Stopping = "^[0-9T:.-]+Z info: stopping\r?\n$";
 
     private string[] Address => ["--bootstrap-server", broker.Address];
 

@@ -144,7 +144,9 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             ConfigSource = (sbyte)entry.Source,
             IsSensitive = entry.IsSensitive,
             ConfigType = (sbyte)entry.Type,
-            Documentation = request.IncludeDocumentation ? SettingDocumentation.Of(entry.Name) : null,
+            Documentation = entry.Source == ConfigSource.DynamicBrokerLoggerConfig ? ""
+                : request.IncludeDocumentation ? SettingDocumentation.Of(entry.Name)
+                : null,
         };
         foreach (var synonym in request.IncludeSynonyms ? entry.Synonyms : [])
         {
