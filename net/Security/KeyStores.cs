@@ -41,7 +41,9 @@ internal static class KeyStores
         }
         catch (Exception error) when (error is CryptographicException or NotSupportedException)
         {
-            throw new SecuritySettingException($"{where} has a key that is neither RSA nor EC");
+            throw new SecuritySettingException(
+                $"{where} has a key that cannot sign; use an RSA or EC key whose certificate allows "
+                    + "digitalSignature");
         }
     }
 
