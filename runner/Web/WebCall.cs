@@ -16,6 +16,8 @@ internal sealed class WebCall(HttpContext http)
 
     public string Method => http.Request.Method == "HEAD" ? "GET" : http.Request.Method;
 
+    public string Host => http.Request.Host.Host;
+
     public string Path => http.Request.Path.Value ?? "/";
 
     public CancellationToken Cancel => http.RequestAborted;

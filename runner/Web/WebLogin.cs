@@ -65,9 +65,9 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
             ? Task.CompletedTask
             : Try(call, async session => await session.Run(Probe, call.Cancel) switch
             {
-                ErrorCode.ClusterAuthorizationFailed =>
-                    throw WebCall.Refusal(403, "this needs the permission Describe on the cluster"),
-                var error => error != ErrorCode.SaslAuthenticationFailed,
+                ErrorCode.None or ErrorCode.SecurityDisabled => true,
+                ErrorCode.SaslAuthenticationFailed => false,
+                _ => throw WebCall.Refusal(403, "this needs the permission Describe on the cluster"),
             });
 
     public void Dispose() => _sessions.Dispose();

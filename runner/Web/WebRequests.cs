@@ -63,11 +63,12 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     {
         ("GET", "/health/live") => Health(call, needsReady: false),
         ("GET", "/health/ready") => Health(call, needsReady: true),
+        // Prometheus reaches other machines by any name.
+        (_, var path) when (path != "/metrics" || settings.IsLoopback) && !settings.Allows(call.Host) =>
+            throw WebCall.Refusal(403, $"add {call.Host} to http.allowed.hosts to use the node by that name"),
         ("GET", "/metrics") => Metrics(call),
         _ when !settings.HasConsole =>
             throw WebCall.Refusal(404, "this node serves only /metrics, /health/live and /health/ready"),
-        _ when !settings.Allows(call.Http.Request.Host.Host) => throw WebCall.Refusal(
-            403, $"add {call.Http.Request.Host.Host} to http.allowed.hosts to open the console by that name"),
         ("POST", _) when !call.Http.Request.Headers.ContainsKey(OwnHeader) =>
             throw WebCall.Refusal(403, $"a POST needs the header {OwnHeader}"),
         ("POST", _) when settings.IsReadOnly =>

@@ -19,6 +19,7 @@ public sealed class ConsoleAccessTests
         Assert.Contains(
             "read-only", (await http.Send("/api/topics?name=t", "", "X-Testbed-Console: 1")).Text);
         Assert.Equal(403, (await http.Send("/api/topics", null, "Host: other.test")).Status);
+        Assert.Equal(403, (await http.Send("/metrics", null, "Host: other.test")).Status);
         Assert.Equal("[]", await http.Get("/api/topics", "Host: a.test"));
     }
 
