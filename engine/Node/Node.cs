@@ -71,6 +71,10 @@ public sealed class Node
         Groups = isComplete && _broker is not null ? [.. _broker.Groups] : [],
     };
 
+    /// <summary>Takes a log directory offline, for a failure that only the host can notice.</summary>
+    public void FailDirectory(string path, string reason) =>
+        _directories.FirstOrDefault(it => it.Disk.Name == path && !it.IsOffline)?.Fail(reason);
+
     /// <summary>
     /// Binds the listeners. This comes before any disk access, so a port conflict leaves the disk unchanged.
     /// Returns an error message, or null on success.

@@ -15,7 +15,14 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class PathOperations(FileDisk disk, string root, bool portable)
 {
+    public const string Gone = "its files are gone, as after an unmount";
+
     private bool _wasClaimed;    // a node lists its log directories when it starts
+
+    /// <summary>Whether a directory lacks both files that a running node keeps in it.</summary>
+    public static bool IsGone(string directory) =>
+        !File.Exists(Path.Combine(directory, DirectoryLock.FileName))
+        && !File.Exists(Path.Combine(directory, KeptNumbers.FileName));
 
     /// <summary>Validates a path relative to the log directory and returns its file system path.</summary>
     public string Of(string path)
@@ -67,9 +74,9 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
     /// </summary>
     public IoResult CreateDirectory(string path) => Try($"create directory {path}", () =>
     {
-        if (_wasClaimed && !IsClaimed())
+        if (_wasClaimed && IsGone(root))
         {
-            throw new IOException("the files of the log directory are gone; was its disk unmounted?");
+            throw new IOException(Gone);
         }
         Directory.CreateDirectory(OfDirectory(path));
     });
@@ -117,7 +124,7 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
 
     public Listing List(string path)
     {
-        _wasClaimed = _wasClaimed || IsClaimed();
+        _wasClaimed = _wasClaimed || !IsGone(root);
         try
         {
             var entries = new SortedDictionary<string, (long Size, long ModifiedMs)>(StringComparer.Ordinal);
@@ -252,10 +259,6 @@ internal sealed class PathOperations(FileDisk disk, string root, bool portable)
             throw;
         }
     }
-
-    private bool IsClaimed() =>
-        File.Exists(Path.Combine(root, DirectoryLock.FileName))
-        || File.Exists(Path.Combine(root, KeptNumbers.FileName));
 
     private static string ParentOf(string path)
     {

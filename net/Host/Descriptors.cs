@@ -36,7 +36,10 @@ internal sealed class Descriptors
 
     public int KeptFromConnections { get; }
 
-    public bool MayKeep(Socket accepted) => accepted.Handle < _connectionsEnd;
+    /// <summary>Further descriptors that other parts of the process need. Any thread may set it.</summary>
+    public int Reserved { get; set; }
+
+    public bool MayKeep(Socket accepted) => accepted.Handle < _connectionsEnd - Reserved;
 
     /// <summary>
     /// Returns false if only the descriptors reserved for the runtime are free. Thread-safe.
@@ -48,6 +51,6 @@ internal sealed class Descriptors
             return true;
         }
         using var next = LinuxCalls.EventCreate(0, LinuxCalls.EventNonBlockingCloseOnExec);
-        return !next.IsInvalid && next.DangerousGetHandle() < _filesEnd;
+        return !next.IsInvalid && next.DangerousGetHandle() < _filesEnd - Reserved;
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Net.Security;
 using System.Threading;
 using System.Threading.Tasks;
@@ -113,6 +114,21 @@ public sealed class NodeHost : IAsyncDisposable
         return await Task.WhenAny(status.Task, _shard.Completion).ConfigureAwait(false) == status.Task
             ? await status.Task.ConfigureAwait(false)
             : null;
+    }
+
+    /// <summary>Keeps the node from using this many more of the process's last file descriptors.</summary>
+    public void ReserveDescriptors(int count) => _shard.Descriptors.Reserved = count;
+
+    /// <summary>
+    /// Takes the log directories offline whose files have vanished. Writes to their open files would still
+    /// succeed, and be lost. Blocks while it checks the disks. Thread-safe.
+    /// </summary>
+    public void CheckDirectories()
+    {
+        foreach (var directory in _logDirectories.Where(PathOperations.IsGone))
+        {
+            _shard.Post(() => _node!.FailDirectory(directory, PathOperations.Gone));
+        }
     }
 
     /// <summary>

@@ -47,7 +47,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
                     $"the log directory {disk.Path} is offline: {reason}",
                     "Repair or mount the disk, or free some space, and restart the node");
             }
-            else if (ClusterHealth.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
+            if (ClusterHealth.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
             {
                 yield return full;
             }
@@ -100,19 +100,16 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
 /// <summary>A log directory and the space on its disk. The sizes are null if they cannot be read.</summary>
 public sealed record DiskReading(string Path, string? OfflineReason, long? TotalBytes, long? UsableBytes)
 {
-    /// <summary>Also notices a vanished directory, which the engine finds only at its next use.</summary>
     public static DiskReading Of(DirectoryStatus directory)
     {
-        var reason = directory.OfflineReason
-            ?? (File.Exists($"{directory.Path}/meta.properties") ? null : "its files are gone");
         try
         {
             var drive = new DriveInfo(System.IO.Path.GetFullPath(directory.Path));
-            return new(directory.Path, reason, drive.TotalSize, drive.AvailableFreeSpace);
+            return new(directory.Path, directory.OfflineReason, drive.TotalSize, drive.AvailableFreeSpace);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return new(directory.Path, reason, null, null);
+            return new(directory.Path, directory.OfflineReason, null, null);
         }
     }
 }
