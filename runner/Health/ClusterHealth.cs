@@ -45,9 +45,11 @@ public static class ClusterHealth
     {
         if (result.Value is not { } quorum)
         {
-            return [new("quorum-unknown", $"the controllers' state is unknown: {Words(result)}",
-                "Check that a majority of the controllers runs, and that this user may describe the "
-                    + "cluster")];
+            return
+            [
+                Unknown(result, "quorum-unknown", "the controllers' state is unknown",
+                    "a majority of the controllers runs"),
+            ];
         }
         return quorum.Voters
             .Where(voter => IsBehind(quorum, voter))
@@ -80,11 +82,9 @@ public static class ClusterHealth
     {
         if (!result.IsOk)
         {
-            yield return new(
-                "directories-unknown",
-                $"broker {broker} does not describe its log directories: {Words(result)}",
-                "Check that its advertised address is reachable, and that this user may describe the "
-                    + "cluster");
+            yield return Unknown(
+                result, "directories-unknown", $"broker {broker} does not describe its log directories",
+                "its advertised address is reachable");
         }
         foreach (var directory in result.Value ?? [])
         {
@@ -103,12 +103,26 @@ public static class ClusterHealth
         }
     }
 
-    private static string Words<T>(AdminResult<T> result)
-        where T : class => result.Message?.TrimEnd('.') ?? result.Error.KafkaName();
+    private static HealthProblem Unknown<T>(AdminResult<T> result, string kind, string words, string check)
+        where T : class
+    {
+        var isDenied = result.Error == ErrorCode.ClusterAuthorizationFailed;
+        return new(
+            kind,
+            $"{words}: {result.Message?.TrimEnd('.') ?? result.Error.KafkaName()}",
+            isDenied ? "Allow this user Describe on the cluster" : $"Check that {check}")
+        {
+            IsDenied = isDenied,
+        };
+    }
 }
 
 /// <summary>One problem of a cluster.</summary>
 /// <param name="Kind">A stable name for scripts.</param>
 /// <param name="Words">A sentence that states the problem.</param>
 /// <param name="Fix">The advice.</param>
-public sealed record HealthProblem(string Kind, string Words, string Fix);
+public sealed record HealthProblem(string Kind, string Words, string Fix)
+{
+    /// <summary>True if the only problem is that the user may not look.</summary>
+    internal bool IsDenied { get; init; }
+}

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Client;
+using Testbed.Wire;
 
 namespace Testbed.Runner;
 
@@ -39,6 +40,8 @@ internal sealed class ProduceTally(string unit) : IProduceListener
         ProduceStatus.TimedOut =>
             $"not stored in time, last error: {ClientErrors.Words(result.Error, result.Message)}",
         ProduceStatus.Closed => "not sent before the producer was closed",
+        _ when result.Error == ErrorCode.ClusterAuthorizationFailed =>
+            $"{result.Error.KafkaName()}: this user may write to no topic; allow it Write on this one",
         _ => ClientErrors.Words(result.Error, result.Message),
     };
 }

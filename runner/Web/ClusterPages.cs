@@ -17,10 +17,12 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
     {
         var health = await HealthCheck.Run(session, call.Cancel);
         var partitions = health.Topics.SelectMany(static it => it.Partitions).ToList();
+        var denied = health.Problems.FindAll(static it => it.IsDenied);
         await call.Respond(new
         {
-            health.Summary,
-            health.Problems,
+            summary = health.Summary + (denied.Count == 0 ? ""
+                : ". Controllers and disks are not checked, because that needs Describe on the cluster"),
+            problems = health.Problems.Except(denied),
             brokers = health.Brokers.OrderBy(static it => it.Id.Value).Select(it => new
             {
                 id = it.Id.Value,

@@ -22,7 +22,7 @@ namespace Testbed.Runner.Web;
 internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDisposable
 {
     private const int SessionsMax = 16;
-    private const int DescriptorsForSession = 24;
+    private const int DescriptorsForSession = 96;
     private const int UsersRememberedMax = 1_000;
 
     private readonly SemaphoreSlim _sessions = new(SessionsMax);

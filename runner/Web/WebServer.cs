@@ -20,12 +20,15 @@ internal static class WebServer
     private const int ConnectionsMax = 256;
     private const int BodyBytesMax = 32 * 1024 * 1024;
 
-    /// <summary>The runtime aborts the process if it has no descriptor for a new thread.</summary>
-    private const int DescriptorsKept = 12;
+    // The node leaves the server some file descriptors, so that it can report a lack of them. Connections may
+    // not take the last ones, because the runtime aborts if it has none for a thread.
+    private const int DescriptorsReserved = 72;
+    private const int DescriptorsKept = 64;
 
     public static async Task Run(
         Socket socket, WebSettings settings, NodeMonitor monitor, NodeLog log, CancellationToken stop)
     {
+        monitor.Node!.ReserveDescriptors(DescriptorsReserved);
         var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddSingleton<ILoggerFactory>(log).AddSingleton<IHostLifetime, NoSignals>();
         builder.WebHost.UseKestrelCore()

@@ -7,7 +7,7 @@ require NODE_STOP NODE_REPLACE_DISK NODE_START
 
 topics=$(tb topics --describe)
 if printf '%s\n' "$topics" | grep -E "Isr: $1([[:space:]]|\$)" >&2; then
-    fail "only broker $1 has all records of these partitions. Move them first with drain-broker.sh"
+    fail "only broker $1 has all records of these partitions. Give them another broker first, with testbed reassign-partitions"
 fi
 hook "$NODE_STOP" "$1"
 hook "$NODE_REPLACE_DISK" "$1"

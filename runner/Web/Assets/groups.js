@@ -35,7 +35,7 @@ function LagChart({ id, group }) {
       legend: { show: false },
       cursor: { show: false },
       scales: {
-        x: { range: (_, first, last) => [first, Math.max(last, first + 60)] },
+        x: { range: ({ data: [times] }) => times.length ? [times[0], Math.max(times.at(-1), times[0] + 60)] : [0, 60] },
         y: { range: (_, low, high) => [0, Math.max(10, 1.1 * high)] },
       },
       tzDate: seconds => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC'),

@@ -51,6 +51,7 @@ public sealed class ConsoleAccessTests
         var token = $"Authorization: Bearer {nodes.Provider.Token("alice")}";
         Assert.Contains("for alice", await http.Get("/api/export?topic=secure", token));
         Assert.Equal("[]", await http.Get("/api/topics", bob));
+        Assert.Contains("on the cluster\",\"problems\":[]", await http.Get("/api/cluster", bob));
         Assert.Contains("AUTHORIZATION", (await http.Send("/api/export?topic=secure", null, bob)).Text);
         SecureFixture.AssertNoSecret(nodes.Log);
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net.Sockets;
+using System.Text;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -26,7 +27,11 @@ public sealed class ProblemTests
         using var http = new NodeHttp(broker.HttpUrl);
         // An empty file system on top hides the files, as an unmount would.
         using var cover = isLost ? SmallFileSystem.Over(small, 8 << 10) : null;
-        if (!isLost)
+        if (isLost)
+        {
+            Assert.True(await broker.Says("offline with all its partitions: its files are gone", Limit));
+        }
+        else
         {
             await File.WriteAllBytesAsync(Path.Combine(small, "ballast"), new byte[7_700 << 10]);
             await Shows(broker, path => http.Get(path), "disk-almost-full", "enlarge the disk");
@@ -94,6 +99,25 @@ public sealed class ProblemTests
 
         crowd.ForEach(static one => one.Dispose());
         await NodeHttp.Until(() => http.Send("/api/topics", null), static it => it == (200, "[]"));
+    }
+
+    [LongClientFact]
+    public async Task A_node_whose_logs_take_all_descriptors_still_serves_a_browser()
+    {
+        await using var broker =
+            await BrokerProcess.StartAt(static command => FewDescriptorsTests.Limited(command, 600));
+        using var http = new NodeHttp(broker.HttpUrl);
+        await http.Post("/api/topics?name=t&partitions=600");
+        await using var producer = ChildProcess.Start(
+            TestbedProgram.Run("produce", "--json", "--topic", "t", "--bootstrap-server", broker.Bootstrap));
+        await producer.Input.WriteAsync(Encoding.ASCII.GetBytes(
+            string.Concat(Enumerable.Range(0, 600).Select(static index => $"{{\"partition\":{index}}}\n"))));
+        producer.Input.Close();
+
+        await Shows(broker, path => http.Get(path), "no-descriptors", "LimitNOFILE");
+
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => http.Get("/vendor.js")));
+        Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
     [LongClientFact(Clients.FakeTime)]
