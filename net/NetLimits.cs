@@ -36,6 +36,9 @@ internal static class NetLimits
     /// </summary>
     public const int CopiedPieceMaxBytes = 4096;
 
+    /// <summary>Larger output is sent without TCP_CORK, because corking makes it cost more.</summary>
+    public const int CorkedBytesMax = 128 * 1024;
+
     /// <summary>
     /// The size of the buffer that holds copied small buffers, or file data if sendfile is unavailable.
     /// </summary>

@@ -37,6 +37,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
     public SendProgress SendTo(Socket socket)
     {
         var progress = SendProgress.Sent;
+        writer.MayCork = UnsentBytes <= NetLimits.CorkedBytesMax;
         for (long share = NetLimits.SendBytesPerTurn; share > 0 && progress == SendProgress.Sent && !IsEmpty;)
         {
             progress = writer.Write(socket, _pieces, _headSent, out var sentBytes);
@@ -111,6 +112,8 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         private int _scratchUsed;
         private bool _isCorked;    // only during one SendTo
 
+        public bool MayCork { get; set; }
+
         /// <summary>
         /// Sends from the head of the queue, skipping the <paramref name="skip"/> bytes that were sent
         /// earlier. <paramref name="sentBytes"/> is valid even if the result is not Sent.
@@ -153,7 +156,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         /// </summary>
         private void Cork(Socket socket)
         {
-            if (!_isCorked && !portable)
+            if (MayCork && !_isCorked && !portable)
             {
                 _isCorked = true;
                 LinuxCalls.SetCork(socket, isOn: true);
