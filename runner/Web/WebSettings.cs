@@ -56,7 +56,8 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         }
         var (index, strictest) = listeners.Select(node.Security.Of).Index().MaxBy(
             static it => (it.Item.Protocol.UsesSasl() ? 2 : 0) + (it.Item.Protocol.UsesTls() ? 1 : 0));
-        var (endpoint, isHttps) = text is null ? (new(IPAddress.Loopback, port), false) : Parse(text);
+        var (endpoint, isHttps, host) =
+            text is null ? (new(IPAddress.Loopback, port), false, "localhost") : Parse(text);
         var kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address;
         var settings = new WebSettings(endpoint, isHttps, strictest)
         {
@@ -70,7 +71,7 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
             [
                 .. node.Values.List(BrokerSettingTable.HttpHosts),
                 .. node.AdvertisedListeners.Select(static it => it.Address.Host),
-                .. text is null ? [] : new[] { Listener.TryParse(text.TrimEnd('/'))!.Address.Host },
+                host,
             ],
         };
         return isHttps && !strictest.Protocol.UsesTls()
@@ -89,7 +90,7 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         || !host.Contains('.')
         || AllowedHosts.Any(it => it == "*" || it.Equals(host, StringComparison.OrdinalIgnoreCase));
 
-    private static (IPEndPoint Endpoint, bool IsHttps) Parse(string text)
+    private static (IPEndPoint Endpoint, bool IsHttps, string Host) Parse(string text)
     {
         if (Listener.TryParse(text.TrimEnd('/')) is not { Name: "HTTP" or "HTTPS" } parsed)
         {
@@ -101,7 +102,7 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
             var address = host == "" ? IPAddress.Any
                 : IPAddress.TryParse(host, out var literal) ? literal
                 : Dns.GetHostAddresses(host).OrderBy(static it => it.AddressFamily).First();
-            return (new IPEndPoint(address, port), parsed.Name == "HTTPS");
+            return (new IPEndPoint(address, port), parsed.Name == "HTTPS", host);
         }
         catch (Exception error) when (error is SocketException or ArgumentException)
         {

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>Who may use a node's HTTP address, and for what.</summary>
+/// <summary>Tests the logins and permissions at a node's HTTP address.</summary>
 public sealed class ConsoleAccessTests
 {
     [Fact]
