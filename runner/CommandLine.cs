@@ -110,6 +110,7 @@ public static class CommandLine
         {
             StartCommand.Build(output),
             FormatCommand.Build(output),
+            RandomUuidCommand.Build(output),
             ClusterCommand.Build(output),
             TopicsCommand.Build(output),
             ProduceCommand.Build(output),

@@ -17,6 +17,8 @@ namespace Testbed.Net;
 /// </summary>
 public sealed class NodeHost : IAsyncDisposable
 {
+    private static readonly TimeSpan DirectoryCheckPause = TimeSpan.FromSeconds(5);
+
     private readonly NodeSettings _settings;
     private readonly IReadOnlyList<string> _logDirectories;    // only the usable directories
     private readonly ShardHost _shard;
@@ -120,18 +122,6 @@ public sealed class NodeHost : IAsyncDisposable
     public void ReserveDescriptors(int count) => _shard.Descriptors.Reserved = count;
 
     /// <summary>
-    /// Takes the log directories offline whose files have vanished. Writes to their open files would still
-    /// succeed, and be lost. Blocks while it checks the disks. Thread-safe.
-    /// </summary>
-    public void CheckDirectories()
-    {
-        foreach (var directory in _logDirectories.Where(PathOperations.IsGone))
-        {
-            _shard.Post(() => _node!.FailDirectory(directory, PathOperations.Gone));
-        }
-    }
-
-    /// <summary>
     /// Returns the options for another server that uses a TLS listener's current certificate, and checks
     /// clients as that listener does. Thread-safe.
     /// </summary>
@@ -206,9 +196,21 @@ public sealed class NodeHost : IAsyncDisposable
         return await FirstOf(booted.Task).ConfigureAwait(false);
     }
 
-    private async Task WatchShard()
+    /// <summary>
+    /// Takes the log directories offline whose files have vanished, until the shard ends. Writes to their
+    /// open files would still succeed, and be lost.
+    /// </summary>
+    private async Task Watch()
     {
-        if (await _shard.Completion.ConfigureAwait(false) is { } error)
+        var end = _shard.Completion;
+        while (await Task.WhenAny(end, Task.Delay(DirectoryCheckPause)).ConfigureAwait(false) != end)
+        {
+            foreach (var directory in _logDirectories.Where(PathOperations.IsGone))
+            {
+                _shard.Post(() => _node!.FailDirectory(directory, PathOperations.Gone));
+            }
+        }
+        if (await end.ConfigureAwait(false) is { } error)
         {
             _mustEnd.TrySetResult($"the node failed and stopped: {error}");
         }
@@ -227,7 +229,7 @@ public sealed class NodeHost : IAsyncDisposable
         booted.SetResult(outcome.Problem);
         if (outcome.Problem is null)
         {
-            _ = WatchShard();
+            _ = Watch();
             _mustEnd.TrySetResult(await _node.WaitForFatalError());
         }
     }

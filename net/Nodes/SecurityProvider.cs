@@ -77,12 +77,8 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         }
     }
 
-    /// <summary>With SASL, only the listener's own ssl.client.auth counts (KIP-684).</summary>
     private static SecuritySource TlsSource(ListenerSecurity listener, Dictionary<string, string> dynamic) =>
-        new(setting => dynamic.GetValueOrDefault(listener.Own(setting))
-            ?? (setting == "ssl.client.auth" && listener.Protocol.UsesSasl()
-                ? listener.OwnText(setting)
-                : listener.Text(setting)));
+        new(setting => dynamic.GetValueOrDefault(listener.Own(setting)) ?? listener.Text(setting));
 
     /// <summary>Runs the step for every listener, and returns the first error.</summary>
     private static string? ForEach(IEnumerable<ListenerSecurity> listeners, Action<ListenerSecurity> step)

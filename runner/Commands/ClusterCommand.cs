@@ -67,6 +67,10 @@ internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseRes
 
     private void Announce(LocalCluster cluster, ClusterShape shape)
     {
+        if (!parsed.GetValue(flags.Json) && shape.ConsoleOf(1) is { } console)
+        {
+            output.Error.WriteLine($"console, metrics and health of node 1 at {console}");
+        }
         var processes = cluster.Running.Select(static node => node.Id);
         output.Announce(parsed.GetValue(flags.Json)
             ? Output.Json(json => Write(json, cluster, shape))
@@ -85,6 +89,7 @@ internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseRes
             json.WriteStartObject();
             json.WriteNumber("id", node.Node);
             json.WriteString("address", shape.AddressOf(node.Node));
+            json.WriteString("httpUrl", shape.ConsoleOf(node.Node));
             json.WriteNumber("processId", node.Id);
             json.WriteEndObject();
         }

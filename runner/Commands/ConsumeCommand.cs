@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Diagnostics;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -68,10 +69,17 @@ internal sealed class ConsumeCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_target);
-        IReadOnlyList<ReadingPlan> plans = _group is null ? await Plan(session, cancel) : [];
+        var topics = await Topics(session, cancel);
+        var plans = new List<ReadingPlan>();
+        foreach (var topic in _group is null ? topics : [])
+        {
+            plans.AddRange(await session.Run(
+                cluster => new ReadingPlanner(cluster, topic, _options.Isolation, _target.Bootstrap)
+                    .Plan(_partition, _begin, _exitsAtEnd), cancel));
+        }
         IConsumeSource source = _group is null
             ? await PlannedSource.Begin(session, _options, plans, cancel)
-            : await GroupSource.Begin(session, _group, _options, _topic, cancel);
+            : await GroupSource.Begin(session, _group, _options, topics, cancel);
         var isInterrupted = false;
         try
         {
@@ -90,10 +98,19 @@ internal sealed class ConsumeCommand
         return isInterrupted && HasEnd ? ExitCode.Interrupted : ExitCode.Ok;
     }
 
-    private async Task<IReadOnlyList<ReadingPlan>> Plan(ClientSession session, CancellationToken cancel) =>
-        await session.Run(
-            cluster => new ReadingPlanner(cluster, _topic, _options.Isolation, _target.Bootstrap)
-                .Plan(_partition, _begin, _exitsAtEnd), cancel);
+    /// <summary>Returns the named topic, or the topics that match now. Internal topics never match.</summary>
+    private async Task<string[]> Topics(ClientSession session, CancellationToken cancel)
+    {
+        if (TopicRegex.Of(_topic) is not { } pattern)
+        {
+            return [_topic];
+        }
+        var all = await session.Query(static admin => admin.ListTopics(ClientSession.QueryTimeoutMs), cancel);
+        string[] names = [.. from it in all where !it.IsInternal && pattern.IsMatch(it.Name) select it.Name];
+        return names.Length > 0
+            ? names
+            : throw new CommandException($"no topic matches '{_topic}'; `testbed topics --list` shows all");
+    }
 
     private async Task ReadAll(IConsumeSource source, ReadingProgress progress, CancellationToken cancel)
     {
@@ -141,7 +158,7 @@ internal sealed class ConsumeCommand
                 next = record.Offset;
                 break;
             }
-            _printer.Print(_topic, partition.Partition, record);
+            _printer.Print(partition.Topic, partition.Partition, record);
             _count++;
         }
         progress.OnRead(partition, poll.Next);
@@ -155,23 +172,24 @@ internal sealed class ConsumeCommand
 
     private void ThrowIfFailed(in ConsumerPoll poll, TopicPartition partition)
     {
+        var topic = partition.Topic;
         if (poll.Error == ErrorCode.OffsetOutOfRange && _group is not null)
         {
             throw new CommandException(
                 $"group '{_group.GroupId}' has no valid committed offset for partition {partition.Partition} "
-                + $"of '{_topic}'. To set one: testbed groups --reset-offsets --group {_group.GroupId} "
-                + $"--topic {_topic} --to-earliest --execute");
+                + $"of '{topic}'. To set one: testbed groups --reset-offsets --group {_group.GroupId} "
+                + $"--topic {topic} --to-earliest --execute");
         }
         if (poll.Error == ErrorCode.OffsetOutOfRange)
         {
             throw new CommandException(
-                $"partition {partition.Partition} of '{_topic}' no longer has offset {poll.Next}: the "
+                $"partition {partition.Partition} of '{topic}' no longer has offset {poll.Next}: the "
                 + "records have been deleted. To read the remaining records, use --offset earliest");
         }
         if (poll.Error != ErrorCode.None)
         {
             throw new CommandException(
-                $"partition {partition.Partition} of '{_topic}' cannot be read at offset {poll.Next}: "
+                $"partition {partition.Partition} of '{topic}' cannot be read at offset {poll.Next}: "
                 + ClientErrors.Words(poll.Error));
         }
     }

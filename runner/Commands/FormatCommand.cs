@@ -42,7 +42,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         if (id is not null && !Uuid.TryParse(id, out _))
         {
             return Refuse($"--cluster-id {id} is not a valid id: omit it to generate one, or give 22 "
-                + "characters as kafka-storage.sh random-uuid prints them");
+                + "characters as `testbed random-uuid` prints them");
         }
         var reading = NodeSettingsReader.Read(
             id is null ? given : [.. given, new(BrokerSettingTable.ClusterId, id)],

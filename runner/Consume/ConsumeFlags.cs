@@ -14,9 +14,9 @@ internal sealed class ConsumeFlags
 
     public GroupFlags Group { get; } = new();
 
-    public Option<string> Topic { get; } = new("--topic")
+    public Option<string> Topic { get; } = new("--topic", "--include")
     {
-        Description = "Topic to read.",
+        Description = "Topic to read, or a regular expression for several, such as 'orders-.*'.",
         HelpName = "name",
         Required = true,
     };

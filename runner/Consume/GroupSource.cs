@@ -8,7 +8,7 @@ using Testbed.Wire;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Reads a topic as a member of a consumer group. Commits offsets every second, before partitions are
+/// Reads topics as a member of a consumer group. Commits offsets every second, before partitions are
 /// revoked, and on exit. Offsets of unprinted records are not committed, so other members can read those
 /// records.
 /// </summary>
@@ -34,23 +34,23 @@ internal sealed class GroupSource : IConsumeSource
         _consumer = new GroupConsumer(cluster, own, options);
     }
 
-    /// <summary>Throws a <see cref="CommandException"/> when the topic does not exist.</summary>
+    /// <summary>Throws a <see cref="CommandException"/> when a topic does not exist.</summary>
     public static async Task<GroupSource> Begin(
-        ClientSession session, GroupOptions group, ConsumerOptions options, string topic,
+        ClientSession session, GroupOptions group, ConsumerOptions options, string[] topics,
         CancellationToken cancel)
     {
         var described = await session.Query(
-            admin => admin.DescribeTopics([topic], ClientSession.QueryTimeoutMs), cancel);
-        if (described[0].Error != ErrorCode.None)
+            admin => admin.DescribeTopics(topics, ClientSession.QueryTimeoutMs), cancel);
+        if (described.FirstOrDefault(static one => one.Error != ErrorCode.None) is { } failed)
         {
-            throw ClientErrors.OfTopic(topic, described[0].Error);
+            throw ClientErrors.OfTopic(failed.Name, failed.Error);
         }
         return await session.Run(Subscribe, cancel);
 
         async EngineTask<GroupSource> Subscribe(ClusterClient cluster)
         {
             var source = new GroupSource(session, cluster, group, options);
-            source._consumer.Subscribe([topic]);
+            source._consumer.Subscribe(topics);
             return source;
         }
     }

@@ -16,8 +16,9 @@ internal sealed class ClusterChangeReporter
     private const int NamesMax = 3;
 
     private readonly List<PartitionChanged> _changes = [];    // changes of the current metadata batch
-    private NodeId _controller = NodeId.None;    // the last known active controller
-    private bool _isLost;                        // no controller is active
+    private QuorumRoleChanged? _active;     // the role with the last known active controller
+    private QuorumRoleChanged? _retried;    // a return to that controller, which may be unreachable
+    private bool _isLost;                   // no controller is active
 
     /// <summary>Returns the lines to print; empty if the event does not change the cluster.</summary>
     public string[] LinesFor<T>(T happened)
@@ -25,6 +26,7 @@ internal sealed class ClusterChangeReporter
         happened switch
         {
             QuorumRoleChanged role => OfController(role),
+            QuorumCommitted when _retried is { } role => Found(role),
             BrokerChanged { IsOwn: true } => [],
             BrokerChanged { IsActive: true } broker => [$"broker {broker.Broker} has joined"],
             BrokerChanged broker =>
@@ -36,23 +38,34 @@ internal sealed class ClusterChangeReporter
         };
 
     /// <summary>
-    /// Reports changes of the active controller, except the first controller found after startup.
+    /// Reports changes of the active controller, except the first controller found after startup. A node that
+    /// is cut off tries its last controller again and again; only a commit shows that it has reached it.
     /// </summary>
     private string[] OfController(QuorumRoleChanged role)
     {
-        var (before, wasLost) = (_controller, _isLost);
-        _isLost = role.Leader == NodeId.None;
-        if (before == NodeId.None || _isLost)
+        _retried = null;
+        if (_active is not { } before)
         {
-            _controller = _isLost ? before : role.Leader;
-            return before == NodeId.None || wasLost
-                ? []
-                : [$"no active controller: controller {before} is lost"];
+            _active = role.Leader == NodeId.None ? null : role;
+            return [];
         }
-        _controller = role.Leader;
-        return role.Leader != before || wasLost
-            ? [$"controller {role.Leader} is active, in epoch {role.Epoch}"]
-            : [];
+        if (role.Leader == NodeId.None)
+        {
+            (var wasLost, _isLost) = (_isLost, true);
+            return wasLost ? [] : [$"no active controller: controller {before.Leader} is lost"];
+        }
+        if (role.Epoch == before.Epoch)
+        {
+            _retried = _isLost ? role : null;
+            return [];
+        }
+        return Found(role);
+    }
+
+    private string[] Found(QuorumRoleChanged role)
+    {
+        (_active, _retried, _isLost) = (role, null, false);
+        return [$"controller {role.Leader} is active, in epoch {role.Epoch}"];
     }
 
     /// <summary>

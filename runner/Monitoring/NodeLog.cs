@@ -79,7 +79,7 @@ public sealed class NodeLog(TextWriter output, TimeProvider? time = null) : ILog
     };
 
     /// <summary>Text from a client must not start a line of its own.</summary>
-    private static string OneLine(string text) =>
+    internal static string OneLine(string text) =>
         string.Concat(text.Select(static letter => char.IsControl(letter) ? '?' : letter));
 
     private void Write(string logger, LogLevel level, EventId id, object? state, string message)

@@ -101,7 +101,6 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
         await using var stopping = stop.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            Node!.CheckDirectories();
             if (await Read(isComplete: false) is not { Problems: var now })
             {
                 continue;

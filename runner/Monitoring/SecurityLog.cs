@@ -1,6 +1,5 @@
 using System;
 using System.IO;
-using System.Linq;
 using Microsoft.Extensions.Logging;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -64,8 +63,7 @@ internal sealed class SecurityLog(NodeLog log, string? denialsFile)
 
     /// <summary>A name from a peer must not start a line of its own.</summary>
     private static string Printable(string line) =>
-        string.Concat(
-            line.Take(LineMaxLength).Select(static letter => char.IsControl(letter) ? '?' : letter));
+        NodeLog.OneLine(line[..Math.Min(line.Length, LineMaxLength)]);
 
     private void Warn(string line)
     {

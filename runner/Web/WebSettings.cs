@@ -16,7 +16,7 @@ namespace Testbed.Runner.Web;
 public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecurity Security)
 {
     private const string Setting = BrokerSettingTable.HttpListener;
-    private const int ToHttpPort = 2_000;
+    internal const int ToHttpPort = 2_000;
 
     /// <summary>True if the setting is missing. A port conflict then does not stop the node.</summary>
     public bool IsDefault { get; private init; }
@@ -38,10 +38,8 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
 
     public bool IsLoopback => IPAddress.IsLoopback(Endpoint.Address);
 
-    public bool NeedsCertificate => Security.Protocol.UsesTls() && string.Equals(
-        Security.Protocol.UsesSasl() ? Security.OwnText("ssl.client.auth") : Security.Text("ssl.client.auth"),
-        "required",
-        StringComparison.OrdinalIgnoreCase);
+    public bool NeedsCertificate => Security.Protocol.UsesTls()
+        && Security.Text(ListenerSecurity.ClientAuth)?.ToLowerInvariant() is "required";
 
     /// <summary>Returns null if the node has no HTTP address.</summary>
     /// <exception cref="CommandException">The setting is malformed or would weaken the listener.</exception>

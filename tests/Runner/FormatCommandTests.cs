@@ -34,6 +34,15 @@ public sealed class FormatCommandTests : System.IDisposable
         Assert.Equal(meta, await File.ReadAllTextAsync(Inside("meta.properties")));
     }
 
+    [Fact]
+    public async Task Random_ids_differ_and_serve_as_cluster_ids()
+    {
+        var id = Assert.Single((await Invocation.Run(["random-uuid"])).Lines);
+
+        Assert.DoesNotContain(id, (await Invocation.Run(["random-uuid"])).Text);
+        Assert.Equal(ExitCode.Ok, (await Run($"--cluster-id {id}")).ExitCode);
+    }
+
     /// <summary>Earlier releases ignored broker.id, so that such a node has directories of node 1.</summary>
     [Fact]
     public async Task Directories_that_are_older_than_broker_id_keep_their_node()

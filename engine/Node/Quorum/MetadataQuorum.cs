@@ -84,6 +84,9 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// <summary>The current leader as known to this node; None if unknown.</summary>
     public NodeId Leader => _core.Leader;
 
+    /// <inheritdoc cref="RaftCore.LiveLeader"/>
+    public NodeId LiveLeader => _core.LiveLeader;
+
     public LeaderEpoch Epoch => _core.State.Epoch;
 
     public VoterSet Voters => _core.Voters;

@@ -12,6 +12,7 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
 {
     public const string Prefix = "listener.name.";
     public const string Jaas = "sasl.jaas.config";
+    public const string ClientAuth = "ssl.client.auth";
 
     /// <summary>The listener's name in upper case.</summary>
     public string Name => name;
@@ -44,9 +45,11 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
     public string? OwnText(string setting) => values.Given.GetValueOrDefault(Own(setting))?.Trim();
 
     /// <summary>
-    /// Returns the value with the listener's prefix, or else the node's value or the default.
+    /// Returns the value with the listener's prefix, or else the node's value or the default. With SASL, only
+    /// the listener's own ssl.client.auth counts (KIP-684).
     /// </summary>
-    public string? Text(string setting) => OwnText(setting) ?? values.Text(setting);
+    public string? Text(string setting) =>
+        OwnText(setting) ?? (setting == ClientAuth && protocol.UsesSasl() ? null : values.Text(setting));
 
     /// <summary>Like <see cref="Text(string)"/>, but prefers the value with the mechanism's prefix.</summary>
     public string? Text(string mechanism, string setting) =>

@@ -2,8 +2,8 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Linq;
-using Testbed.Foundation;
 using Testbed.Node.Boot;
+using Testbed.Runner.Commands;
 
 namespace Testbed.Runner.Cluster.Local;
 
@@ -70,23 +70,6 @@ internal sealed class ClusterFolder(string path)
                     ?? throw new CommandException($"{file} cannot be used: {problem}.");
             }
         }
-        return NewId();
-    }
-
-    /// <summary>
-    /// Generates a cluster id of 22 characters. Skips ids that start with a dash, because they look like a
-    /// flag on a command line.
-    /// </summary>
-    private static string NewId()
-    {
-        while (true)
-        {
-            var bytes = Guid.NewGuid().ToByteArray();
-            var id = new Uuid(BitConverter.ToUInt64(bytes, 0), BitConverter.ToUInt64(bytes, 8)).ToString();
-            if (id[0] != '-')
-            {
-                return id;
-            }
-        }
+        return RandomUuidCommand.NewId();
     }
 }

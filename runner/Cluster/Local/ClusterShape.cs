@@ -1,5 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Net;
+using Testbed.Runner.Web;
 
 namespace Testbed.Runner.Cluster.Local;
 
@@ -19,6 +21,12 @@ internal sealed record ClusterShape(int NodeCount, int BasePort)
     public string Bootstrap => string.Join(',', Nodes.Select(AddressOf));
 
     public string AddressOf(int node) => $"{Host}:{BasePort + node - 1}";
+
+    /// <summary>A node's default http.listener; null if that port would not exist.</summary>
+    public string? ConsoleOf(int node) =>
+        BasePort + WebSettings.ToHttpPort + node - 1 is <= IPEndPoint.MaxPort and var port
+            ? $"http://{Host}:{port}"
+            : null;
 
     /// <summary>The settings of one node, as name=value.</summary>
     public IReadOnlyList<string> SettingsOf(int node, string clusterId, string directory) =>

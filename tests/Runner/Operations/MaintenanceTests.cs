@@ -90,6 +90,25 @@ public sealed class MaintenanceTests(OwnCluster cluster) : IClassFixture<OwnClus
         Assert.Equal((500.5, 1_000), (latencies.MeanMs, latencies.PercentileMs(100)));
     }
 
+    [Theory]
+    [InlineData("--topic", "--exit-at-end")]
+    [InlineData("--include", "--group readers --max-messages 2")]
+    public async Task A_pattern_makes_consume_read_several_topics(string flag, string end)
+    {
+        var prefix = flag.Trim('-');
+        foreach (var name in new[] { $"{prefix}-1", $"{prefix}-2", $"x{prefix}-3" })
+        {
+            await cluster.Succeed($"topics --create --topic {name}");
+            await cluster.Succeed($"produce --topic {name}", name);
+        }
+        await cluster.Until($"topics --list --topic {prefix}-.*", static run => run.Lines.Length == 2);
+
+        var read = await cluster.Succeed($"consume {flag} {prefix}-.* --from-beginning {end}");
+
+        Assert.Equal([$"{prefix}-1", $"{prefix}-2"], read.Lines.Order());
+        Assert.Contains("no topic matches", (await cluster.Run($"consume {flag} q.*")).Error);
+    }
+
     [Fact]
     public async Task A_pattern_selects_topics_but_a_name_with_a_dot_is_only_a_name()
     {

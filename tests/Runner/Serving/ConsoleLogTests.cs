@@ -131,6 +131,24 @@ public sealed class ConsoleLogTests
             Role(RaftRole.Follower, epoch: 7, leader: 3)));
 
     [Fact]
+    public void A_lost_controller_counts_as_active_again_only_after_a_commit()
+    {
+        const string Lost = "no active controller: controller 1 is lost\n";
+        var follows = Role(RaftRole.Follower, epoch: 5, leader: 1);
+        var campaigns = Role(RaftRole.Prospective, epoch: 5, leader: -1);
+
+        Assert.Equal(Lost, Told(follows, campaigns, follows, campaigns, follows));
+        Assert.Equal(
+            Lost + "controller 1 is active, in epoch 5\n",
+            ToldAfter(log =>
+            {
+                Array.ForEach([follows, campaigns, follows], role => log.OnEvent(role));
+                log.OnEvent(new QuorumCommitted(new Offset(9)));
+                log.OnEvent(new QuorumCommitted(new Offset(10)));
+            }));
+    }
+
+    [Fact]
     public void Changes_of_one_decision_are_told_together()
     {
         PartitionChanged[] changes =
@@ -159,16 +177,14 @@ public sealed class ConsoleLogTests
         return new PartitionChanged(new TopicPartition("orders", index), before, after, toCome);
     }
 
-    /// <summary>The lines without their times, and without the level info.</summary>
     private static string Told<T>(params T[] happened)
-        where T : struct, ITraceEvent
+        where T : struct, ITraceEvent => ToldAfter(log => Array.ForEach(happened, one => log.OnEvent(one)));
+
+    /// <summary>The lines without their times, and without the level info.</summary>
+    private static string ToldAfter(Action<ConsoleLog> events)
     {
         using var output = new StringWriter { NewLine = "\n" };
-        var log = new ConsoleLog(new NodeLog(output, new StoppedClock()));
-        foreach (var one in happened)
-        {
-            log.OnEvent(one);
-        }
+        events(new ConsoleLog(new NodeLog(output, new StoppedClock())));
         return output.ToString().Replace("2026-02-03T04:05:06.007Z ", "").Replace("info: ", "");
     }
 

@@ -61,6 +61,12 @@ public sealed class RaftCore
     /// <summary>The current leader as known to this replica; None if unknown.</summary>
     public NodeId Leader => _roles.Leader;
 
+    /// <summary>
+    /// The leader if this replica leads or has lately heard from it; otherwise None. A replica that is cut
+    /// off returns to its last <see cref="Leader"/> after each lost pre-vote, without having heard from it.
+    /// </summary>
+    public NodeId LiveLeader => _roles.Current.HasLiveLeader ? Leader : NodeId.None;
+
     public ElectionState State => _replica.State;
 
     public LogOutline Log => _replica.Log;

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Linq;
 using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
@@ -77,11 +76,8 @@ public sealed class BrokerLoggers(NodeContext node)
     private AdminError? Problem(IncrementalAlterConfigsRequestAlterConfigsResource resource) =>
         !IsLogger(resource)
             ? new(ErrorCode.InvalidRequest, "change loggers and other settings in separate requests")
-        : resource.ResourceName != node.Settings.NodeId.Value.ToString(CultureInfo.InvariantCulture)
-            ? new(
-                ErrorCode.InvalidRequest,
-                $"this is broker {node.Settings.NodeId}; ask broker {resource.ResourceName} directly")
-        : resource.Configs.Select(Problem).FirstOrDefault(static problem => problem is not null);
+            : AdminError.OfOtherBroker(node.Settings.NodeId, resource.ResourceName)
+                ?? resource.Configs.Select(Problem).FirstOrDefault(static problem => problem is not null);
 
     private static AdminError? Problem(IncrementalAlterConfigsRequestAlterableConfig change) =>
         (ConfigOperation)change.ConfigOperation switch

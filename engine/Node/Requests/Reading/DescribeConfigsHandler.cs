@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Settings;
@@ -87,10 +86,10 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
                 error = null;
                 return ConfigEntries.OfAllBrokers(own);
             case ConfigResourceType.Broker:
-                error = BrokerError(resource.ResourceName);
+                error = AdminError.OfOtherBroker(node.Settings.NodeId, resource.ResourceName);
                 return ConfigEntries.OfBroker(node.Values);
             case ConfigResourceType.BrokerLogger:
-                error = BrokerError(resource.ResourceName);
+                error = AdminError.OfOtherBroker(node.Settings.NodeId, resource.ResourceName);
                 return node.Loggers.Entries;
             case ConfigResourceType.Group or ConfigResourceType.ClientMetrics
                 when resource.ResourceName.Length == 0:
@@ -120,16 +119,6 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
         return node.Image.Topic(name) is null
             ? new AdminError(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{name}'")
             : null;
-    }
-
-    private AdminError? BrokerError(string name)
-    {
-        var own = node.Settings.NodeId.Value.ToString(CultureInfo.InvariantCulture);
-        return name == own
-            ? null
-            : new AdminError(
-                ErrorCode.InvalidRequest,
-                $"this is broker {own}; ask broker {name} directly for its settings");
     }
 
     private static DescribeConfigsResponseResourceResult ToResponse(

@@ -55,6 +55,21 @@ public sealed class RaftCoreTests
     }
 
     [Fact]
+    public void A_replica_that_is_cut_off_returns_to_its_leader_but_does_not_call_it_live()
+    {
+        var core = Start(ElectionState.Initial);
+        core.OnCall(_now, new BeginQuorumEpochCall("cluster", Key(3), Self, new LeaderEpoch(1)), 1);
+        var fetch = core.TakeEffects().OfType<Ask>().Last().Call;
+        core.OnResponse(_now, fetch, new QuorumFetchResponse(new LeaderEpoch(1), new NodeId(3), Offset.Zero));
+        Assert.Equal(new NodeId(3), core.LiveLeader);
+
+        Wait(core, RaftRole.Follower);
+        Wait(core, RaftRole.Prospective);
+
+        Assert.Equal((new NodeId(3), NodeId.None), (core.Leader, core.LiveLeader));
+    }
+
+    [Fact]
     public void A_leader_that_a_majority_does_not_ask_steps_down()
     {
         var core = StartLeader();
@@ -146,9 +161,9 @@ public sealed class RaftCoreTests
     }
 
     /// <summary>Until the replica has lost its patience.</summary>
-    private void Wait(RaftCore core)
+    private void Wait(RaftCore core, RaftRole role = RaftRole.Unattached)
     {
-        while (core.Role == RaftRole.Unattached)
+        while (core.Role == role)
         {
             _now = core.Deadline;
             core.OnTime(_now);
