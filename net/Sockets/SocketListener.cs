@@ -95,7 +95,7 @@ internal sealed class SocketListener : IPollable, IWork
         if (!_shard.Descriptors.MayKeep(accepted))
         {
             accepted.Dispose();
-            Pause($"the last {_shard.Descriptors.KeptFromConnections} descriptors are kept for files");
+            Pause("the last descriptors are kept for files");
             return false;
         }
         if (SocketNetwork.TryConfigure(accepted))

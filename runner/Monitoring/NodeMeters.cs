@@ -4,6 +4,7 @@ using System.Diagnostics.Metrics;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Node;
 using Testbed.Node.Controller;
 

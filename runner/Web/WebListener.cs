@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using Testbed.Net;
 using Testbed.Runner.Monitoring;
 
 namespace Testbed.Runner.Web;

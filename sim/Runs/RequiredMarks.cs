@@ -49,6 +49,7 @@ public static class RequiredMarks
     /// </summary>
     private static ImmutableArray<RequiredMark> InPortfolio { get; } =
     [
+        new("server-refused-without-quorum", 1_000),
         new("swap-completed-at-opening", 2_000),
         new("quorum-snapshot-fetched", 3_000),
         new("index-rebuilt", 3_000),

@@ -102,5 +102,14 @@ internal static class PlantedQuorumBugs
                 "if (brokers.Count > 0)\n        {\n            PartitionChanges.Settle(draft);",
                 "if (brokers.Count > 0)\n        {"),
         ]),
+
+        // A broker that had to wait for its quorum keeps turning clients away.
+        new("refusal-outlasts-wait", ["V2"], [
+            new("engine/Node/BrokerServer.cs", "_server.StopRefusing();", ""),
+            new(
+                "engine/Node/Requests/RequestServer.cs",
+                "(_scheduler.IsReady, _scheduler.IsRefusing) = (true, false);",
+                "_scheduler.IsReady = true;"),
+        ]),
     ];
 }

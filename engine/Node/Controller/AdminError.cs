@@ -23,7 +23,7 @@ public sealed record AdminError
     /// <summary>Tells the client what is wrong and how to fix it.</summary>
     public string Message { get; }
 
-    /// <summary>Returns the error if a config resource's name is not this broker's id, or else null.</summary>
+    /// <summary>Returns the error if a config resource names another broker; otherwise null.</summary>
     internal static AdminError? OfOtherBroker(NodeId own, string name) => name == own.ToString()
         ? null
         : new(ErrorCode.InvalidRequest, $"this is broker {own}; ask broker {name} directly for its settings");

@@ -101,6 +101,22 @@ public sealed class ProblemTests
         await NodeHttp.Until(() => http.Send("/api/topics", null), static it => it == (200, "[]"));
     }
 
+    [DescriptorLimitFact]
+    public async Task A_lack_of_descriptors_shows_after_the_limit_of_a_running_node_was_lowered()
+    {
+        await using var broker = await BrokerProcess.Start();
+        using var http = new NodeHttp(broker.HttpUrl);
+        await http.Get("/metrics");
+        var lower = CommandLine.Of("prlimit", $"--pid={broker.ProcessId}", "--nofile=400");
+        (await ClientProgram.Run(lower)).Succeeded();
+        var crowd = Enumerable.Range(0, 400).Select(_ => new TcpClient(broker.Host, broker.Port)).ToList();
+
+        await Shows(broker, path => http.Get(path), "no-descriptors", "LimitNOFILE");
+
+        crowd.ForEach(static one => one.Dispose());
+        Assert.Equal(0, (await broker.Stop()).ExitCode);
+    }
+
     [LongClientFact]
     public async Task A_node_whose_logs_take_all_descriptors_still_serves_a_browser()
     {

@@ -1,0 +1,45 @@
+using System;
+using System.IO;
+using System.Linq;
+
+namespace Testbed.Net;
+
+/// <summary>Reads how many file descriptors this process has, and may have, on Linux. Thread-safe.</summary>
+public static class ProcessDescriptors
+{
+    /// <summary>
+    /// The current soft limit; null if it is unknown or infinite. An operator can change it at any time.
+    /// </summary>
+    public static int? Max => OperatingSystem.IsLinux()
+        && LinuxCalls.GetLimit(LinuxCalls.DescriptorsLimit, out var limit) == 0
+        && limit.Soft <= int.MaxValue
+            ? (int)limit.Soft
+            : null;
+
+    /// <summary>Counts the open descriptors. Returns null if they cannot be listed.</summary>
+    public static long? Count()
+    {
+        try
+        {
+            return Directory.EnumerateFileSystemEntries("/proc/self/fd").Count();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Estimates whether more than this many descriptors are free. Linux allocates the lowest free number, so
+    /// a new descriptor's number shows how many remain.
+    /// </summary>
+    public static bool AreFree(int count)
+    {
+        if (Max is not { } max)
+        {
+            return true;
+        }
+        using var next = LinuxCalls.EventCreate(0, LinuxCalls.EventNonBlockingCloseOnExec);
+        return !next.IsInvalid && next.DangerousGetHandle() < max - count;
+    }
+}
