@@ -57,7 +57,8 @@ public static class CommandLine
     public static (ParseResult Parsed, IReadOnlyList<string> Mistakes) Parse(
         IReadOnlyList<string> args, Output output)
     {
-        var root = Root(output);
+        // A node would keep the code of all other commands in memory for as long as it runs.
+        var root = args is ["start", ..] ? new(Description) { StartCommand.Build(output) } : Root(output);
         var checks = new CommandChecks(root);
         var parsed = root.Parse(args, Parsing);
         return (parsed, UnknownCommand(parsed) is { } unknown

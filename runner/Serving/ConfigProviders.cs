@@ -19,10 +19,6 @@ public sealed class ConfigProviders
     private const string OfFiles = Package + "FileConfigProvider";
     private const string OfDirectories = Package + "DirectoryConfigProvider";
 
-    private static readonly Regex Placeholder = new(
-        @"\$\{(?<name>[^}:]*):(?:(?<path>[^}:]*):)?(?<key>[^}]*)\}",
-        RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture);
-
     private readonly Dictionary<string, string> _given;
     private readonly IReadOnlyDictionary<string, string> _environment;
     private readonly HashSet<string> _names;
@@ -35,6 +31,11 @@ public sealed class ConfigProviders
         _names = [.. _given.GetValueOrDefault(Setting, "").Split(',', StringSplitOptions.TrimEntries)];
     }
 
+    /// <summary>Built on demand, because its automaton costs a node megabytes of memory.</summary>
+    private Regex Placeholder => field ??= new(
+        @"\$\{(?<name>[^}:]*):(?:(?<path>[^}:]*):)?(?<key>[^}]*)\}",
+        RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture);
+
     /// <summary>Returns the settings with all placeholders replaced and config.providers.* removed.</summary>
     /// <param name="given">The settings, with unique names.</param>
     /// <param name="environment">The environment variables of the process.</param>
@@ -45,7 +46,12 @@ public sealed class ConfigProviders
         var providers = new ConfigProviders(given, environment);
         var others = given.Where(static one =>
             one.Key != Setting && !one.Key.StartsWith(Setting + ".", StringComparison.Ordinal));
-        return [.. others.Select(one => KeyValuePair.Create(one.Key, providers.Replace(one.Key, one.Value)))];
+        return
+        [
+            .. others.Select(one => one.Value.Contains("${", StringComparison.Ordinal)
+                ? KeyValuePair.Create(one.Key, providers.Replace(one.Key, one.Value))
+                : one),
+        ];
     }
 
     /// <summary>
