@@ -56,8 +56,7 @@ internal sealed class BrokerServer(NodeContext node)
     /// </summary>
     public string? Listen()
     {
-        _server = new RequestServer(
-            node.Shard, _served, node.Settings.RequestMaxBytes, node.Settings.IdleMaxMs);
+        _server = new RequestServer(node.Shard, _served, node.Settings);
         return ListenerBinding.Bind(node, node.Settings.Listeners, _server, _ports);
     }
 

@@ -27,8 +27,7 @@ internal sealed class ControllerServer(NodeContext node)
     /// <summary>Binds the controller listeners. Returns an error message, or null on success.</summary>
     public string? Listen()
     {
-        _server = new RequestServer(
-            node.Shard, _served, node.Settings.RequestMaxBytes, node.Settings.IdleMaxMs);
+        _server = new RequestServer(node.Shard, _served, node.Settings);
         return ListenerBinding.Bind(node, node.Settings.ControllerListeners, _server, _ports);
     }
 

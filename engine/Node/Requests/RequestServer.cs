@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Requests.Security;
+using Testbed.Node.Settings;
 
 namespace Testbed.Node.Requests;
 
@@ -17,6 +18,7 @@ public sealed class RequestServer : IDeadlineSink<long>
     private readonly SortedDictionary<long, Accepted> _connections = [];    // numbered as they were accepted
     private readonly DeadlineQueue<long> _idle;
     private readonly PendingLogins _logins;
+    private readonly PartialRequests? _partials;
     private readonly int _requestMaxBytes;
     private readonly long _idleMaxMs;
     private long _acceptedCount;
@@ -31,6 +33,13 @@ public sealed class RequestServer : IDeadlineSink<long>
         _requestMaxBytes = requestMaxBytes;
         _idleMaxMs = idleMaxMs;
         _idle = new DeadlineQueue<long>(shard, this);
+    }
+
+    internal RequestServer(IShard shard, ServedApis served, NodeSettings settings)
+        : this(shard, served, settings.RequestMaxBytes, settings.IdleMaxMs)
+    {
+        var partialMaxBytes = settings.Values.Long("queued.max.request.bytes");
+        _partials = partialMaxBytes > 0 ? new PartialRequests(shard, partialMaxBytes) : null;
     }
 
     public bool IsReady => _scheduler.IsReady;
@@ -103,6 +112,7 @@ public sealed class RequestServer : IDeadlineSink<long>
         {
             ListenerIndex = listenerIndex,
             Policy = policy,
+            Partials = _partials,
             Closed = () => Remove(number),
         };
         var accepted = new Accepted(connection);

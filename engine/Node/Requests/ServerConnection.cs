@@ -55,6 +55,9 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public required ListenerPolicy Policy { get; init; }
 
+    /// <summary>Null if unfinished requests have no limit.</summary>
+    public required PartialRequests? Partials { get; init; }
+
     public ConnectionLogin Login { get; }
 
     public ClientSoftware Client => field ??= new ClientSoftware();
@@ -79,6 +82,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     public bool IsHeld { get; set; }
 
     public RequestScheduler Scheduler { get; }
+
+    private PartialRequests.Share Share => field ??= new(this);
 
     private bool IsMuted => _unmute != default;
 
@@ -147,8 +152,10 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             {
                 _waiting.Enqueue(frame);
                 _waitingBytes += frame.SizeBytes;
+                Partials?.OnEnded(Share);
                 Login.OnFrame();
             }
+            Partials?.OnGrown(Share, _frames.PartialBytes);
             _frames.ReleaseIfIdle();
             RefuseIfNotStarting();
             StartWaiting();
@@ -332,6 +339,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _isClosed = true;
         Closed();
         Login.End();
+        Partials?.OnEnded(Share);
         if (IsMuted)
         {
             _shard.Cancel(_unmute);

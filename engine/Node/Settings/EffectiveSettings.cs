@@ -67,6 +67,7 @@ internal static class EffectiveSettings
         "delegation.token.secret.key", "delegation.token.expiry.time.ms", "delegation.token.max.lifetime.ms",
         "quota.window.num", "quota.window.size.seconds", "controller.quota.window.num",
         "controller.quota.window.size.seconds", "max.connections.per.ip", "max.connections.per.ip.overrides",
+        "queued.max.request.bytes",
     ];
 
     /// <summary>The settings that may also have the prefix listener.name.NAME.</summary>

@@ -54,6 +54,16 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
         await LogIn(fixture.Node);
     }
 
+    [Fact]
+    public async Task A_peer_without_a_certificate_has_the_limits_of_a_login_until_its_first_request()
+    {
+        using var stalled = await RawClient.ConnectTls(fixture.Node, "NARROW");
+        await stalled.Send(UnfinishedFrame);
+
+        await stalled.Closed().WaitAsync(TimeSpan.FromSeconds(30));
+        await LogIn(fixture.Node);
+    }
+
     [LongTheory]
     [InlineData("silent")]
     [InlineData("half a ClientHello")]

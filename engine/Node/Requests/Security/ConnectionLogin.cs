@@ -42,14 +42,22 @@ internal sealed class ConnectionLogin(ServerConnection connection, FrameAssemble
         if (Peer is null && Sasl is null)
         {
             // Decrypted bytes prove that the TLS handshake has succeeded.
-            OnAuthenticated(Requester.Of(transport.PeerName ?? Requester.Anonymous, transport.Remote.Host));
+            Peer = Requester.Of(transport.PeerName ?? Requester.Anonymous, transport.Remote.Host);
+            if (transport.PeerName is not null)
+            {
+                End();
+            }
         }
         _pending?.All.OnReceived(_pending.Value.Own, count);
     }
 
     public void OnFrame()
     {
-        if (_pending is not null && ++_frameCount > Limits.LoginFrames)
+        if (Sasl is null)
+        {
+            End();    // a peer without a certificate keeps the limits of a login until its first request
+        }
+        else if (_pending is not null && ++_frameCount > Limits.LoginFrames)
         {
             connection.Close(CloseReason.Authentication);
         }

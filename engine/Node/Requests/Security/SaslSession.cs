@@ -43,6 +43,11 @@ internal sealed class SaslSession(IShard shard, ServerConnection connection, Sas
         {
             OnHandshake(exchange);
         }
+        else if (_answer is not null && api == ApiKey.SaslHandshake)
+        {
+            var response = new SaslHandshakeResponse { ErrorCode = ErrorCode.IllegalSaslState };
+            _ = Fail(exchange, response, "the client sent a second SaslHandshake during its login");
+        }
         else if (_answer is null && (isKnown ? shard.Now < _expiresAt : api == ApiKey.ApiVersions))
         {
             return false;

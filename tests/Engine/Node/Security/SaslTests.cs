@@ -87,6 +87,19 @@ public sealed class SaslTests
     }
 
     [Fact]
+    public void A_second_handshake_gets_an_error_and_ends_the_login()
+    {
+        var bench = new SecuredNode().Bench;
+        var client = bench.Connect(SecuredNode.GuestPort);
+        bench.Ask<SaslHandshakeResponse>(client, Plain, 1);
+
+        var response = bench.Ask<SaslHandshakeResponse>(client, Plain, 1);
+
+        Assert.Equal(ErrorCode.IllegalSaslState, response.ErrorCode);
+        bench.Until(() => !client.IsOpen);
+    }
+
+    [Fact]
     public void After_handshake_version_0_the_messages_have_no_header()
     {
         var bench = new SecuredNode().Bench;
@@ -168,6 +181,25 @@ public sealed class SaslTests
 
         Assert.InRange(waiting.Count(static one => one.IsOpen), mostOpen / 2, mostOpen);
         node.LogIn();
+    }
+
+    [Theory]
+    [InlineData(-1, 0)]
+    [InlineData(1_000_000, 3)]
+    [InlineData(1_000, 5)]
+    public void Unfinished_requests_above_their_limit_are_dropped_oldest_first(int limit, int droppedCount)
+    {
+        var node = new SecuredNode($"queued.max.request.bytes={limit}");
+        var peers = Enumerable.Range(0, 6).Select(_ => node.LogIn()).ToList();
+        var other = node.LogIn();
+        foreach (var peer in peers)
+        {
+            peer.Send([.. Size(5_000_000), .. new byte[300_000]]);
+            node.Bench.RunForMs(1_000);
+        }
+
+        Assert.Equal(peers[droppedCount..], peers.FindAll(static one => one.IsOpen));
+        Assert.Single(node.Bench.Ask<MetadataResponse>(other, Any, 12).Brokers);
     }
 
     /// <summary>The example of RFC 7677, section 3.</summary>
