@@ -48,7 +48,9 @@ brokers() { tb brokers --json | grep -o '"id":[0-9][0-9]*' | cut -d: -f2; }
 
 is_broker() { brokers | grep -qx "$1"; }
 
-is_voter() { tb quorum describe --replication | grep -Eq "^$1[[:space:]].*(Leader|Follower)"; }
+voters() { tb quorum describe --replication | awk '$NF == "Leader" || $NF == "Follower" { print $1 }'; }
+
+is_voter() { voters | grep -qx "$1"; }
 
 # Moves replicas until they are spread over these brokers, given with commas.
 spread_over() {

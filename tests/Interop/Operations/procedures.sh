@@ -92,6 +92,15 @@ check add-node
 [[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
 check remove-node
 
+# With broker 3 down, neither its disk nor that of another node may be wiped.
+tb topics --create --topic lone --replica-assignment 3
+hook "$NODE_STOP" 3
+until tb topics --describe --topic lone | grep -q 'Leader: none'; do sleep 0.2; done
+[[ $(NODE_STOP=true "$procedures/replace-disk.sh" 3 2>&1) == *lone*'no other broker has all records'* ]]
+[[ $("$procedures/replace-disk.sh" 2 2>&1) == *'broker 3 at'*'needs all other nodes'* ]]
+tb topics --delete --topic lone
+NODE_STOP=true "$procedures/replace-disk.sh" 3 "$(controller 3)"
+
 "$procedures/replace-disk.sh" 2 "$(controller 2)"
 ls -d data2/t-{0,1,2,3}
 check replace-disk
