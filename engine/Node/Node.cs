@@ -55,12 +55,15 @@ public sealed class Node
     {
         Id = _context.Settings.NodeId,
         Image = Metadata.Image.Copy(),
-        Controller = _quorum?.LiveLeader ?? NodeId.None,
+        Controller = _quorum is null || Metadata.Problem is not null ? NodeId.None : _quorum.LiveLeader,
         QuorumEpoch = _quorum?.Epoch ?? LeaderEpoch.None,
         MetadataLag = _quorum is null ? 0 : Math.Max(0, _quorum.HighWatermark - Metadata.Image.AppliedEnd),
         IsServing = _broker is { IsServing: true },
         NotReady = _isStopping ? "it is stopping"
             : _quorum is null ? "it is opening its log directories"
+            : _directories.FirstOrDefault(static it => it.IsOffline) is { } failed
+                ? $"its log directory {failed.Disk.Name} is offline"
+            : Metadata.Problem is not null ? "its metadata log is lost"
             : _quorum.LiveLeader == NodeId.None ? "it knows no active controller"
             : _broker is not null ? _broker.NotReady
             : Metadata.Image.AppliedEnd == Offset.Zero ? "it is catching up with the metadata log"

@@ -21,6 +21,7 @@ public sealed class NodeHost : IAsyncDisposable
 
     private readonly NodeSettings _settings;
     private readonly IReadOnlyList<string> _logDirectories;    // only the usable directories
+    private readonly IReadOnlyList<DirectoryStatus> _refused;  // the others, which the engine never sees
     private readonly ShardHost _shard;
     private readonly SecurityProvider _security;
     private readonly DirectoryClaims _claims = new();
@@ -28,14 +29,15 @@ public sealed class NodeHost : IAsyncDisposable
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Testbed.Node.Node? _node;
 
-    private NodeHost(NodeSettings settings, IReadOnlyList<string> logDirectories, ITrace trace)
+    private NodeHost(NodeSettings settings, DirectoryPreflight directories, ITrace trace)
     {
         _settings = settings;
-        _logDirectories = logDirectories;
+        _logDirectories = directories.Usable;
+        _refused = [.. directories.Refused.Select(static it => new DirectoryStatus(it.Key, it.Value))];
         _shard = new ShardHost(new ShardOptions
         {
             Id = new ShardId(settings.NodeId, 0),
-            LogDirectories = logDirectories,
+            LogDirectories = _logDirectories,
             Trace = trace,
             UsesPipelines = settings.Values.Text(BrokerSettingTable.SocketTransport) == "pipelines",
         });
@@ -88,7 +90,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             trace.Emit(new LogDirectoryFailed(directory, reason));
         }
-        var host = new NodeHost(settings, preflight.Usable, trace);
+        var host = new NodeHost(settings, preflight, trace);
         var beginning = host.Begin(onListening);
         var stopping = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(beginning, stopping).ConfigureAwait(false) == stopping)
@@ -112,7 +114,7 @@ public sealed class NodeHost : IAsyncDisposable
     public async Task<NodeStatus?> Describe(bool isComplete)
     {
         var status = new TaskCompletionSource<NodeStatus>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _shard.Post(() => status.SetResult(_node!.Describe(isComplete)));
+        _shard.Post(() => status.SetResult(WithRefused(_node!.Describe(isComplete))));
         return await Task.WhenAny(status.Task, _shard.Completion).ConfigureAwait(false) == status.Task
             ? await status.Task.ConfigureAwait(false)
             : null;
@@ -167,6 +169,12 @@ public sealed class NodeHost : IAsyncDisposable
         });
         return Task.WhenAny(paused.Task, _shard.Completion);
     }
+
+    private NodeStatus WithRefused(NodeStatus status) => _refused.Count == 0 ? status : status with
+    {
+        Directories = [.. status.Directories, .. _refused],
+        NotReady = status.NotReady ?? $"its log directory {_refused[0].Path} is offline",
+    };
 
     private async Task Stop()
     {

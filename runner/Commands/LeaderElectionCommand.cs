@@ -28,6 +28,7 @@ internal sealed class LeaderElectionCommand
             "preferred makes the first replica the leader, if it is in sync. unclean gives a partition "
             + "without a leader any live replica, which can lose records.",
         HelpName = "preferred|unclean",
+        CompletionSources = { "preferred", "unclean" },
         Required = true,
     };
 

@@ -9,6 +9,8 @@ namespace Testbed.Runner;
 /// <summary>Finds what an operator must know in the descriptions of a cluster.</summary>
 public static class ClusterHealth
 {
+    internal const string MajorityRuns = "a majority of the controllers runs and has working disks";
+
     /// <summary>A voter counts as lost if it has not caught up for this long.</summary>
     private const long VoterLagMsMax = 5_000;
     private const int UsablePercentMin = 10;
@@ -45,11 +47,7 @@ public static class ClusterHealth
     {
         if (result.Value is not { } quorum)
         {
-            return
-            [
-                Unknown(result, "quorum-unknown", "the controllers' state is unknown",
-                    "a majority of the controllers runs"),
-            ];
+            return [Unknown(result, "quorum-unknown", "the controllers' state is unknown", MajorityRuns)];
         }
         return quorum.Voters
             .Where(voter => IsBehind(quorum, voter))

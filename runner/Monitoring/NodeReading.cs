@@ -71,15 +71,12 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
 
     private IEnumerable<HealthProblem> OfCluster()
     {
-        if (Status.Controller == NodeId.None)
-        {
-            // Without a controller, the node's view of the other brokers is out of date.
-            return
-            [
-                new("no-controller", "the node reaches no active controller",
-                    "Check its network, and that a majority of the controllers runs"),
-            ];
-        }
+        // Without a controller the metadata stands still, so the other problems are the last known ones.
+        HealthProblem[] alone = Status.Controller != NodeId.None ? [] :
+        [
+            new("no-controller", "the node reaches no active controller",
+                $"Check its network, and that {ClusterHealth.MajorityRuns}"),
+        ];
         var down = Status.Image.Brokers.Where(it => it.IsFenced && it.Id != Status.Id)
             .Select(static it => ClusterHealth.BrokerDown(it.Id, it.Endpoints[0].Address));
         var behind =
@@ -93,7 +90,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
                 $"broker {names.Key} runs, but is not in sync for {string.Join(", ", names.Take(NamesMax))}"
                     + (names.Skip(NamesMax).Any() ? " and more" : ""),
                 "Check its disk, its network to this broker, and the replication throttles");
-        return down.Concat(behind);
+        return alone.Concat(down).Concat(behind);
     }
 }
 

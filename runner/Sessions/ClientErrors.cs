@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -61,8 +62,8 @@ internal static class ClientErrors
         var helps = error is ErrorCode.InvalidTopicException or ErrorCode.RequestTimedOut
             ? null
             : ErrorAdvice.Of(error);
-        return helps is null
-            ? $"{error.KafkaName()}: {message}"
+        return helps is null ? $"{error.KafkaName()}: {message}"
+            : helps.StartsWith(message, StringComparison.Ordinal) ? $"{error.KafkaName()}: {helps}"
             : $"{error.KafkaName()}: {message.TrimEnd('.')}: {helps}";
     }
 

@@ -23,7 +23,7 @@ internal sealed class ClientSession : IAsyncDisposable
 
     private static readonly NodeId ClientNode = new(0);
     private readonly ShardHost _shard;
-    private readonly ClientSecurity? _security;
+    private readonly ClientSecurity? _security;    // null in the console, which has no --command-config
     private readonly ClusterOptions _options;
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
@@ -154,7 +154,7 @@ internal sealed class ClientSession : IAsyncDisposable
         }
         catch (CommandException error)
         {
-            result.SetException(_cluster!.LoginProblem is { } problem
+            result.SetException(_security is not null && _cluster!.LoginProblem is { } problem
                 ? new CommandException(
                     $"logging in has failed: {problem.TrimEnd('.')}. Check --command-config.")
                 : error);

@@ -42,7 +42,8 @@ internal static class ErrorAdvice
         ErrorCode.KafkaStorageError =>
             "a disk of the broker has failed; its log says which",
         ErrorCode.InvalidTopicException =>
-            "a name has 1 to 249 letters, digits, dots, underscores and hyphens, and is neither . nor ..",
+            "a name has 1 to 249 letters, digits, dots, underscores and hyphens, and is neither . nor ..; "
+                + "clients cannot write to internal topics",
         ErrorCode.InvalidTimestamp =>
             "the timestamp is too far from the broker's clock; see the topic's "
                 + "message.timestamp.before.max.ms and message.timestamp.after.max.ms",

@@ -37,7 +37,13 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
 
     public async Task Quorum()
     {
-        var quorum = await session.Query(static it => it.DescribeQuorum(WebCall.TimeoutMs), call.Cancel);
+        var result = await session.Run(
+            static it => new Admin(it).DescribeQuorum(WebCall.TimeoutMs), call.Cancel);
+        if (result.Value is not { } quorum)
+        {
+            var problem = ClusterHealth.OfQuorum(result).Single();
+            throw new CommandException($"{problem.Words}. {problem.Fix}.");
+        }
         var end = quorum.Voters.Max(static it => it.LogEnd.Value);
         await call.Respond(new
         {
@@ -66,8 +72,10 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
     public async Task Settings()
     {
         var (kind, name) = Resource();
-        var described =
-            (await session.Query(it => it.DescribeConfigs(kind, [name], WebCall.TimeoutMs), call.Cancel))[0];
+        var result = await session.Run(
+            it => new Admin(it).DescribeConfigs(kind, [name], WebCall.TimeoutMs), call.Cancel);
+        ThrowIfFailed(result.Error, result.Message);
+        var described = result.Value![0];
         ThrowIfFailed(described.Error, described.Message);
         await call.Respond(described.Entries.OrderBy(static it => it.Name, StringComparer.Ordinal).Select(
             static it => new
@@ -99,7 +107,9 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
     {
         if (error != ErrorCode.None)
         {
-            throw new CommandException(ClientErrors.Words(error, message));
+            throw new CommandException(error == ErrorCode.BrokerNotAvailable
+                ? "this broker is down or unknown; only a running broker shows its settings"
+                : ClientErrors.Words(error, message));
         }
     }
 

@@ -81,7 +81,7 @@ internal sealed class RunPages : IDisposable
             await process.WaitForExitAsync(cancel).WaitAsync(TimeLimit, cancel);
             return process.ExitCode == ExitCode.Ok
                 ? (await output).Split('\n')[0]
-                : throw new CommandException((await errors).Trim());
+                : throw new CommandException((await errors).Trim().Split("plan.json: ", 2)[^1]);
         }
         catch (TimeoutException)
         {

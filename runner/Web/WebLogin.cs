@@ -75,7 +75,9 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
     /// <summary>Returns false for wrong credentials. A failure of TLS is a mistake of the node.</summary>
     private bool Refused(string? problem) => Listener.Protocol.UsesSasl() && !IsOfTls(problem)
         ? false
-        : throw new CommandException($"the node cannot connect to its listener {Listener.Name}: {problem}");
+        : throw new CommandException(
+            $"the node cannot connect to its own listener {Listener.Name}: {problem}. Check the truststore "
+                + "in the node's settings.");
 
     private static bool IsOfTls(string? problem) =>
         problem?.Contains("certificate", StringComparison.Ordinal) == true;

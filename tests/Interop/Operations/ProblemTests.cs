@@ -44,6 +44,9 @@ public sealed class ProblemTests
 
         await Shows(broker, path => http.Get(path), "directory-offline", "Repair or mount the disk");
         Assert.Contains("\"problem\":\"offline\"", await http.Get("/api/disks"));
+        Assert.Equal(
+            (503, $"not ready: its log directory {small} is offline\n"),
+            await http.Send("/health/ready", null));
         Assert.True(!isLost || Directory.GetFileSystemEntries(small) is [], "a lost disk was written");
     }
 

@@ -29,6 +29,14 @@ public sealed class MaintenanceTests(OwnCluster cluster) : IClassFixture<OwnClus
     }
 
     [Fact]
+    public async Task The_cluster_id_is_that_of_the_quorum()
+    {
+        var id = Assert.Single((await cluster.Succeed("cluster-id")).Lines)["Cluster ID: ".Length..];
+
+        Assert.Matches($"^ClusterId: +{id}$", (await cluster.Succeed("quorum describe")).Lines[0]);
+    }
+
+    [Fact]
     public async Task A_feature_changes_unless_the_run_is_dry()
     {
         const string Level = "transaction.version\",\"supportedMinVersion\":0,\"supportedMaxVersion\":2,"
