@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
@@ -20,6 +21,8 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 {
     private const int PatienceMs = 120_000;
     private const int LoadMs = 4_000;
+    private const int CompareMs = 20_000;
+    private const int TurnRequests = 50;
     private const int IdleMs = 20_000;
     private const int IdlePartitions = 1_000;
     private const int RecordBytes = 1024;
@@ -60,34 +63,93 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
     }
 
     /// <summary>
-    /// One request at a time on one connection. The first round of each load only warms up.
+    /// Sends the same requests to two nodes, which take turns so often that noise hits both alike. The first
+    /// round of each load only warms up.
     /// </summary>
-    private async EngineTask Requests()
+    public static async Task Compare(NetworkAddress[] addresses, Process[] nodes)
+    {
+        var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
+        host.Start(shard => _ = Measure(shard));
+        if (await host.Completion is { } error)
+        {
+            throw new InvalidOperationException("the measurement failed", error);
+        }
+
+        async EngineTask Measure(IShard shard)
+        {
+            var (first, second) = (Side(0), Side(1));
+            foreach (var (one, other) in (await first.Loads()).Zip(await second.Loads()))
+            {
+                var ratio = 0.0;
+                for (var round = 0; round < 2; round++)
+                {
+                    var (firstMs, secondMs) = (first.ProcessorMs, second.ProcessorMs);
+                    var end = shard.Now.PlusMs(CompareMs);
+                    while (shard.Now < end)
+                    {
+                        await Repeat(one.Request);
+                        await Repeat(other.Request);
+                    }
+                    ratio = (second.ProcessorMs - secondMs) / (first.ProcessorMs - firstMs);
+                }
+                Console.WriteLine($"{one.Name}: the second node takes {ratio:F3} of the first one's time");
+            }
+            host.Stop();
+
+            BrokerMeasurement Side(int i) =>
+                new(new ClusterClient(shard, new() { Bootstrap = [addresses[i]] }), [nodes[i]]);
+        }
+
+        static async EngineTask Repeat(Func<EngineTask<int>> request)
+        {
+            for (var i = 0; i < TurnRequests; i++)
+            {
+                Invariant.Assert(await request() > 0);
+            }
+        }
+    }
+
+    /// <summary>Each request returns the bytes that it has moved, or 0 after a failure.</summary>
+    private async EngineTask<List<(string Name, Func<EngineTask<int>> Request)>> Loads()
     {
         await CreateTopic(1);
         var producer = new Producer(cluster, new ProducerOptions { LingerMs = 0, IsIdempotent = false });
-        foreach (var kiB in new[] { 1, 16 })
+        var leader = (await cluster.FindLeader(_partition, cluster.Shard.Now.PlusMs(PatienceMs))).Leader.Node;
+        return [Produce(1), Produce(16), Fetch(64), Fetch(1024)];
+
+        (string, Func<EngineTask<int>>) Produce(int kiB)
         {
             var record =
                 new ProducerRecord(_partition.Topic, null, new byte[kiB * RecordBytes]) { Partition = 0 };
-            await Load(
-                $"produce {kiB} KiB",
-                async () => (await producer.Send(record)).IsStored ? kiB * RecordBytes : 0);
+            return ($"produce {kiB} KiB", Send);
+
+            async EngineTask<int> Send() => (await producer.Send(record)).IsStored ? kiB * RecordBytes : 0;
         }
-        var leader = (await cluster.FindLeader(_partition, cluster.Shard.Now.PlusMs(PatienceMs))).Leader.Node;
-        foreach (var kiB in new[] { 64, 1024 })
+
+        (string, Func<EngineTask<int>>) Fetch(int kiB)
         {
             var part = new FetchRequestPartition { PartitionMaxBytes = kiB * 1024 };
             var request =
                 new FetchRequest { Topics = [new() { Topic = _partition.Topic, Partitions = [part] }] };
-            await Load($"fetch {kiB} KiB", async () =>
+            return ($"fetch {kiB} KiB", Send);
+
+            async EngineTask<int> Send()
             {
-                var outcome = await cluster.Send<FetchResponse>(
-                    leader, request, new RequestOptions(PatienceMs, 12, 12));
-                return outcome.Response?.Responses[0].Partitions[0].ErrorCode == ErrorCode.None
-                    ? kiB * 1024
-                    : 0;
-            });
+                var outcome = await cluster.Send<FetchResponse>(leader, request, new(PatienceMs, 12, 12));
+                var error = outcome.Response?.Responses[0].Partitions[0].ErrorCode;
+                return error == ErrorCode.None ? kiB * 1024 : 0;
+            }
+        }
+    }
+
+    /// <summary>
+    /// One request at a time on one connection. The first round of each load only warms up.
+    /// </summary>
+    private async EngineTask Requests()
+    {
+        foreach (var (name, request) in await Loads())
+        {
+            await Load(name, request);
         }
         await Load("new connection", async () =>
         {

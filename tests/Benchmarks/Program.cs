@@ -15,6 +15,7 @@ namespace Testbed.Tests.Benchmarks;
 /// processor time of the brokers with these process ids.
 /// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
 /// For these three, the variable CLIENT_CONFIG may name a file with the client's security settings.
+/// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
 /// </summary>
 public static class Program
 {
@@ -44,6 +45,12 @@ public static class Program
         if (args is [("requests" or "idle" or "failover") and var what, var address, _, ..])
         {
             await BrokerMeasurement.Run(what, Address(address), Processes(args[2..]));
+            return;
+        }
+        if (args is ["compare", var first, var firstId, var second, var secondId])
+        {
+            var nodes = Processes([firstId, secondId]);
+            await BrokerMeasurement.Compare([Address(first), Address(second)], nodes);
             return;
         }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);
