@@ -1,6 +1,7 @@
 using System;
 using System.CommandLine;
 using System.Diagnostics;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -21,13 +22,19 @@ internal sealed class HealthCommand
         CustomParser = NumberFlag.Between(0, int.MaxValue),
     };
 
+    private readonly Option<string[]> _ignore = new("--ignore")
+    {
+        Description = "Leaves out a kind of problem, as --json names it. May be repeated.",
+        HelpName = "kind",
+    };
+
     public static Command Build(Output output)
     {
         var flags = new HealthCommand();
         var command = new Command(
             "health", "Checks controllers, brokers, partitions and disks. Exits with 1 after a problem.")
         {
-            flags._wait, flags._json,
+            flags._wait, flags._ignore, flags._json,
         };
         flags._client.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Run(output, parsed, cancel));
@@ -38,12 +45,12 @@ internal sealed class HealthCommand
     {
         var (progress, since) = (new ProgressLine(output), Stopwatch.StartNew());
         await using var session = new ClientSession(_client.Target(parsed));
-        var (summary, problems) = await HealthCheck.Run(session, cancel);
+        var (summary, problems) = await Check();
         while (problems.Count > 0 && since.Elapsed.TotalSeconds < parsed.GetValue(_wait))
         {
             progress.Show(() => $"waiting: {problems[0].Words}");
             await Task.Delay(PollPause, cancel);
-            (summary, problems) = await HealthCheck.Run(session, cancel);
+            (summary, problems) = await Check();
         }
         progress.Clear();
         if (parsed.GetValue(_json))
@@ -66,5 +73,12 @@ internal sealed class HealthCommand
         }
         output.Flush();
         return problems.Count == 0 ? ExitCode.Ok : ExitCode.Failed;
+
+        async Task<HealthCheck> Check()
+        {
+            var check = await HealthCheck.Run(session, cancel);
+            check.Problems.RemoveAll(problem => parsed.GetValue(_ignore)!.Contains(problem.Kind));
+            return check;
+        }
     }
 }

@@ -113,20 +113,16 @@ internal sealed class StartCommand
             // must still stop the node in that case.
             var announcing =
                 Task.Run(() => Announce(settings, node, services.Announcement), CancellationToken.None);
-            await Task.WhenAny(announcing, node.Failure, Task.Delay(Timeout.Infinite, stop));
-            return await Serve(node, stop);
+            var stopping = Task.Delay(Timeout.Infinite, stop);
+            await Task.WhenAny(announcing, node.Failure, stopping);
+            if (await Task.WhenAny(node.Failure, stopping) == stopping)
+            {
+                return Stopped();
+            }
+            _logger.Say(LogLevel.Critical, "failed", await node.Failure);
+            await services.OnFailed(await node.Failure);
         }
-    }
-
-    private async Task<int> Serve(NodeHost node, CancellationToken stop)
-    {
-        var stopping = Task.Delay(Timeout.Infinite, stop);
-        var first = await Task.WhenAny(node.Failure, stopping);
-        if (first == stopping)
-        {
-            return Stopped();
-        }
-        _logger.Say(LogLevel.Critical, "failed", await node.Failure);
+        await services.ShowFailure(stop);
         return ExitCode.Failed;
     }
 

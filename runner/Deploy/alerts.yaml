@@ -49,6 +49,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A log directory of {{ $labels.instance }} has failed. Repair the disk and restart the node."
+      - alert: TestbedReplicaOffline
+        expr: testbed_problem{kind="replica-offline"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost the files of a partition. Its log names the fix."
       - alert: TestbedDiskAlmostFull
         expr: testbed_problem{kind="disk-almost-full"} > 0
         for: 1m

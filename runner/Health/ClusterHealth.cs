@@ -18,7 +18,8 @@ public static class ClusterHealth
 
     private static readonly (PartitionTrouble Trouble, string Kind, string State, string Fix)[] Troubles =
     [
-        (PartitionTrouble.Unavailable, "unavailable-partitions", "without a leader", "Start their brokers"),
+        (PartitionTrouble.Unavailable, "unavailable-partitions", "without a leader",
+            "Start their brokers. If those run, their logs name the fix"),
         (PartitionTrouble.UnderMinIsr, "under-min-isr-partitions", "below min.insync.replicas",
             "They refuse writes with acks=all. Start their brokers"),
         (PartitionTrouble.UnderReplicated, "under-replicated-partitions", "under-replicated",
@@ -32,7 +33,8 @@ public static class ClusterHealth
     public static HealthProblem BrokerDown(NodeId id, NetworkAddress address) => new(
         "broker-down",
         $"broker {id} at {address} is down, cut off or still starting",
-        $"Start it, or check its network. If it is gone for good: testbed unregister --id {id}");
+        "Start it, or check its network. If it has exited, the end of its log tells why, as after a disk "
+            + $"failure. If it is gone for good: testbed unregister --id {id}");
 
     /// <summary>Returns the problem of a disk that is almost full; otherwise null.</summary>
     public static HealthProblem? OfSpace(string directory, long? usableBytes, long? totalBytes) =>

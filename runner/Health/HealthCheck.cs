@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
+using Testbed.Wire;
 
 namespace Testbed.Runner;
 
@@ -34,8 +35,8 @@ internal sealed record HealthCheck(string Summary, List<HealthProblem> Problems)
         var cluster = await session.Query(
             static admin => admin.DescribeCluster(TimeoutMs, withFenced: true), cancel);
         var running = cluster.Brokers.Where(static one => !one.IsFenced).ToList();
-        var directories = Task.WhenAll(running.Select(async one => ClusterHealth.OfDirectories(
-            one.Id.Value, await new ReplicaQueries(session, cancel).Directories(one.Id.Value))));
+        var directories = Task.WhenAll(
+            running.Select(one => new ReplicaQueries(session, cancel).Directories(one.Id.Value)));
         var quorum = await session.Run(static client => new Admin(client).DescribeQuorum(TimeoutMs), cancel);
         var queries = new TopicAdminQueries(session, cancel);
         var topics = quorum.IsOk
@@ -44,6 +45,9 @@ internal sealed record HealthCheck(string Summary, List<HealthProblem> Problems)
         // A topic whose replicas are all in sync is healthy with any settings.
         var troubled = topics.Where(static topic => topic.Partitions.Any(
             static it => it.Leader.Value < 0 || it.Isr.Count < it.Replicas.Count)).ToList();
+        var unlisted = (await directories).SelectMany(static it => it.Value ?? [])
+            .SelectMany(static it => it.Replicas, static (_, replica) => replica.Partition.Topic)
+            .Except(topics.Select(static it => it.Name)).ToList();
         return new(
             $"{running.Count} of {cluster.Brokers.Count} brokers, "
                 + $"{topics.Sum(static topic => topic.Partitions.Count)} partitions"
@@ -51,12 +55,28 @@ internal sealed record HealthCheck(string Summary, List<HealthProblem> Problems)
             [
                 .. ClusterHealth.OfQuorum(quorum),
                 .. ClusterHealth.OfBrokers(cluster),
-                .. (await directories).SelectMany(static problems => problems),
+                .. running.Zip(await directories)
+                    .SelectMany(static it => ClusterHealth.OfDirectories(it.First.Id.Value, it.Second)),
+                .. await OfHidden(session, unlisted, cancel),
                 .. ClusterHealth.OfPartitions(troubled, await queries.Configs(troubled)),
             ])
         {
             Brokers = cluster.Brokers,
             Topics = topics,
         };
+    }
+
+    /// <summary>A topic that is stored but not listed is either hidden by an ACL, or being deleted.</summary>
+    private static async Task<HealthProblem[]> OfHidden(
+        ClientSession session, List<string> unlisted, CancellationToken cancel)
+    {
+        var described = unlisted.Count == 0 ? []
+            : await session.Query(admin => admin.DescribeTopics(unlisted, TimeoutMs), cancel);
+        var count = described.Count(static it => it.Error == ErrorCode.TopicAuthorizationFailed);
+        return count == 0 ? [] :
+        [
+            new("topics-unknown", $"this user may not see {count} of the topics, so they are not checked",
+                "Allow this user Describe and DescribeConfigs on all topics"),
+        ];
     }
 }

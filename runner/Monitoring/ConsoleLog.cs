@@ -103,9 +103,9 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + $"{it.ExaminedBytes >> 20} MiB of logs examined",
             ControllerAwaited { Voters: "" } => "waiting for the controllers that "
                 + "controller.quorum.bootstrap.servers names: none of them has reported the voters. If the "
-                + "cluster is new, it needs a first voter: stop one controller, empty its log directories, "
-                + "prepare them with `testbed format --standalone`, and start it again. The other nodes "
-                + "then find it",
+                + "cluster has run before, start a majority of its controllers and delete nothing. Only if "
+                + "it has never run, it needs a first voter: stop one controller, empty its log directories, "
+                + "prepare them with `testbed format --standalone`, and start it again",
             ControllerAwaited it => "waiting for the controllers: a majority must be running, or all of them "
                 + $"at the first start of a cluster. Voters: {it.Voters}",
             LogDirectoryFailed directory => $"log directory {directory.Directory} is offline with all its "

@@ -64,8 +64,7 @@ internal sealed class NodeMeters
 
     private void AddBroker()
     {
-        Gauge("testbed.ready", "1 if /health/ready succeeds.", static it =>
-            it.Status.NotReady is null ? 1 : 0);
+        Gauge("testbed.ready", "1 if /health/ready succeeds.", static it => it.NotReady is null ? 1 : 0);
         Gauge("testbed.connections", "Open connections.", static it => it.Status.ConnectionCount);
         Gauge("testbed.metadata.lag", "Unapplied metadata records.", static it => it.Status.MetadataLag);
         Gauges("testbed.problem", "The number of problems of one kind.", static it =>

@@ -30,6 +30,9 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     /// <summary>Set once the node listens.</summary>
     public NodeHost? Node { get; set; }
 
+    /// <summary>The state in which the node has failed, which all later readings return.</summary>
+    public NodeReading? Last { get; private set; }
+
     /// <summary>Set before the node starts, if metrics are exported.</summary>
     public Action<ClientMetricsPushed>? OnClientMetrics { get; set; }
 
@@ -74,6 +77,10 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     /// <param name="isComplete">False to leave out the replicas and the groups.</param>
     public async Task<NodeReading?> Read(bool isComplete)
     {
+        if (Last is not null)
+        {
+            return Last;
+        }
         try
         {
             var lackedAt = Volatile.Read(ref _descriptorsLackedAt);
@@ -89,6 +96,15 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
         catch (TimeoutException)
         {
             return null;
+        }
+    }
+
+    /// <summary>Keeps the state of a node that is about to stop after a fatal error.</summary>
+    public async Task KeepLastReading(string error)
+    {
+        if (await Read(isComplete: true) is { Status: var status } reading)
+        {
+            Last = new(status with { IsServing = false, NotReady = error }, reading.Disks);
         }
     }
 

@@ -16,8 +16,8 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
     /// <summary>The kinds that <see cref="Problems"/> can have.</summary>
     public static IReadOnlyList<string> ProblemKinds { get; } =
     [
-        "directory-offline", "disk-almost-full", "no-controller", "broker-down", "follower-behind",
-        "no-descriptors", "clock-jump",
+        "directory-offline", "replica-offline", "disk-almost-full", "no-controller", "broker-down",
+        "follower-behind", "no-descriptors", "clock-jump",
     ];
 
     /// <summary>True if the node has lately waited for a file descriptor.</summary>
@@ -32,9 +32,26 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
 
     public IReadOnlyList<HealthProblem> Problems => field ??= [.. OfMachine(), .. OfCluster()];
 
+    /// <summary>The reason why clients should use another node; null if there is none.</summary>
+    public string? NotReady =>
+        Status.NotReady ?? (Offline is [var first, ..] ? $"its replica {first} is offline" : null);
+
+    /// <summary>The replicas of this broker that the metadata assigns to no working directory.</summary>
+    private List<string> Offline => field ??= Status.Image.Broker(Status.Id) is not { IsActive: true } own
+        ? []
+        : [
+            .. from one in Partitions
+               where one.State.Replicas.Contains(own.Id.Value)
+                   && !own.HasOnline(one.State.DirectoryOf(own.Id.Value))
+               select $"{one.Topic}-{one.State.Index}",
+        ];
+
     /// <summary>Whether replicas are outside the ISR, apart from those that a reassignment adds.</summary>
     public static bool IsUnderReplicated(PartitionImage it) =>
         it.Isr.Count < it.Replicas.Count - it.AddingReplicas.Count;
+
+    private static string Named(IEnumerable<string> names) =>
+        string.Join(", ", names.Take(NamesMax)) + (names.Skip(NamesMax).Any() ? " and more" : "");
 
     private IEnumerable<HealthProblem> OfMachine()
     {
@@ -51,6 +68,14 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
             {
                 yield return full;
             }
+        }
+        if (Offline.Count > 0 && Disks.All(static it => it.OfflineReason is null))
+        {
+            yield return new(
+                "replica-offline",
+                $"the files of {Named(Offline)} are lost on this broker",
+                "Restore their log directory, or give up their records with testbed leader-election "
+                    + "--election-type unclean");
         }
         if (LacksDescriptors)
         {
@@ -87,8 +112,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
             group $"{one.Topic}-{one.State.Index}" by replica into names
             select new HealthProblem(
                 "follower-behind",
-                $"broker {names.Key} runs, but is not in sync for {string.Join(", ", names.Take(NamesMax))}"
-                    + (names.Skip(NamesMax).Any() ? " and more" : ""),
+                $"broker {names.Key} runs, but is not in sync for {Named(names)}",
                 "Check its disk, its network to this broker, and the replication throttles");
         return alone.Concat(down).Concat(behind);
     }

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
@@ -14,6 +15,9 @@ namespace Testbed.Runner.Serving;
 /// <summary>Starts and stops a node's monitoring: its log, its HTTP address and the OTLP export.</summary>
 internal sealed class NodeServices : IAsyncDisposable
 {
+    /// <summary>Twice the usual interval between two scrapes.</summary>
+    private const int AfterFailureSeconds = 30;
+
     private readonly NodeLog _log;
     private readonly NodeMonitor _monitor;
     private readonly WebSettings? _webSettings;
@@ -63,6 +67,25 @@ internal sealed class NodeServices : IAsyncDisposable
         catch (CommandException error)
         {
             return error.Message;
+        }
+    }
+
+    /// <summary>Call before a node with a fatal error is disposed.</summary>
+    public Task OnFailed(string error) => _monitor.KeepLastReading(error);
+
+    /// <summary>
+    /// Keeps showing a failed disk after the node has stopped, if somebody reads the HTTP address. Monitoring
+    /// would otherwise see only that the node is gone.
+    /// </summary>
+    public async Task ShowFailure(CancellationToken stop)
+    {
+        var hasFailedDisk = _monitor.Last?.Disks.Any(static it => it.OfflineReason is not null) == true;
+        if (hasFailedDisk && _web is { IsInUse: true })
+        {
+            var text = $"the node has stopped; {_web.Url} shows the cause for {AfterFailureSeconds} s more";
+            _log.CreateLogger("node").Say(LogLevel.Information, "stopping", text);
+            await Task.Delay(TimeSpan.FromSeconds(AfterFailureSeconds), stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

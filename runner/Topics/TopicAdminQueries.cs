@@ -15,8 +15,17 @@ internal sealed class TopicAdminQueries(ClientSession session, CancellationToken
 {
     private const long QueryTimeoutMs = ClientSession.QueryTimeoutMs;
 
-    public Task<IReadOnlyList<TopicDescription>> List() =>
-        session.Query(static admin => admin.ListTopics(QueryTimeoutMs), cancel);
+    /// <summary>
+    /// Metadata names a broker whose only copy is offline as the leader, so that clients get its storage
+    /// error. The empty ISR shows that the partition has no leader.
+    /// </summary>
+    public async Task<IReadOnlyList<TopicDescription>> List() =>
+    [
+        .. from topic in await session.Query(static admin => admin.ListTopics(QueryTimeoutMs), cancel)
+           let partitions =
+               topic.Partitions.Select(static it => it.Isr.Count > 0 ? it : it with { Leader = NodeId.None })
+           select topic with { Partitions = [.. partitions] },
+    ];
 
     /// <summary>Describes the named topics in ordinal order, skipping those that do not exist.</summary>
     public async Task<IReadOnlyList<TopicDescription>> Describe(IReadOnlyList<string> names)

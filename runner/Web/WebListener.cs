@@ -35,6 +35,9 @@ internal sealed class WebListener : IAsyncDisposable
 
     public string Url { get; }
 
+    /// <summary>True once somebody has connected.</summary>
+    public bool IsInUse { get; private set; }
+
     /// <exception cref="CommandException">The address cannot be bound.</exception>
     public static WebListener Bind(WebSettings settings, NodeMonitor monitor, NodeLog log)
     {
@@ -68,6 +71,7 @@ internal sealed class WebListener : IAsyncDisposable
         try
         {
             _socket.Poll(Timeout.Infinite, SelectMode.SelectRead);
+            IsInUse = true;
             for (var isTold = false; !_stop.IsCancellationRequested; isTold = true)
             {
                 if (ProcessDescriptors.AreFree(DescriptorsToStart))

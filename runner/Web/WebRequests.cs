@@ -116,7 +116,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     private async Task Health(WebCall call, bool needsReady)
     {
         var problem = await monitor.Read(isComplete: false) is not { } reading ? "it does not respond"
-            : needsReady ? reading.Status.NotReady
+            : needsReady || monitor.Last is not null ? reading.NotReady
             : null;
         var verdict = needsReady ? "ready" : "live";
         call.Http.Response.StatusCode = problem is null ? 200 : 503;
@@ -143,7 +143,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         {
             id = reading.Status.Id.Value,
             version = ProgramVersion.Text,
-            reading.Status.NotReady,
+            reading.NotReady,
             reading.Problems,
         });
     }

@@ -4,13 +4,18 @@
 [ $# -eq 1 ] || [ $# -eq 2 ] || usage 'ID [CONTROLLER://host:port]'
 require_id "$1"
 require NODE_START
+require_full_view
+[ $# -eq 1 ] || require_dynamic_quorum
 
-wait_until_healthy
 hook "$NODE_START" "$1"
 if [ $# -eq 2 ]; then
     is_voter "$1" || retry tb quorum add-controller --controller-id "$1" --listener "$2"
 else
     retry is_broker "$1" || fail "broker $1 has not joined; see its log"
+fi
+if problems broker-down | grep -v "^broker $1 " >&2; then
+    say "node $1 has joined, but no replicas were moved. To move those of a lost broker, run remove-node.sh for it"
+    exit
 fi
 wait_until_healthy
 spread_over "$(brokers | paste -sd, -)"

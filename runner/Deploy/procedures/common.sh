@@ -23,7 +23,7 @@ require() {
 
 require_id() {
     for given; do
-        case $given in '' | *[!0-9]*) fail "'$given' is not a node id" 2 ;; esac
+        case $given in '' | 0?* | *[!0-9]*) fail "'$given' is not a node id" 2 ;; esac
     done
 }
 
@@ -32,7 +32,27 @@ hook() { sh -c "$1" hook "$2" || fail "this command has failed for node $2: $1";
 
 tb() { "${TESTBED:-testbed}" "$@" ${BOOTSTRAP_SERVER:+--bootstrap-server "$BOOTSTRAP_SERVER"}; }
 
-wait_until_healthy() { tb health --wait "${WAIT_SECONDS:-3600}" || fail "stopped, because the cluster is not healthy"; }
+# wait_until_healthy [KIND...]: ignores these kinds of problems. A disk that is almost full endangers no step.
+wait_until_healthy() {
+    # shellcheck disable=SC2046
+    tb health --wait "${WAIT_SECONDS:-3600}" $(printf ' --ignore %s' disk-almost-full "$@") ||
+        fail "stopped, because the cluster is not healthy"
+}
+
+# problems KIND|KIND...: prints the problems of these kinds, and fails if there is none.
+problems() { tb health --json | grep -Eo "\"kind\":\"($1)\",\"problem\":\"[^\"]*" | cut -d'"' -f8 | grep .; }
+
+# A check of the partitions proves nothing if ACLs hide some. Only a user who may see all names learns that one is free.
+require_full_view() {
+    tb topics --describe --topic "no-such-topic-$$" 2>&1 | grep -q 'does not exist' && ! problems '[a-z]*-unknown' >&2 ||
+        fail "the cluster does not respond, or this user may not see all of it. Use a super user; see testbed health"
+}
+
+# require_others_running ID
+require_others_running() {
+    ! problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 " >&2 ||
+        fail "this needs all nodes other than $1. Start them first"
+}
 
 # retry COMMAND...: for a step that needs a node that is still starting.
 retry() {
@@ -51,6 +71,21 @@ is_broker() { brokers | grep -qx "$1"; }
 voters() { tb quorum describe --replication | awk '$NF == "Leader" || $NF == "Follower" { print $1 }'; }
 
 is_voter() { voters | grep -qx "$1"; }
+
+is_down() { problems broker-down | grep -q "^broker $1 "; }
+
+require_member() {
+    for given; do
+        is_broker "$given" || is_down "$given" || tb quorum describe --replication | grep -q "^${given}[[:space:]]" ||
+            fail "the cluster has no node $given"
+    done
+}
+
+is_dynamic_quorum() { tb features describe | grep -q 'kraft.version .*FinalizedVersionLevel: 1'; }
+
+require_dynamic_quorum() {
+    is_dynamic_quorum || fail "the voters of a static quorum cannot change. See docs/operating.md for a dynamic one"
+}
 
 # Moves replicas until they are spread over these brokers, given with commas.
 spread_over() {

@@ -1,8 +1,12 @@
 #!/bin/sh
-# Moves all replicas away from a broker. The broker keeps running.
+# Moves all replicas away from a broker. The broker keeps running, or may be down.
 . "$(dirname "$0")/common.sh"
 [ $# -eq 1 ] || usage ID
 require_id "$1"
+require_full_view
+require_member "$1"
+require_others_running "$1"
+! problems unavailable-partitions >&2 || fail "a partition without a leader cannot be moved; see testbed health"
 
 others=$(brokers | grep -vx "$1" | paste -sd, -)
 [ -n "$others" ] || fail "no other broker is running"

@@ -1,29 +1,50 @@
 #!/bin/sh
 # Restarts a node with an empty disk. NODE_REPLACE_DISK runs while the node is stopped.
 . "$(dirname "$0")/common.sh"
-[ $# -eq 1 ] || [ $# -eq 2 ] || usage 'ID [CONTROLLER://host:port]'
+[ $# -eq 1 ] || usage ID
 require_id "$1"
 require NODE_STOP NODE_REPLACE_DISK NODE_START
 
-topics=$(tb topics --describe)
-# A broker that is down has left the ISR, so look for another member instead of for this broker.
-if printf '%s\n' "$topics" | grep -E "Replicas: ([0-9]+,)*$1[,[:space:]].*Isr: ($1)?([[:space:]]|\$)" >&2; then
-    fail "no other broker has all records of these partitions. Start their other brokers, or give them one with testbed reassign-partitions"
+# Fails unless the other nodes have everything that this node has.
+require_copies() {
+    require_full_view
+    topics=$(tb topics --describe) || fail "the topics are unknown"
+    # A broker that is down has left the ISR, so look for another member instead of for this broker.
+    ! printf '%s\n' "$topics" | grep -E "Replicas: ([0-9]+,)*$1[,[:space:]].*Isr: ($1)?([[:space:]]|\$)" >&2 ||
+        fail "no other broker has all records of these partitions. Start their other brokers, or give them one with testbed reassign-partitions"
+    require_others_running "$1"
+}
+
+# A dynamic quorum knows a voter by the id of its metadata directory. With a new one, the node returns as an observer.
+is_observer() { tb quorum describe --replication | grep -q "^$1[[:space:]].*Observer"; }
+
+has_returned() { is_observer "$1" || ! problems 'controller-behind|[a-z]*-unknown' >/dev/null; }
+
+require_copies "$1"
+require_member "$1"
+listener=
+if is_voter "$1"; then
+    [ "$(voters | wc -l)" -ge 3 ] ||
+        fail "the other voters are no majority without node $1. Add controllers first, with add-node.sh"
+    if is_dynamic_quorum; then
+        listener=$(tb quorum describe --json | grep -Eo "\"id\":$1,[^]]*" | grep -Eo '[^"]*://[^"]*' | head -n 1)
+        [ -n "$listener" ] || fail "the quorum does not name the listener of voter $1"
+    fi
 fi
-if tb health --json | grep -Eo '"kind":"(broker-down|controller-behind|quorum-unknown)","problem":"[^"]*' |
-    cut -d'"' -f8 | grep -Ev "^(broker|controller) $1 " >&2; then
-    fail "the cluster needs all other nodes while node $1 is empty. Start them first"
-fi
-if is_voter "$1" && [ "$(voters | wc -l)" -lt 3 ]; then
-    fail "the other voters are no majority without node $1. Add controllers first, with add-node.sh"
-fi
+
 hook "$NODE_STOP" "$1"
+# A node takes up to 5 s to notice a lost disk, and as long to count as behind.
+sleep 7
+(require_copies "$1") || fail "node $1 is stopped, and its disk is untouched. Start it again"
 hook "$NODE_REPLACE_DISK" "$1"
 hook "$NODE_START" "$1"
-if [ $# -eq 2 ]; then
-    # A dynamic quorum identifies a voter by the id of its metadata directory.
-    ! is_voter "$1" || tb quorum remove-controller --controller-id "$1"
-    retry tb quorum add-controller --controller-id "$1" --listener "$2"
+
+if [ -n "$listener" ]; then
+    retry has_returned "$1" || fail "node $1 has not reached the quorum; see its log"
+    if is_observer "$1"; then
+        tb quorum remove-controller --controller-id "$1"
+        retry tb quorum add-controller --controller-id "$1" --listener "$listener"
+    fi
 fi
 wait_until_healthy
 elect_preferred_leaders

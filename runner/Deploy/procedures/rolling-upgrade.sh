@@ -4,6 +4,8 @@
 [ $# -gt 0 ] || usage 'ID...'
 require_id "$@"
 require NODE_STOP NODE_START
+require_full_view
+require_member "$@"
 
 wait_until_healthy
 for id; do

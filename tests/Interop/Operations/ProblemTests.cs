@@ -50,6 +50,35 @@ public sealed class ProblemTests
         Assert.True(!isLost || Directory.GetFileSystemEntries(small) is [], "a lost disk was written");
     }
 
+    [Fact]
+    public async Task A_node_that_loses_its_only_disk_shows_that_before_it_exits_and_after_it_returns()
+    {
+        await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
+        var node = cluster.Node(3);
+        (await Run("topics", "--create", "--topic", "t", "--replica-assignment", "3")).Succeeded();
+        (await Run("perf", "produce", "--topic", "t", "--num-records=1", "--record-size=1")).Succeeded();
+        using (var http = new NodeHttp(node.HttpUrl))
+        {
+            await http.Get("/metrics");
+            Directory.Delete(node.Directory, recursive: true);
+            Assert.True(await node.Says("shows the cause for 30 s", Limit), node.Log);
+
+            await Shows(node, path => http.Get(path), "directory-offline", "is offline");
+            Assert.Equal(503, (await http.Send("/health/live", null)).Status);
+            Assert.Equal(1, (await node.Stop()).ExitCode);
+        }
+
+        await node.Restart();
+
+        using var again = new NodeHttp(node.HttpUrl);
+        await NodeHttp.Until(() => again.Get("/api/node"), static it => it.Contains("replica-offline"));
+        var ready = await again.Send("/health/ready", null);
+        Assert.Equal((503, "not ready: its replica t-0 is offline\n"), ready);
+        await NodeHttp.Until(() => Run("health"), static it => it.Text.Contains("without a leader: t-0"));
+
+        Task<ClientRun> Run(params string[] words) => ClientProgram.Run(cluster.TestbedCommand(words));
+    }
+
     [SeparateNetworksTheory]
     [InlineData(3)]
     public async Task A_cut_network_shows_on_both_sides(int cut)

@@ -83,26 +83,38 @@ count=$(cat count)
 ls {1,2,3}.upgraded
 check rolling-upgrade
 
+# refuses WORDS SCRIPT ARGUMENT...
+refuses() { [[ $(NODE_STOP=false "$procedures/$2" "${@:3}" 2>&1) == *$1* ]]; }
+
+# Node 4 takes the place of node 1, which has died.
+hook "$NODE_STOP" 1
 "$procedures/add-node.sh" 4 "$(controller 4)"
-ls -d data4/t-*
 tb quorum describe --replication | grep -E '^4\s.*Follower'
 check add-node
 
-"$procedures/remove-node.sh" 1
-[[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
+NODE_STOP=true "$procedures/remove-node.sh" 1
+ls -d data4/t-*
+[[ $(tb health) == 'healthy: 3 of 3'* ]]
 check remove-node
 
-# With broker 3 down, neither its disk nor that of another node may be wiped.
+rm -r data1
+"$procedures/add-node.sh" 1 "$(controller 1)"
+ls -d data1/t-*
+"$procedures/remove-node.sh" 1
+[[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
+
 tb topics --create --topic lone --replica-assignment 3
 hook "$NODE_STOP" 3
 until tb topics --describe --topic lone | grep -q 'Leader: none'; do sleep 0.2; done
-[[ $(NODE_STOP=true "$procedures/replace-disk.sh" 3 2>&1) == *lone*'no other broker has all records'* ]]
-[[ $("$procedures/replace-disk.sh" 2 2>&1) == *'broker 3 at'*'needs all other nodes'* ]]
+refuses 'no other broker has all records' replace-disk.sh 3
+refuses 'needs all nodes other than 2' replace-disk.sh 2
+refuses 'needs all nodes other than 2' drain-broker.sh 2
+refuses 'is not a node id' replace-disk.sh 03
+refuses 'has no node 9' remove-node.sh 9
 tb topics --delete --topic lone
-NODE_STOP=true "$procedures/replace-disk.sh" 3 "$(controller 3)"
-
-"$procedures/replace-disk.sh" 2 "$(controller 2)"
-ls -d data2/t-{0,1,2,3}
+NODE_STOP=true "$procedures/replace-disk.sh" 3
+ls -d data3/t-{0,1,2,3}
+[[ $(tb quorum describe --replication | grep -Ec 'Leader|Follower') == 3 ]]
 check replace-disk
 
 if "$procedures/backup.sh" data2 running.tar.gz; then exit 1; fi
