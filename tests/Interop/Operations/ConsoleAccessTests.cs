@@ -53,6 +53,8 @@ public sealed class ConsoleAccessTests
         Assert.Equal("[]", await http.Get("/api/topics", bob));
         Assert.Contains("on the cluster\",\"problems\":[]", await http.Get("/api/cluster", bob));
         Assert.Contains("AUTHORIZATION", (await http.Send("/api/export?topic=secure", null, bob)).Text);
+        await nodes.Administer("acls", "--add", "--allow-principal=User:bob", "--cluster", "--operation=All");
+        await NodeHttp.Until(() => http.Get("/api/cluster", bob), static it => it.Contains("topics-unknown"));
         SecureFixture.AssertNoSecret(nodes.Log);
 
         static string As(string user) => NodeHttp.Basic(user, Login.PasswordOf(user));
