@@ -7,14 +7,14 @@ require NODE_START
 require_full_view
 [ $# -eq 1 ] || require_dynamic_quorum
 
-hook "$NODE_START" "$1"
+is_broker "$1" || is_voter "$1" || hook "$NODE_START" "$1"
 if [ $# -eq 2 ]; then
     is_voter "$1" || retry tb quorum add-controller --controller-id "$1" --listener "$2"
 else
     retry is_broker "$1" || fail "broker $1 has not joined; see its log"
 fi
-if problems broker-down | grep -v "^broker $1 " >&2; then
-    say "node $1 has joined, but no replicas were moved. To move those of a lost broker, run remove-node.sh for it"
+if problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 " >&2; then
+    say "node $1 has joined, but no replicas were moved. Start the other node and run this again, or run remove-node.sh for it"
     exit
 fi
 wait_until_healthy

@@ -11,6 +11,9 @@ wait_until_healthy
 for id; do
     say "restarting node $id"
     hook "$NODE_STOP" "$id"
+    # A stopped controller counts as healthy for 5 s. Without this wait, the next node could stop before it returns.
+    retry problems 'broker-down|controller-behind|[a-z]*-unknown' >/dev/null ||
+        fail "the cluster has not missed node $id. Check that NODE_STOP stops it, and that it is a broker or a voter"
     hook "${NODE_UPGRADE:-true}" "$id"
     hook "$NODE_START" "$id"
     wait_until_healthy

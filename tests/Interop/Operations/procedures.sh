@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# procedures.sh FOLDER HOST TESTBED.dll maintain | mirror KAFKA: runs the procedures as their docs page shows.
+# procedures.sh FOLDER HOST TESTBED.dll maintain | separate | mirror KAFKA: runs the procedures as their docs page shows.
 set -euo pipefail
 procedures=$(cd "$(dirname "$0")/../../../runner/Deploy/procedures" && pwd)
 cd "$1"
@@ -38,11 +38,32 @@ http.listener=none
 offsets.topic.num.partitions=1
 END
 done
+if [[ $4 == separate ]]; then
+    for id in 1 2 3; do
+        sed -i 's/=broker,controller/=controller/; s/PLAINTEXT:[^,]*,//' $id.properties
+    done
+    sed -i 's/=broker,controller/=broker/; s/,CONTROLLER:.*//' 4.properties
+    hook "$NODE_START" 4
+fi
 voters=$(for id in 1 2 3; do echo "$id@$host:1919$id:AAAAAAAAAAAAAAAAAAA${id}AA"; done | paste -sd,)
 for id in 1 2 3; do
     "$TESTBED" format --config $id.properties --cluster-id q1Sh-9_ISia_zwGINzRvyQ --initial-controllers "$voters"
     hook "$NODE_START" $id
 done
+if [[ $4 == separate ]]; then
+    tb health --wait 120
+    # The loss of the leader would show at once, so a follower is the harder case.
+    follower=$(tb quorum describe --replication | awk '$NF == "Follower" { id = $1 } END { print id }')
+    if NODE_START=true WAIT_SECONDS=3 "$procedures/rolling-upgrade.sh" "$follower" 4; then exit 1; fi
+    [[ -e 4.pid ]]
+    echo ok rolling-upgrade stops
+
+    sed 's/^node.id=.*/node.id=5/; s/^log.dirs=.*/log.dirs=data5/; s/^\(listeners=.*\).$/\15/' 1.properties >5.properties
+    "$procedures/add-node.sh" 5 "$(controller 5)"
+    NODE_STOP=true "$procedures/remove-node.sh" "$follower"
+    echo ok a lost controller is replaced
+    exit
+fi
 until [[ $(tb health --wait 120) == 'healthy: 3 of 3'* ]]; do sleep 0.2; done
 
 # Creates the topic t with 100 records, which the group g has read.
