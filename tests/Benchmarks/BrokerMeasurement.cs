@@ -31,7 +31,24 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
     private double ProcessorMs => brokers.Sum(static broker => broker.TotalProcessorTime.TotalMilliseconds);
 
-    public static async Task Run(string what, NetworkAddress bootstrap, Process[] brokers)
+    public static Task Run(string what, NetworkAddress bootstrap, Process[] brokers) => OnShard(connect =>
+    {
+        var measurement = new BrokerMeasurement(connect(bootstrap), brokers);
+        return what == "requests" ? measurement.Requests()
+            : what == "idle" ? measurement.Idle()
+            : measurement.Failover();
+    });
+
+    /// <summary>
+    /// Sends the same requests to two nodes, which take turns so often that noise hits both alike. The first
+    /// round of each load only warms up.
+    /// </summary>
+    public static Task Compare(NetworkAddress[] addresses, Process[] nodes) => OnShard(connect =>
+        new BrokerMeasurement(connect(addresses[0]), [nodes[0]])
+            .CompareWith(new BrokerMeasurement(connect(addresses[1]), [nodes[1]])));
+
+    /// <param name="measure">Gets a function that creates the client of a cluster.</param>
+    private static async Task OnShard(Func<Func<NetworkAddress, ClusterClient>, EngineTask> measure)
     {
         using var security = new ClientSecurity(
             (Environment.GetEnvironmentVariable("CLIENT_CONFIG") is { } file
@@ -40,34 +57,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
                 .Select(static line => line.Split('=', 2))
                 .Where(static parts => parts.Length == 2)
                 .ToDictionary(static parts => parts[0], static parts => parts[1]));
-        var options = new ClusterOptions
-        {
-            Bootstrap = [bootstrap],
-            Connections = new ConnectionOptions { Security = security.Connections },
-        };
-        var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
-        host.Start(shard => _ = Measure(new ClusterClient(shard, options)));
-        if (await host.Completion is { } error)
-        {
-            throw new InvalidOperationException("the measurement failed", error);
-        }
-
-        async EngineTask Measure(ClusterClient client)
-        {
-            var measurement = new BrokerMeasurement(client, brokers);
-            await (what == "requests" ? measurement.Requests()
-                : what == "idle" ? measurement.Idle()
-                : measurement.Failover());
-            host.Stop();
-        }
-    }
-
-    /// <summary>
-    /// Sends the same requests to two nodes, which take turns so often that noise hits both alike. The first
-    /// round of each load only warms up.
-    /// </summary>
-    public static async Task Compare(NetworkAddress[] addresses, Process[] nodes)
-    {
+        var connections = new ConnectionOptions { Security = security.Connections };
         var host = new ShardHost(new ShardOptions { Id = new ShardId(new NodeId(0), 0) });
         host.Start(shard => _ = Measure(shard));
         if (await host.Completion is { } error)
@@ -77,27 +67,28 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
         async EngineTask Measure(IShard shard)
         {
-            var (first, second) = (Side(0), Side(1));
-            foreach (var (one, other) in (await first.Loads()).Zip(await second.Loads()))
-            {
-                var ratio = 0.0;
-                for (var round = 0; round < 2; round++)
-                {
-                    var (firstMs, secondMs) = (first.ProcessorMs, second.ProcessorMs);
-                    var end = shard.Now.PlusMs(CompareMs);
-                    while (shard.Now < end)
-                    {
-                        await Repeat(one.Request);
-                        await Repeat(other.Request);
-                    }
-                    ratio = (second.ProcessorMs - secondMs) / (first.ProcessorMs - firstMs);
-                }
-                Console.WriteLine($"{one.Name}: the second node takes {ratio:F3} of the first one's time");
-            }
+            await measure(address => new(shard, new() { Bootstrap = [address], Connections = connections }));
             host.Stop();
+        }
+    }
 
-            BrokerMeasurement Side(int i) =>
-                new(new ClusterClient(shard, new() { Bootstrap = [addresses[i]] }), [nodes[i]]);
+    private async EngineTask CompareWith(BrokerMeasurement second)
+    {
+        foreach (var (one, other) in (await Loads()).Zip(await second.Loads()))
+        {
+            var ratio = 0.0;
+            for (var round = 0; round < 2; round++)
+            {
+                var (firstMs, secondMs) = (ProcessorMs, second.ProcessorMs);
+                var end = cluster.Shard.Now.PlusMs(CompareMs);
+                while (cluster.Shard.Now < end)
+                {
+                    await Repeat(one.Request);
+                    await Repeat(other.Request);
+                }
+                ratio = (second.ProcessorMs - secondMs) / (ProcessorMs - firstMs);
+            }
+            Console.WriteLine($"{one.Name}: the second node takes {ratio:F3} of the first one's time");
         }
 
         static async EngineTask Repeat(Func<EngineTask<int>> request)

@@ -14,8 +14,8 @@ namespace Testbed.Tests.Benchmarks;
 /// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
 /// processor time of the brokers with these process ids.
 /// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
-/// For these three, the variable CLIENT_CONFIG may name a file with the client's security settings.
 /// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
+/// For these four, the variable CLIENT_CONFIG may name a file with the client's security settings.
 /// </summary>
 public static class Program
 {
