@@ -16,7 +16,7 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
     protected override void Handle(Exchange exchange, OffsetDeleteRequest request)
     {
         var found = coordinator.FindNamedToChange(request.GroupId, out var error);
-        var group = found?.Groups.Find(request.GroupId);
+        var group = found?.Groups.FindToDelete(request.GroupId);
         if (found is null || group is null)
         {
             exchange.Respond(new OffsetDeleteResponse
