@@ -105,7 +105,7 @@ internal sealed class ConsumeCommand
         {
             return [_topic];
         }
-        var all = await session.Query(static admin => admin.ListTopics(ClientSession.QueryTimeoutMs), cancel);
+        var all = await new TopicAdminQueries(session, cancel).List();
         string[] names = [.. from it in all where !it.IsInternal && pattern.IsMatch(it.Name) select it.Name];
         return names.Length > 0
             ? names

@@ -111,10 +111,8 @@ internal sealed class StartCommand
             _systemd?.Send("READY=1");
             // Print on another thread, because the write blocks if standard output is a full pipe. A signal
             // must still stop the node in that case.
-            var announcing =
-                Task.Run(() => Announce(settings, node, services.Announcement), CancellationToken.None);
+            _ = Task.Run(() => Announce(settings, node, services.Announcement), CancellationToken.None);
             var stopping = Task.Delay(Timeout.Infinite, stop);
-            await Task.WhenAny(announcing, node.Failure, stopping);
             if (await Task.WhenAny(node.Failure, stopping) == stopping)
             {
                 return Stopped();

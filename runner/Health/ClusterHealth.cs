@@ -74,7 +74,7 @@ public static class ClusterHealth
         select new HealthProblem(
             one.Kind,
             $"{names.Count} partition{(names.Count == 1 ? " is" : "s are")} {one.State}: "
-                + string.Join(", ", names.Take(NamesMax)) + (names.Count > NamesMax ? " and more" : ""),
+                + Named(names, NamesMax),
             $"{one.Fix}. testbed topics --describe --{one.Kind} lists them");
 
     public static IEnumerable<HealthProblem> OfDirectories(
@@ -102,6 +102,9 @@ public static class ClusterHealth
             }
         }
     }
+
+    internal static string Named(IEnumerable<string> names, int countMax) =>
+        string.Join(", ", names.Take(countMax)) + (names.Skip(countMax).Any() ? " and more" : "");
 
     private static HealthProblem Unknown<T>(AdminResult<T> result, string kind, string words, string check)
         where T : class

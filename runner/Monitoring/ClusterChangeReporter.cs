@@ -17,7 +17,7 @@ internal sealed class ClusterChangeReporter
 
     private readonly List<PartitionChanged> _changes = [];    // changes of the current metadata batch
     private QuorumRoleChanged? _active;     // the role with the last known active controller
-    private QuorumRoleChanged? _retried;    // a return to that controller, which may be unreachable
+    private bool _isRetrying;               // the node has returned to it, but may not reach it
     private bool _isLost;                   // no controller is active
 
     /// <summary>Returns the lines to print; empty if the event does not change the cluster.</summary>
@@ -26,7 +26,7 @@ internal sealed class ClusterChangeReporter
         happened switch
         {
             QuorumRoleChanged role => OfController(role),
-            QuorumCommitted when _retried is { } role => Found(role),
+            QuorumCommitted when _isRetrying => Found(_active!.Value),
             BrokerChanged { IsOwn: true } => [],
             BrokerChanged { IsActive: true } broker => [$"broker {broker.Broker} has joined"],
             BrokerChanged broker =>
@@ -43,7 +43,7 @@ internal sealed class ClusterChangeReporter
     /// </summary>
     private string[] OfController(QuorumRoleChanged role)
     {
-        _retried = null;
+        _isRetrying = false;
         if (_active is not { } before)
         {
             _active = role.Leader == NodeId.None ? null : role;
@@ -56,7 +56,7 @@ internal sealed class ClusterChangeReporter
         }
         if (role.Epoch == before.Epoch)
         {
-            _retried = _isLost ? role : null;
+            _isRetrying = _isLost;
             return [];
         }
         return Found(role);
@@ -64,7 +64,7 @@ internal sealed class ClusterChangeReporter
 
     private string[] Found(QuorumRoleChanged role)
     {
-        (_active, _retried, _isLost) = (role, null, false);
+        (_active, _isRetrying, _isLost) = (role, false, false);
         return [$"controller {role.Leader} is active, in epoch {role.Epoch}"];
     }
 

@@ -50,9 +50,6 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
     public static bool IsUnderReplicated(PartitionImage it) =>
         it.Isr.Count < it.Replicas.Count - it.AddingReplicas.Count;
 
-    private static string Named(IEnumerable<string> names) =>
-        string.Join(", ", names.Take(NamesMax)) + (names.Skip(NamesMax).Any() ? " and more" : "");
-
     private IEnumerable<HealthProblem> OfMachine()
     {
         foreach (var disk in Disks)
@@ -73,7 +70,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
         {
             yield return new(
                 "replica-offline",
-                $"the files of {Named(Offline)} are lost on this broker",
+                $"the files of {ClusterHealth.Named(Offline, NamesMax)} are lost on this broker",
                 "Restore their log directory, or give up their records with testbed leader-election "
                     + "--election-type unclean");
         }
@@ -112,7 +109,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
             group $"{one.Topic}-{one.State.Index}" by replica into names
             select new HealthProblem(
                 "follower-behind",
-                $"broker {names.Key} runs, but is not in sync for {Named(names)}",
+                $"broker {names.Key} runs, but is not in sync for {ClusterHealth.Named(names, NamesMax)}",
                 "Check its disk, its network to this broker, and the replication throttles");
         return alone.Concat(down).Concat(behind);
     }

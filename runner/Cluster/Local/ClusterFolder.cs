@@ -2,8 +2,8 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using Testbed.Foundation;
 using Testbed.Node.Boot;
-using Testbed.Runner.Commands;
 
 namespace Testbed.Runner.Cluster.Local;
 
@@ -70,6 +70,13 @@ internal sealed class ClusterFolder(string path)
                     ?? throw new CommandException($"{file} cannot be used: {problem}.");
             }
         }
-        return RandomUuidCommand.NewId();
+        return NewId();
+    }
+
+    /// <summary>Skips ids that start with a dash, because they look like a flag on a command line.</summary>
+    public static string NewId()
+    {
+        var id = Uuid.Read(Guid.NewGuid().ToByteArray()).ToString();
+        return id[0] == '-' ? NewId() : id;
     }
 }

@@ -13,7 +13,7 @@ if [ $# -eq 2 ]; then
 else
     retry is_broker "$1" || fail "broker $1 has not joined; see its log"
 fi
-if problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 " >&2; then
+if others_down "$1" >&2; then
     say "node $1 has joined, but no replicas were moved. Start the other node and run this again, or run remove-node.sh for it"
     exit
 fi

@@ -32,10 +32,9 @@ hook() { sh -c "$1" hook "$2" || fail "this command has failed for node $2: $1";
 
 tb() { "${TESTBED:-testbed}" "$@" ${BOOTSTRAP_SERVER:+--bootstrap-server "$BOOTSTRAP_SERVER"}; }
 
-# wait_until_healthy [KIND...]: ignores these kinds of problems. A disk that is almost full endangers no step.
+# A disk that is almost full endangers no step.
 wait_until_healthy() {
-    # shellcheck disable=SC2046
-    tb health --wait "${WAIT_SECONDS:-3600}" $(printf ' --ignore %s' disk-almost-full "$@") ||
+    tb health --wait "${WAIT_SECONDS:-3600}" --ignore disk-almost-full ||
         fail "stopped, because the cluster is not healthy"
 }
 
@@ -48,11 +47,10 @@ require_full_view() {
         fail "the cluster does not respond, or this user may not see all of it. Use a super user; see testbed health"
 }
 
-# require_others_running ID
-require_others_running() {
-    ! problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 " >&2 ||
-        fail "this needs all nodes other than $1. Start them first"
-}
+# others_down ID: prints the other nodes that are down, and fails if there is none.
+others_down() { problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 "; }
+
+require_others_running() { ! others_down "$1" >&2 || fail "this needs all nodes other than $1. Start them first"; }
 
 # retry COMMAND...: for a step that needs a node that is still starting.
 retry() {
