@@ -26,6 +26,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     private const int BufferMinBytes = 16 * 1024;
     private const int RoomMinBytes = 1024;
     private const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
+    private const int FramesPerBuffer = 4;    // so that pipelined requests share a receive
 
     private Lease? _buffer;
     private int _start;
@@ -139,7 +140,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         var wanted = Math.Max(_usualBytes, GrowthFactor * (long)begun);
         if (TryLength(out var size))
         {
-            wanted = Math.Min(wanted, Math.Max(BufferMinBytes, LengthBytes + size));
+            wanted = Math.Min(wanted, Math.Max(_usualBytes, LengthBytes + size));
         }
         var next = buffers.Rent((int)Math.Max(wanted, begun + RoomMinBytes));
         _buffer!.Span.Slice(_start, begun).CopyTo(next.Span);
@@ -155,7 +156,8 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// </summary>
     private void LearnUsualBytes()
     {
-        var held = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(_largestBytes, FreshMaxBytes));
+        var wanted = Math.Min(FramesPerBuffer * (long)_largestBytes, FreshMaxBytes);
+        var held = (int)BitOperations.RoundUpToPowerOf2((uint)wanted);
         _usualBytes = Math.Clamp(Math.Max(held, _usualBytes / 2), BufferMinBytes, FreshMaxBytes);
         _largestBytes = 0;
     }

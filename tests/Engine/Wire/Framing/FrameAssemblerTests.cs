@@ -69,6 +69,16 @@ public sealed class FrameAssemblerTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Pipelined_frames_fit_into_one_receive()
+    {
+        var assembler = new FrameAssembler(_pool, int.MaxValue);
+        Receive(assembler, Framed(17_000))[0].Buffer.Release();
+        assembler.ReleaseIfIdle();
+
+        Assert.InRange(assembler.FreeSpace().Length, 4 * 17_000, FrameAssembler.FreshMaxBytes / 2);
+    }
+
+    [Fact]
     public void Frames_come_out_as_they_went_in_however_the_stream_is_cut()
     {
         var random = new Random(TestSeed.Next(output));
