@@ -36,6 +36,12 @@ internal static class NetLimits
     /// </summary>
     public const int CopiedPieceMaxBytes = 4096;
 
+    /// <summary>
+    /// A range within this many bytes of its file's end is copied instead of sent with sendfile. It was
+    /// usually just written, so the processor's cache has it, and the copy saves four system calls.
+    /// </summary>
+    public const int CopiedTailBytes = 128 * 1024;
+
     /// <summary>Larger output is sent without TCP_CORK, because corking makes it cost more.</summary>
     public const int CorkedBytesMax = 128 * 1024;
 

@@ -11,6 +11,10 @@ namespace Testbed.Net;
 /// </summary>
 internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
 {
+    /// <summary>True if copying the piece costs less than sending it from where it is.</summary>
+    public bool IsWorthCopying =>
+        Count <= NetLimits.CopiedPieceMaxBytes || File?.Length - Start <= NetLimits.CopiedTailBytes;
+
     /// <summary>Takes over one reference to the lease.</summary>
     public static SendPiece Of(Lease lease, int start, int count)
     {

@@ -198,7 +198,7 @@ internal sealed class SendQueue(SendQueue.SocketWriter writer)
         private bool TryGather(in SendPiece piece, int skip)
         {
             var count = piece.Count - skip;
-            if (count > NetLimits.CopiedPieceMaxBytes || count > _scratch.Length - _scratchUsed)
+            if (!piece.IsWorthCopying || count > _scratch.Length - _scratchUsed)
             {
                 return piece.File is null && TryAddSegment(piece.BytesFrom(skip));
             }
