@@ -53,7 +53,7 @@ internal sealed class AclFlags
         DefaultValueFactory = _ => AclPattern.Literal,
     };
 
-    public ClientFlags Client { get; } = new();
+    public ClientFlags Client { get; } = new() { AllowsControllers = true };
 
     public Option<bool> Add { get; } = new("--add") { Description = "Adds ACLs." };
 

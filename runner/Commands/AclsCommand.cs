@@ -28,7 +28,8 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        await using var session = new ClientSession(flags.Client.Target(parsed));
+        var target = await ControllerLookup.Resolve(flags.Client.Target(parsed), cancel);
+        await using var session = new ClientSession(target);
         var (resources, acls) = (flags.Resources(parsed.CommandResult), flags.Acls(parsed.CommandResult));
         if (parsed.GetValue(flags.Add))
         {

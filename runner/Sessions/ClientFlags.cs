@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Linq;
 using Testbed.Runner.Serving;
 
@@ -28,6 +29,12 @@ internal sealed class ClientFlags
         Recursive = true,
     };
 
+    private readonly Option<string?> _controllers = new("--bootstrap-controller")
+    {
+        Description = "Controllers to ask instead of brokers, as a comma-separated list of host:port.",
+        HelpName = "host:port",
+    };
+
     private readonly Option<string?> _config;
 
     /// <param name="aliases">Older names of --command-config in the corresponding tool of Kafka.</param>
@@ -40,19 +47,27 @@ internal sealed class ClientFlags
             HelpName = "file",
             Recursive = true,
         };
-        _bootstrap.Validators.Add(result =>
+        _bootstrap.Validators.Add(ValidateAddresses);
+        _controllers.Validators.Add(ValidateAddresses);
+        _controllers.Validators.Add(result =>
         {
-            var text = result.GetValueOrDefault<string>() ?? "";
-            if (!BootstrapServers.TryParse(text, out _, out var mistake))
+            if (result.GetResult(_bootstrap) is { Implicit: false })
             {
-                result.AddError($"--bootstrap-server: {mistake}.");
+                result.AddError("give either --bootstrap-server or --bootstrap-controller.");
             }
         });
     }
 
+    /// <summary>True to offer --bootstrap-controller.</summary>
+    public bool AllowsControllers { get; init; }
+
     public void AddTo(Command command)
     {
         command.Add(_bootstrap);
+        if (AllowsControllers)
+        {
+            command.Add(_controllers);
+        }
         command.Add(_config);
         command.Add(_profile);
     }
@@ -63,7 +78,8 @@ internal sealed class ClientFlags
     /// </summary>
     public ClusterTarget Target(ParseResult parsed, params KeyValuePair<string, string>[] given)
     {
-        var hasAddress = parsed.GetResult(_bootstrap) is { Implicit: false };
+        var controllers = AllowsControllers ? parsed.GetValue(_controllers) : null;
+        var hasAddress = controllers is not null || parsed.GetResult(_bootstrap) is { Implicit: false };
         var profile = parsed.GetValue(_profile)
             ?? (hasAddress ? null : Environment.GetEnvironmentVariable(Profiles.Variable));
         var settings = given.Reverse()
@@ -73,13 +89,22 @@ internal sealed class ClientFlags
             .DistinctBy(static one => one.Key)
             .ToDictionary(StringComparer.Ordinal);
         JaasFile.AddToClient(settings);
-        var text = (hasAddress ? null : settings.GetValueOrDefault(AddressSetting))
+        var text = controllers
+            ?? (hasAddress ? null : settings.GetValueOrDefault(AddressSetting))
             ?? (hasAddress || profile is not [_, ..]
                 ? parsed.GetRequiredValue(_bootstrap)
                 : throw new CommandException(
                     $"the profile '{profile}' lacks {AddressSetting}", ExitCode.Usage));
         return BootstrapServers.TryParse(text.Trim(), out var addresses, out var mistake)
-            ? new ClusterTarget(addresses, settings)
+            ? new ClusterTarget(addresses, settings) { IsOfControllers = controllers is not null }
             : throw new CommandException($"{AddressSetting}: {mistake}", ExitCode.Usage);
+    }
+
+    private static void ValidateAddresses(OptionResult result)
+    {
+        if (!BootstrapServers.TryParse(result.GetValueOrDefault<string>() ?? "", out _, out var mistake))
+        {
+            result.AddError($"{result.Option.Name}: {mistake}.");
+        }
     }
 }

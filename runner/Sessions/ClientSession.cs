@@ -25,6 +25,7 @@ internal sealed class ClientSession : IAsyncDisposable
     private readonly ShardHost _shard;
     private readonly ClientSecurity? _security;    // null in the console, which has no --command-config
     private readonly ClusterOptions _options;
+    private readonly bool _isOfControllers;
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
     public ClientSession(ClusterTarget target, bool allowTopicCreation = false)
@@ -43,7 +44,7 @@ internal sealed class ClientSession : IAsyncDisposable
             new ClusterOptions { Bootstrap = target.Bootstrap, AllowAutoTopicCreation = allowTopicCreation },
             target.Settings.GetValueOrDefault("client.id", "testbed-cli").Trim(),
             security.Connections) =>
-        _security = security;
+        (_security, _isOfControllers) = (security, target.IsOfControllers);
 
     private ClientSession(ClusterOptions options, string clientId, ConnectionSecurity security)
     {
@@ -87,7 +88,10 @@ internal sealed class ClientSession : IAsyncDisposable
     public async Task<T> Change<T>(Func<Admin, EngineTask<AdminResult<T>>> change, CancellationToken cancel)
         where T : class
     {
-        await FindBrokers(cancel);
+        if (!_isOfControllers)
+        {
+            await FindBrokers(cancel);
+        }
         return await Query(change, cancel);
     }
 

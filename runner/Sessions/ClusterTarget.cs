@@ -12,6 +12,9 @@ namespace Testbed.Runner;
 internal sealed record ClusterTarget(
     IReadOnlyList<NetworkAddress> Bootstrap, IReadOnlyDictionary<string, string> Settings)
 {
+    /// <summary>True if the addresses are controller listeners (KIP-919), which serve no Metadata.</summary>
+    public bool IsOfControllers { get; init; }
+
     /// <summary>Reads a properties file, and resolves its placeholders as for a node.</summary>
     public static IReadOnlyDictionary<string, string> ReadSettings(string flag, string? file)
     {

@@ -26,6 +26,31 @@ public sealed class CredentialTests(SecureFixture fixture)
         await Reaches(_cluster.At("SASL_SSL", Scram) with { User = "carol" }, "Topic authorization failed");
     }
 
+    [Fact]
+    public async Task ACLs_are_changed_through_any_controller_by_users_with_permission()
+    {
+        var admin = _cluster.At("CONTROLLER", "PLAIN") with { User = "admin" };
+        var controllers = admin.Bootstrap.Split(',');
+        string[] add = ["--add", "--allow-principal", "User:erin", "--topic", "of-erin"];
+
+        Assert.Contains("CLUSTER_AUTHORIZATION_FAILED", (await Acls("bob", controllers[0], add)).Errors);
+        foreach (var controller in controllers)
+        {
+            (await Acls("admin", controller, add)).Succeeded();
+            var removed = await Acls("admin", controller, "--remove", "--topic", "of-erin", "--force");
+            Assert.Contains("principal=User:erin", removed.Succeeded().Text);
+        }
+        var broker = _cluster.At("SASL_SSL").Bootstrap;
+        Assert.Contains("use --bootstrap-server", (await Acls("admin", broker, "--list")).Errors);
+
+        Task<ClientRun> Acls(string user, string address, params string[] flags) =>
+            ClientProgram.Run(TestbedProgram.Run(
+            [
+                "acls", .. flags, "--bootstrap-controller", address,
+                "--command-config", _cluster.FileOf(admin with { User = user }),
+            ]));
+    }
+
     [LongClientFact(Clients.JavaTools)]
     public async Task User_of_Kafkas_configs_tool_logs_in_until_it_is_deleted()
     {
