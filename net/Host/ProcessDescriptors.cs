@@ -7,6 +7,8 @@ namespace Testbed.Net;
 /// <summary>Reads how many file descriptors this process has, and may have, on Linux. Thread-safe.</summary>
 public static class ProcessDescriptors
 {
+    private const string Own = "/proc/self/fd";
+
     /// <summary>
     /// The current soft limit; null if it is unknown or infinite. An operator can change it at any time.
     /// </summary>
@@ -19,9 +21,16 @@ public static class ProcessDescriptors
     /// <summary>Counts the open descriptors. Returns null if they cannot be listed.</summary>
     public static long? Count()
     {
+        // Since Linux 6.2 the directory's size is the count. Listing it costs two calls for each descriptor.
+        if (OperatingSystem.IsLinux()
+            && LinuxCalls.Status(LinuxCalls.CurrentDirectory, Own, 0, LinuxCalls.FileSize, out var it) == 0
+            && it.Size > 0)
+        {
+            return it.Size;
+        }
         try
         {
-            return Directory.EnumerateFileSystemEntries("/proc/self/fd").Count();
+            return Directory.EnumerateFileSystemEntries(Own).Count();
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

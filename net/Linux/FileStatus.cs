@@ -12,6 +12,9 @@ internal struct FileStatus
     [FieldOffset(32)]
     public ulong Inode;
 
+    [FieldOffset(40)]
+    public long Size;
+
     [FieldOffset(80)]
     public FileTime Created;       // stx_btime: creation time; zero if the file system does not store it
 

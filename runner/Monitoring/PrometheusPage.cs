@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using System.Linq;
 using System.Text;
 using System.Threading;
 
@@ -18,8 +19,7 @@ public sealed class PrometheusPage : IDisposable
     private readonly List<Buckets> _histograms = [];
     private readonly StringBuilder _text = new();
     private readonly Lock _lock = new();
-    private Instrument? _current;    // the instrument whose header was written last
-    private string _name = "";
+    private Family? _current;    // the family whose header was written last
 
     /// <param name="meter">Its histograms must have one label, with a string as its value.</param>
     public PrometheusPage(Meter meter)
@@ -30,19 +30,20 @@ public sealed class PrometheusPage : IDisposable
             {
                 var buckets = instrument is Histogram<double> histogram ? new Buckets(histogram) : null;
                 _histograms.AddRange(buckets is null ? [] : [buckets]);
-                listener.EnableMeasurementEvents(instrument, buckets);
+                listener.EnableMeasurementEvents(instrument, buckets ?? new Family(instrument));
             }
         };
-        _listener.SetMeasurementEventCallback<long>((it, value, tags, _) => OnObserved(it, value, tags));
-        _listener.SetMeasurementEventCallback<double>((it, value, tags, state) =>
+        _listener.SetMeasurementEventCallback<long>(
+            (_, value, tags, family) => Begin((Family)family!, "", tags).Append(value).Append('\n'));
+        _listener.SetMeasurementEventCallback<double>((_, value, tags, family) =>
         {
-            if (state is Buckets buckets)
+            if (family is Buckets buckets)
             {
                 buckets.Add(tags[0], value);
             }
             else
             {
-                OnObserved(it, value, tags);
+                Begin((Family)family!, "", tags).Append(Text(value)).Append('\n');
             }
         });
         _listener.Start();
@@ -62,72 +63,87 @@ public sealed class PrometheusPage : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    private void OnObserved<T>(
-        Instrument instrument, T value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
-    {
-        if (instrument != _current)
-        {
-            var isCounter = instrument is ObservableCounter<long> or ObservableCounter<double>;
-            Begin(instrument, isCounter ? "_total" : "", isCounter ? "counter" : "gauge");
-        }
-        Line("", value, tags);
-    }
+    private static string Text(object? value) => Convert.ToString(value, CultureInfo.InvariantCulture)!;
 
     private void Write(Buckets histogram)
     {
-        Begin(histogram.Instrument, "", "histogram");
         foreach (var series in histogram.Series.Values)
         {
             var (label, count) = (series.Label, 0L);
             for (var i = 0; i < series.Counts.Length; i++)
             {
                 count += series.Counts[i];
-                object bound = i < histogram.Bounds.Length ? histogram.Bounds[i] : "+Inf";
-                Line("_bucket", count, [label, new("le", bound)]);
+                Begin(histogram, "_bucket", [label, new("le", histogram.Le[i])]).Append(count).Append('\n');
             }
-            Line("_sum", series.Sum, [label]);
-            Line("_count", count, [label]);
+            Begin(histogram, "_sum", [label]).Append(Text(series.Sum)).Append('\n');
+            Begin(histogram, "_count", [label]).Append(count).Append('\n');
         }
     }
 
-    private void Begin(Instrument instrument, string suffix, string type)
+    /// <summary>Writes a line up to its value, after the family's header if that is missing.</summary>
+    private StringBuilder Begin(Family family, string end, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
-        (_current, _name) = (instrument, instrument.Name.Replace('.', '_') + suffix);
-        _text.Append(
-            CultureInfo.InvariantCulture,
-            $"# HELP {_name} {instrument.Description}\n# TYPE {_name} {type}\n");
-    }
-
-    private void Line<T>(string suffix, T value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
-    {
-        _text.Append(_name).Append(suffix);
+        _text.Append(family == _current ? "" : family.Header).Append(family.Name).Append(end);
+        _current = family;
         for (var i = 0; i < tags.Length; i++)
         {
-            var label = Convert.ToString(tags[i].Value, CultureInfo.InvariantCulture)!
-                .Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n");
+            var label = Text(tags[i].Value);
+            if (label.AsSpan().ContainsAny('\\', '"', '\n'))
+            {
+                label = label.Replace("\\", "\\\\").Replace("\"", "\\\"").Replace("\n", "\\n");
+            }
             _text.Append(i == 0 ? '{' : ',').Append(tags[i].Key).Append("=\"").Append(label).Append('"');
         }
-        _text.Append(CultureInfo.InvariantCulture, $"{(tags.IsEmpty ? "" : "}")} {value}\n");
+        return _text.Append(tags.IsEmpty ? " " : "} ");
+    }
+
+    /// <summary>The text that all series of an instrument share.</summary>
+    private class Family
+    {
+        public Family(Instrument instrument)
+        {
+            var (suffix, type) = instrument switch
+            {
+                ObservableCounter<long> or ObservableCounter<double> => ("_total", "counter"),
+                Histogram<double> => ("", "histogram"),
+                _ => ("", "gauge"),
+            };
+            Name = instrument.Name.Replace('.', '_') + suffix;
+            Header = $"# HELP {Name} {instrument.Description}\n# TYPE {Name} {type}\n";
+        }
+
+        public string Name { get; }
+
+        public string Header { get; }
     }
 
     /// <summary>Only one thread may record, because the counts are not updated atomically.</summary>
-    private sealed class Buckets(Histogram<double> histogram)
+    private sealed class Buckets(Histogram<double> histogram) : Family(histogram)
     {
-        public Instrument Instrument => histogram;
+        private readonly double[] _bounds = [.. histogram.Advice!.HistogramBucketBoundaries!];
+        private BucketSeries? _last;
 
-        public double[] Bounds { get; } = [.. histogram.Advice!.HistogramBucketBoundaries!];
+        /// <summary>The values of the label `le`, which names each bucket's upper bound.</summary>
+        public string[] Le => field ??= [.. _bounds.Select(static it => Text(it)), "+Inf"];
 
         public ConcurrentDictionary<string, BucketSeries> Series { get; } = new(StringComparer.Ordinal);
 
         public void Add(KeyValuePair<string, object?> label, double value)
         {
-            if (!Series.TryGetValue((string)label.Value!, out var series))
+            var series = _last;
+            if (!ReferenceEquals(series?.Label.Value, label.Value)
+                && !Series.TryGetValue((string)label.Value!, out series))
             {
-                series = Series[(string)label.Value!] = new BucketSeries(label, new long[Bounds.Length + 1]);
+                series = Series[(string)label.Value!] = new BucketSeries(label, new long[Le.Length]);
             }
-            var index = Array.BinarySearch(Bounds, value);
-            series.Counts[index < 0 ? ~index : index]++;
-            series.Sum += value;
+            _last = series!;
+            var index = 0;
+            while (index < _bounds.Length && value > _bounds[index])
+            {
+                index++;
+            }
+            _last.Counts[index]++;
+            _last.Sum += value;
         }
     }
 

@@ -27,6 +27,7 @@ internal sealed class TrafficMeters
     private readonly ConcurrentDictionary<string, StrongBox<long>> _requests = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<(ApiKey, ErrorCode), StrongBox<long>> _errors = new();
     private readonly Histogram<double> _duration;
+    private (string? Name, StrongBox<long> Count) _lastRequest;    // saves most lookups in _requests
     private long _replicatedBytes;
     private long _leaderChanges;
     private long _isrShrinks;
@@ -126,7 +127,11 @@ internal sealed class TrafficMeters
             : it.IsOfFollower ? "FetchFollower"
             : "FetchConsumer";
         var took = TimeSpan.FromTicks(it.Ticks);
-        _requests.GetOrAdd(name, static _ => new()).Value++;
+        if (name != _lastRequest.Name)
+        {
+            _lastRequest = (name, _requests.GetOrAdd(name, static _ => new()));
+        }
+        _lastRequest.Count.Value++;
         _duration.Record(took.TotalSeconds, new KeyValuePair<string, object?>("request", name));
         if (Spans.HasListeners())
         {

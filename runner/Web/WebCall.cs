@@ -20,6 +20,9 @@ internal sealed class WebCall(HttpContext http)
 
     public string Path => http.Request.Path.Value ?? "/";
 
+    /// <summary>False for requests that change something or read records.</summary>
+    public bool IsShortQuery => Method == "GET" && Path is not ("/api/messages" or "/api/export");
+
     public CancellationToken Cancel => http.RequestAborted;
 
     /// <summary>Returns null for a missing or empty parameter.</summary>

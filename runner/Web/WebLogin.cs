@@ -17,7 +17,7 @@ namespace Testbed.Runner.Web;
 
 /// <summary>
 /// Connects to the node's Kafka listener with the credentials of an HTTP request. The broker therefore checks
-/// the login and every permission itself. Nothing is cached, so a revoked password or ACL applies at once.
+/// the login and every permission itself. No login is cached, so a revoked password or ACL applies at once.
 /// </summary>
 internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDisposable
 {
@@ -26,6 +26,7 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
     private const int UsersRememberedMax = 1_000;
 
     private readonly SemaphoreSlim _sessions = new(SessionsMax);
+    private readonly SpareSession _spare = new();
 
     // The mechanism of each user's last login. It is tried first, because failed logins are logged.
     private readonly ConcurrentDictionary<string, string> _mechanisms = new(StringComparer.Ordinal);
@@ -70,7 +71,11 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
                 _ => throw WebCall.Refusal(403, "this needs the permission Describe on the cluster"),
             });
 
-    public void Dispose() => _sessions.Dispose();
+    public void Dispose()
+    {
+        _sessions.Dispose();
+        _spare.Dispose();
+    }
 
     /// <summary>Returns false for wrong credentials. A failure of TLS is a mistake of the node.</summary>
     private bool Refused(string? problem) => Listener.Protocol.UsesSasl() && !IsOfTls(problem)
@@ -118,8 +123,7 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
         {
             foreach (var sasl in Candidates(call.Http.Request.Headers.Authorization.ToString()))
             {
-                await using var session = new ClientSession(Address, new() { Tls = Tls, Sasl = sasl });
-                if (await work(session))
+                if (await InSession(call, sasl, work))
                 {
                     if (sasl is not null && _mechanisms.Count < UsersRememberedMax)
                     {
@@ -135,6 +139,19 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
         }
         call.Http.Response.Headers.WWWAuthenticate = "Basic realm=\"Testbed\", charset=\"UTF-8\"";
         throw WebCall.Refusal(401, $"log in with a user and password of listener {Listener.Name}");
+    }
+
+    private async Task<bool> InSession(
+        WebCall call, SaslCredentials? sasl, Func<ClientSession, Task<bool>> work)
+    {
+        if (sasl is null && call.IsShortQuery)
+        {
+            return await _spare.Lend(Open, work, call.Cancel);
+        }
+        await using var session = Open();
+        return await work(session);
+
+        ClientSession Open() => new(Address, new() { Tls = Tls, Sasl = sasl });
     }
 
     /// <summary>A token comes as Bearer or, from a browser, as the password of the user `token`.</summary>

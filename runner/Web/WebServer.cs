@@ -37,6 +37,7 @@ internal static class WebServer
             {
                 options.CreateBoundListenSocket = _ => socket;
                 options.IOQueueCount = 0;
+                options.UnsafePreferInlineScheduling = true;    // handlers still run on the thread pool
             })
             .ConfigureKestrel(options =>
             {
