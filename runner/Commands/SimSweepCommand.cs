@@ -25,6 +25,12 @@ internal sealed class SimSweepCommand
     private readonly Option<string> _seeds = SeedFlag.New();
     private readonly PlanFlags _plan = new();
 
+    private readonly Option<string?> _plans = new("--plans")
+    {
+        Description = "Runs the plans in this directory (*.json) instead of seeds.",
+        HelpName = "dir",
+    };
+
     private readonly Option<int?> _jobs = new("--jobs")
     {
         Description = "Number of parallel worker processes. Default: one per processor.",
@@ -72,6 +78,7 @@ internal sealed class SimSweepCommand
                 + "branch was not reached.")
         {
             flags._seeds,
+            flags._plans,
             flags._jobs,
             flags._minutes,
             flags._failFast,
@@ -80,6 +87,8 @@ internal sealed class SimSweepCommand
             flags._json,
         };
         flags._plan.AddTo(command);
+        flags._seeds.Required = false;
+        command.Validators.Add(flags.Validate);
         command.SetAction((parsed, stop) =>
             new Sweep(flags.Settings(parsed), output, parsed.GetValue(flags._json)).Run(stop));
         return command;
@@ -94,20 +103,35 @@ internal sealed class SimSweepCommand
         }
     }
 
-    private SweepSettings Settings(ParseResult parsed) => new()
+    private void Validate(CommandResult result)
     {
-        Seeds = SeedFlag.Read(parsed, _seeds),
-        Draw = _plan.Draw(parsed),
-        Flags = _plan.Given(parsed).Trim(),
-        Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
-        TimeMax = parsed.GetValue(_minutes) is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
-        IsFailFast = parsed.GetValue(_failFast),
-        FailuresFolder = parsed.GetValue(_failures)!,
-        Programs = Programs(parsed.GetValue(_twice)),
-        Required = _plan.Seconds(parsed) < SecondsForMarks
-            ? []
-            : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed), _plan.Security(parsed)),
-    };
+        if (FlagRules.RequireOne(result, _seeds, _plans))
+        {
+            _plan.Allow(result, _seeds);
+        }
+    }
+
+    private SweepSettings Settings(ParseResult parsed)
+    {
+        var folder = parsed.GetValue(_plans);
+        var files = folder is null ? [] : PlanFile.List(folder);
+        var plans = files.ConvertAll(PlanFile.Read);    // a faulty file ends the command before any run
+        return new()
+        {
+            Seeds = folder is null ? SeedFlag.Read(parsed, _seeds) : new SeedRange(1, (ulong)files.Count),
+            Draw = folder is null ? _plan.Draw(parsed) : number => plans[(int)number - 1],
+            Files = files,
+            Flags = folder is null ? _plan.Given(parsed).Trim() : $"--plans {folder}",
+            Jobs = parsed.GetValue(_jobs) ?? Environment.ProcessorCount,
+            TimeMax = parsed.GetValue(_minutes) is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
+            IsFailFast = parsed.GetValue(_failFast),
+            FailuresFolder = parsed.GetValue(_failures)!,
+            Programs = Programs(parsed.GetValue(_twice)),
+            Required = folder is not null || _plan.Seconds(parsed) < SecondsForMarks
+                ? []
+                : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed), _plan.Security(parsed)),
+        };
+    }
 
     private static IReadOnlyList<WorkerProgram> Programs(bool isTwice) =>
         isTwice ? WorkerProgram.Unlike() : [WorkerProgram.Own(WorkerProgram.Fast)];

@@ -1,7 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.IO;
+using System.Linq;
 using Testbed.Runner.Commands;
 using Testbed.Sim.Plans;
 
@@ -31,6 +33,23 @@ internal static class PlanFile
         catch (Exception error) when (error is PlanException or IOException or UnauthorizedAccessException)
         {
             throw CommandException.NothingRun($"{path}: {error.Message}");
+        }
+    }
+
+    /// <summary>Returns the paths of a directory's plans, in the order of their names.</summary>
+    /// <exception cref="CommandException">The directory is unreadable or has no plans.</exception>
+    public static List<string> List(string folder)
+    {
+        try
+        {
+            var paths = Directory.GetFiles(folder, "*.json").Order(StringComparer.Ordinal).ToList();
+            return paths.Count > 0 ? paths : throw CommandException.NothingRun(
+                $"'{folder}' has no *.json file: `testbed sim plan --seed 7 -o plan.json` writes one.");
+        }
+        catch (Exception error)
+            when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw CommandException.NothingRun($"'{folder}' is not a readable directory: {error.Message}");
         }
     }
 

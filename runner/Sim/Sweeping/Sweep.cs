@@ -93,7 +93,7 @@ public sealed class Sweep
     {
         if (result is not null)
         {
-            _tally.Add(result.Plan.Seed, result.Response);
+            _tally.Add(result.Seed, result.Response);
             TakeFailure(result);
         }
         _printer.PrintProgress();
@@ -108,8 +108,11 @@ public sealed class Sweep
         }
         if (outcome.Promise is not null)
         {
-            _tally.AddFailure(plan.Seed, outcome);
-            _printer.PrintFailure(plan.Seed, outcome, _failures.Save(plan, outcome));
+            _tally.AddFailure(result.Seed, outcome);
+            var replay = _settings.Files.Count > 0
+                ? $"testbed sim replay {_settings.Files[(int)result.Seed - 1]}"
+                : _failures.Save(plan, outcome);
+            _printer.PrintFailure(result.Seed, outcome, replay);
         }
     }
 

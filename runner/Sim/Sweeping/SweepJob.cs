@@ -44,7 +44,7 @@ internal sealed class SweepJob(SweepSettings settings, SeedQueue seeds, ChannelW
         {
             responses.Add(await worker.Run(plan, stop));
         }
-        return SeedResult.Of(plan, responses);
+        return SeedResult.Of(seed, plan, responses);
     }
 }
 
@@ -64,20 +64,21 @@ internal sealed class SeedQueue(SeedRange range)
 }
 
 /// <summary>The result of one seed of a sweep.</summary>
+/// <param name="Seed">The seed, or the number of the plan's file.</param>
 /// <param name="Plan">The plan that was run.</param>
 /// <param name="Response">The response of the worker process.</param>
 /// <param name="Difference">
 /// With --twice, the event range in which the two runs of the plan first differ; otherwise null. Also null if
 /// the runs match.
 /// </param>
-internal sealed record SeedResult(Plan Plan, WorkerResponse Response, EventRange? Difference)
+internal sealed record SeedResult(ulong Seed, Plan Plan, WorkerResponse Response, EventRange? Difference)
 {
-    public static SeedResult Of(Plan plan, IReadOnlyList<WorkerResponse> responses)
+    public static SeedResult Of(ulong seed, Plan plan, IReadOnlyList<WorkerResponse> responses)
     {
         var failed = responses[^1].Outcome.Hash.Length == 0 ? responses[^1] : responses[0];
         var difference = responses.Count == 1 || failed.Outcome.Hash.Length == 0
             ? null
             : EventRange.OfDifference(responses[0].Outcome, responses[1].Outcome);
-        return new SeedResult(plan, failed, difference);
+        return new SeedResult(seed, plan, failed, difference);
     }
 }

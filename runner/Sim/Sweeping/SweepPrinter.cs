@@ -27,7 +27,8 @@ internal sealed class SweepPrinter(Output output, SweepSettings settings, SweepT
         }
         else
         {
-            output.WriteLine($"seed {seed} broke {outcome.Promise}: {outcome.Words}");
+            var kind = settings.Files.Count > 0 ? "plan" : "seed";
+            output.WriteLine($"{kind} {seed} broke {outcome.Promise}: {outcome.Words}");
             output.WriteLine($"  again: {replay}");
         }
         output.Flush();

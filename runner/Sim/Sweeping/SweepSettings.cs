@@ -14,6 +14,11 @@ public sealed record SweepSettings
     /// <summary>Generates the plan for a seed.</summary>
     public required Func<ulong, Plan> Draw { get; init; }
 
+    /// <summary>
+    /// The files from which the plans come; empty if they are generated. Seed 1 stands for the first file.
+    /// </summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+
     /// <summary>The command-line flags, other than the seed, that affect the generated plans.</summary>
     public string Flags { get; init; } = "";
 

@@ -49,6 +49,26 @@ public sealed class SweepTests : IDisposable
     }
 
     [Fact]
+    public async Task A_folder_of_plans_is_run_and_a_failure_names_its_file()
+    {
+        string[] sweep = ["sim", "sweep", "--plans", _folder.Path];
+        Assert.Contains("has no *.json file", (await Invocation.Run(sweep)).Error);
+        var failing = Path.Combine(_folder.Path, "b.json");
+        await File.WriteAllTextAsync(failing, PlanText.Write(FailingPlan.Of(7)));
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder.Path, "a.json"), PlanText.Write(FailingPlan.Sound(7)));
+
+        var run = await Invocation.Run(sweep);
+
+        Assert.Equal(ExitCode.Failed, run.ExitCode);
+        Assert.StartsWith("plan 2 broke ", run.Lines[0]);
+        Assert.Equal($"  again: testbed sim replay {failing}", run.Lines[1]);
+        Assert.Contains(" FAILED seeds=2 failed=1 ", run.Lines[^1]);
+        Assert.Equal(ExitCode.Usage, (await Invocation.Run([.. sweep, "--seeds", "1"])).ExitCode);
+        Assert.Equal(ExitCode.Usage, (await Invocation.Run([.. sweep, "--seconds", "1"])).ExitCode);
+    }
+
+    [Fact]
     public async Task The_first_failure_ends_a_sweep_that_is_to_fail_fast()
     {
         var run = await Run(Settings() with
