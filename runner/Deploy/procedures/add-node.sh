@@ -18,5 +18,9 @@ if others_down "$1" >&2; then
     exit
 fi
 wait_until_healthy
+if ! is_broker "$1"; then
+    say "node $1 is a voter. No replicas were moved, because it is not a broker"
+    exit
+fi
 spread_over "$(brokers | paste -sd, -)"
 elect_preferred_leaders

@@ -20,6 +20,14 @@ is_observer() { tb quorum describe --replication | grep -q "^$1[[:space:]].*Obse
 
 has_returned() { is_observer "$1" || ! problems 'controller-behind|[a-z]*-unknown' >/dev/null; }
 
+# On an empty disk, a node without the cluster's id fails to start, or even founds a second cluster.
+require_cluster_id() {
+    [ "${KNOWS_CLUSTER_ID:-}" != yes ] || return 0
+    id=$(tb cluster-id | awk '{ print $NF }')
+    is_broker "$1" && tb configs --describe --broker "$1" --all | grep -qF " cluster.id=$id " ||
+        fail "node $1 does not show the setting cluster.id=$id, which it needs to return with an empty disk. Add it to the node's settings, and run this again with KNOWS_CLUSTER_ID=yes"
+}
+
 require_copies "$1"
 require_member "$1"
 listener=
@@ -31,6 +39,7 @@ if is_voter "$1"; then
         [ -n "$listener" ] || fail "the quorum does not name the listener of voter $1"
     fi
 fi
+require_cluster_id "$1"
 
 hook "$NODE_STOP" "$1"
 # A node takes up to 5 s to notice a lost disk, and as long to count as behind.

@@ -61,6 +61,7 @@ if [[ $4 == separate ]]; then
     sed 's/^node.id=.*/node.id=5/; s/^log.dirs=.*/log.dirs=data5/; s/^\(listeners=.*\).$/\15/' 1.properties >5.properties
     "$procedures/add-node.sh" 5 "$(controller 5)"
     NODE_STOP=true "$procedures/remove-node.sh" "$follower"
+    [[ $("$procedures/add-node.sh" 5 "$(controller 5)" 2>&1) == *'it is not a broker'* ]]
     echo ok a lost controller is replaced
     exit
 fi
@@ -133,7 +134,9 @@ refuses 'needs all nodes other than 2' drain-broker.sh 2
 refuses 'is not a node id' replace-disk.sh 03
 refuses 'has no node 9' remove-node.sh 9
 tb topics --delete --topic lone
-NODE_STOP=true "$procedures/replace-disk.sh" 3
+refuses 'does not show the setting cluster.id=q1Sh-9' replace-disk.sh 3
+KNOWS_CLUSTER_ID=yes NODE_STOP=true "$procedures/replace-disk.sh" 3
+refuses 'this command has failed for node 2: false' replace-disk.sh 2    # a running broker shows its setting
 ls -d data3/t-{0,1,2,3}
 [[ $(tb quorum describe --replication | grep -Ec 'Leader|Follower') == 3 ]]
 check replace-disk
