@@ -62,8 +62,18 @@ internal sealed class GroupsCommand
 
     private async Task<IReadOnlyList<string>> Names(GroupAdminQueries queries) =>
         _parsed.GetValue(_flags.AllGroups)
-            ? [.. (await queries.List()).Where(IsOfConsumers).Select(static group => group.Id)]
+            ? [.. (await All(queries)).Where(IsOfConsumers).Select(static group => group.Id)]
             : [.. _parsed.GetValue(_flags.Groups)!.Distinct()];
+
+    private async Task<IReadOnlyList<GroupListing>> All(GroupAdminQueries queries)
+    {
+        var groups = await queries.List();
+        if (await queries.ListWarning() is { } warning)
+        {
+            await _output.Error.WriteLineAsync($"warning: {warning}");
+        }
+        return groups;
+    }
 
     /// <summary>
     /// True for consumer groups and for groups that only store offsets. False for other protocol types, such
@@ -75,7 +85,7 @@ internal sealed class GroupsCommand
     {
         var states = GroupsFlags.Filter(_parsed.GetValue(_flags.State));
         var types = GroupsFlags.Filter(_parsed.GetValue(_flags.Type));
-        var groups = (await queries.List()).Where(group =>
+        var groups = (await All(queries)).Where(group =>
             (states.Count == 0 || states.Contains(group.State))
             && (types.Count == 0 || types.Contains(group.Type, StringComparer.OrdinalIgnoreCase))).ToList();
         if (_json is not null)

@@ -16,6 +16,22 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
     public Task<IReadOnlyList<GroupListing>> List() =>
         session.Query(admin => admin.ListGroups(timeoutMs), cancel);
 
+    /// <summary>Returns why <see cref="List"/> may lack groups, or null if it has all.</summary>
+    public async Task<string?> ListWarning()
+    {
+        var cluster = await session.Run(
+            client => new Admin(client).DescribeCluster(timeoutMs, withFenced: true), cancel);
+        if (cluster.Value?.Brokers.Any(static it => it.IsFenced) != true)
+        {
+            return null;
+        }
+        var topics = await new TopicAdminQueries(session, cancel).List();
+        return topics.FirstOrDefault(static it => it.Name == "__consumer_offsets") is { } offsets
+            && offsets.Partitions.All(static it => it.Leader != NodeId.None)
+                ? null
+                : "brokers are down, and groups whose coordinator is among them are left out";
+    }
+
     /// <summary>Describes a group. Returns null if the group does not exist.</summary>
     public async Task<GroupDescription?> Find(string id)
     {

@@ -14,7 +14,8 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
 {
     private readonly GroupAdminQueries _queries = new(session, WebCall.TimeoutMs, call.Cancel);
 
-    public async Task List() => await call.Respond(await _queries.List());
+    public async Task List() =>
+        await call.Respond(new { groups = await _queries.List(), warning = await _queries.ListWarning() });
 
     public async Task Describe()
     {

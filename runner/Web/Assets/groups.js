@@ -1,7 +1,7 @@
 // The list of consumer groups, and the page of one group with its lag and the reset of its offsets.
 import { uPlot, useEffect, useRef, useState } from './vendor.js';
 import { get, post, useData, useWork } from './api.js';
-import { Choice, count, Field, Form, href, html, Loaded, Outcome, plural, Table, Title } from './parts.js';
+import { Choice, count, Field, Form, href, html, Loaded, Outcome, plural, Problem, Table, Title } from './parts.js';
 
 const samplesMax = 1200;
 const chartHeight = 200;
@@ -11,8 +11,9 @@ const histories = new Map();
 
 export const Groups = () => html`
   <${Title}>Consumer groups<//>
-  <${Loaded} from=${useData('groups')}>${rows => html`
-    <${Table} label="Groups" rows=${rows} find=${it => it.id} empty="There are no groups that you may see." columns=${[
+  <${Loaded} from=${useData('groups')}>${({ groups, warning }) => html`
+    ${warning && html`<${Problem} words=${warning} />`}
+    <${Table} label="Groups" rows=${groups} find=${it => it.id} empty="There are no groups that you may see." columns=${[
       ['Group', it => html`<a href=${href('group', { id: it.id })}>${it.id}</a>`, 'long'],
       ['State', it => it.state],
       ['Protocol', it => it.type],

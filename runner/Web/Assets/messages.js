@@ -6,6 +6,7 @@ import { Choice, count, Field, Form, html, Outcome, plural, Problem, Table, time
 const previewLength = 120;
 const pageRecords = 100;
 const tailRecords = 500;
+const retryMs = 3000;
 const importBytesMax = 32 * 1024 * 1024;
 
 const textOf = (record, name) =>
@@ -44,7 +45,16 @@ export function Messages({ topic, readOnly }) {
     let [found, scanned] = [before, 0];
     const isTail = wanted.from === 'tail';
     while (!signal.aborted) {
-      const slice = await get('messages', { ...wanted, cursor }, signal);
+      const slice = await get('messages', { ...wanted, cursor }, signal).catch(error => {
+        if (!isTail || !cursor || error.status < 422) {
+          throw error;
+        }
+        report(`Trying again: ${error.message}`);
+      });
+      if (!slice) {
+        await pause(retryMs);
+        continue;
+      }
       const more = slice.result.records;
       found = isTail ? [...more.toReversed(), ...found].slice(0, tailRecords) : [...found, ...more];
       [cursor, scanned] = [slice.cursor, scanned + slice.scanned];

@@ -51,6 +51,27 @@ public sealed class ProblemTests
     }
 
     [Fact]
+    public async Task The_list_of_groups_says_when_a_coordinator_is_down()
+    {
+        await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
+        using var http = new NodeHttp(cluster.Node(1).HttpUrl);
+        (await Run("topics", "--create", "--topic=__consumer_offsets", "--replica-assignment=3")).Succeeded();
+        Assert.Contains("\"warning\":null", await http.Get("/api/groups"));
+
+        await cluster.Node(3).Stop();
+        for (var tries = 0; !(await Run("health")).Text.Contains("broker 3 at"); tries++)
+        {
+            Assert.True(tries < 100, "the stopped broker is not reported");
+        }
+
+        Assert.Contains("are left out", await http.Get("/api/groups"));
+        Assert.Contains("are left out", (await Run("groups", "--list")).Succeeded().Errors);
+
+        Task<ClientRun> Run(params string[] arguments) => ClientProgram.Run(
+            TestbedProgram.Run([.. arguments, "--bootstrap-server", cluster.Node(1).Bootstrap]));
+    }
+
+    [Fact]
     public async Task A_node_that_loses_its_only_disk_shows_that_before_it_exits_and_after_it_returns()
     {
         await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
