@@ -17,11 +17,17 @@ internal static class KeyStores
     public const string KeystoreFile = "ssl.keystore.location";
     public const string TruststoreFile = "ssl.truststore.location";
 
+    /// <summary>Java refuses a handshake message above 32 KiB, so a longer list is not sent.</summary>
+    private const int AnnouncedBytesMax = 30_000;
+
     private static readonly Regex PemBoundary =
         new("-----(BEGIN|END) [A-Z0-9 ]+-----", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture);
 
     /// <summary>Returns the own certificate with its key and chain; null if no keystore is set.</summary>
-    public static SslStreamCertificateContext? Identity(SecuritySource settings)
+    /// <param name="settings">The settings of a listener or a client.</param>
+    /// <param name="announced">The authorities that a server names when it asks for a certificate.</param>
+    public static SslStreamCertificateContext? Identity(
+        SecuritySource settings, X509Certificate2Collection? announced)
     {
         var file = settings.File(KeystoreFile);
         var inline = $"{settings["ssl.keystore.key"]}\n{settings["ssl.keystore.certificate.chain"]}".Trim();
@@ -37,7 +43,10 @@ internal static class KeyStores
                 ?? throw new SecuritySettingException($"{where} has no private key; is it the truststore?");
         try
         {
-            return SslStreamCertificateContext.Create(own, chain, offline: true);
+            var trust = announced?.Sum(static one => one.SubjectName.RawData.Length) <= AnnouncedBytesMax
+                ? SslCertificateTrust.CreateForX509Collection(announced!, sendTrustInHandshake: true)
+                : null;
+            return SslStreamCertificateContext.Create(own, chain, offline: true, trust);
         }
         catch (Exception error) when (error is CryptographicException or NotSupportedException)
         {

@@ -46,7 +46,8 @@ internal sealed class SecuritySource(Func<string, string?> find)
         using var handler = new SocketsHttpHandler();
         if (jaas?.Options.Any(static one => one.Key.StartsWith("ssl.", StringComparison.Ordinal)) == true)
         {
-            handler.SslOptions = new TlsSettings(WithDefaults(jaas.Option)).ForClient(url.IdnHost, peer);
+            handler.SslOptions =
+                new TlsSettings(WithDefaults(jaas.Option), isServer: false).ForClient(url.IdnHost, peer);
         }
         using var http = new HttpClient(handler)
         {

@@ -36,7 +36,7 @@ internal sealed class TlsLayer : ITlsLayer
     /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
     public TlsSettings Load(SecuritySource source)
     {
-        var loaded = new TlsSettings(source);
+        var loaded = new TlsSettings(source, _isServer);
         if (_isServer && loaded.Identity is null)
         {
             throw new SecuritySettingException(
@@ -101,6 +101,9 @@ internal sealed class TlsLayer : ITlsLayer
         return key?.KeySize < RsaBitsMin;
     }
 
+    private static bool HasExpired(TlsSettings settings) =>
+        settings.Identity?.TargetCertificate.NotAfter.ToUniversalTime() < DateTime.UtcNow;
+
     private static byte[] ReadFiles(SecuritySource source) =>
         [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];
 
@@ -115,7 +118,9 @@ internal sealed class TlsLayer : ITlsLayer
                 ? $"the new certificate does not name {host}; to drop a name, restart the node"
             : _settings.CheckIdentity(_isServer) is null ? next.CheckIdentity(_isServer)
             : null;
-        return problem is null ? null : $"the other nodes would reject this one, because {problem}";
+        return problem is not null ? $"the other nodes would reject this one, because {problem}"
+            : HasExpired(next) && !HasExpired(_settings) ? "the new certificate has expired"
+            : null;
     }
 
     private TlsSettings Current(IShard shard) => Current(reloaded => shard.Trace.Emit(reloaded));

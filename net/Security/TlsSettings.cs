@@ -29,12 +29,12 @@ internal sealed class TlsSettings
     private readonly bool _checksHostName;
 
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
-    public TlsSettings(SecuritySource settings)
+    public TlsSettings(SecuritySource settings, bool isServer)
     {
-        Identity = KeyStores.Identity(settings);
-        _trusted = KeyStores.Trusted(settings);
-        _rules = new PrincipalRules(settings[PrincipalRules.Setting] ?? "DEFAULT");
         _clientAuth = settings["ssl.client.auth"]?.ToLowerInvariant() ?? "none";
+        _trusted = KeyStores.Trusted(settings);
+        Identity = KeyStores.Identity(settings, isServer && _clientAuth != "none" ? _trusted : null);
+        _rules = new PrincipalRules(settings[PrincipalRules.Setting] ?? "DEFAULT");
         if (_clientAuth is not ("none" or "requested" or "required"))
         {
             throw new SecuritySettingException(
@@ -45,6 +45,12 @@ internal sealed class TlsSettings
         // Java lists this signal among its suites. OpenSSL sends it by itself.
         var suites = settings.List("ssl.cipher.suites")
             .Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf).ToArray();
+        if (suites.Length > 0
+            && suites.All(static one => $"{one}".StartsWith("TLS_DH", StringComparison.Ordinal)))
+        {
+            throw new SecuritySettingException(
+                "ssl.cipher.suites has only DHE suites, which are not offered; use their ECDHE forms");
+        }
         _protocols = ProtocolsOf(settings.List("ssl.enabled.protocols"), suites);
         if (suites.Length > 0 && !OperatingSystem.IsWindows() && !OperatingSystem.IsAndroid())
         {

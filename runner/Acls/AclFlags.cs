@@ -204,6 +204,10 @@ internal sealed class AclFlags
         {
             return "--add needs --resource-pattern-type literal or prefixed.";
         }
+        if (result.GetValue(_cluster) && result.GetValue(_pattern) == AclPattern.Prefixed)
+        {
+            return "--cluster has no prefixes; leave out --resource-pattern-type.";
+        }
         return Acls(result).Select(Problem).FirstOrDefault(static problem => problem is not null);
     }
 

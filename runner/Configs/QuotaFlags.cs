@@ -68,7 +68,9 @@ internal sealed class QuotaFlags
                 double.TryParse(value, NumberStyles.Float, CultureInfo.InvariantCulture, out var quota);
             if (value is not null && !isQuota)
             {
-                result?.AddError($"{name}={value}".Contains("password", StringComparison.OrdinalIgnoreCase)
+                // The entry may be the rest of a password that contains a separator.
+                var all = string.Concat(changes.Select(static one => $"{one.Name}={one.Value}"));
+                result?.AddError(all.Contains("password", StringComparison.OrdinalIgnoreCase)
                     ? "--add-config: write a password as SCRAM-SHA-256=[password=PASSWORD]."
                     : $"--add-config: {name}={value}: a quota must be a number.");
             }

@@ -68,6 +68,8 @@ public sealed class AclsTests : IAsyncLifetime
     [InlineData("acls --add --group g --allow-principal User:a --operation Write", "are All, Read, Delete")]
     [InlineData("acls --add --topic t --allow-principal User:a --consumer", "--group")]
     [InlineData("acls --list --resource-pattern-type some", "--resource-pattern-type")]
+    [InlineData("acls --add --cluster --allow-principal User:a --resource-pattern-type prefixed", "has no")]
+    [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[password=a],hunter2=]", "=PASSWORD")]
     [InlineData("acls --list --bootstrap-controller localhost:1", "either --bootstrap-server or")]
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[pasword=hunter2]", "password=PASSWORD")]
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-1=[password=hunter2]", "SCRAM-SHA-256=")]

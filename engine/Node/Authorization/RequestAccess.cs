@@ -78,6 +78,10 @@ public readonly record struct RequestAccess(
 
     /// <summary>Returns a message that names the missing permission.</summary>
     public string Lacks(AclResource type, string name = Acl.ClusterName) => ErrorText.Short(
-        $"{Who?.Principal} needs the permission {ApiPermissions.Of(Api).On(type)} on "
+        $"{Who?.Principal} needs the permission {Needed(type)} on "
         + (type == AclResource.Cluster ? "the cluster" : $"{type} '{name}'"));
+
+    /// <summary>Only controllers deny DescribeCluster, so the table has no operation for it.</summary>
+    private AclOperation Needed(AclResource type) =>
+        Api == ApiKey.DescribeCluster ? AclOperation.Alter : ApiPermissions.Of(Api).On(type);
 }

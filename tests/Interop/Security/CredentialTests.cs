@@ -33,7 +33,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         var controllers = admin.Bootstrap.Split(',');
         string[] add = ["--add", "--allow-principal", "User:erin", "--topic", "of-erin"];
 
-        Assert.Contains("CLUSTER_AUTHORIZATION_FAILED", (await Acls("bob", controllers[0], add)).Errors);
+        Assert.Contains("needs the permission Alter", (await Acls("bob", controllers[0], add)).Errors);
         foreach (var controller in controllers)
         {
             (await Acls("admin", controller, add)).Succeeded();

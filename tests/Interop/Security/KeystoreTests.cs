@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -58,6 +59,45 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
             TlsCipherSuite.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, client.Tls.NegotiatedCipherSuite);
         await Assert.ThrowsAsync<AuthenticationException>(
             () => RawClient.ConnectTls(_node, "NARROW", SslProtocols.Tls13));
+    }
+
+    [Fact]
+    public async Task Listener_names_the_authorities_whose_client_certificates_it_accepts()
+    {
+        using var socket = new TcpClient(_node.Hosts[0], SecureNodes.PortOf("NARROW"));
+        await using var tls = new SslStream(socket.GetStream());
+        using var root = X509Certificate2.CreateFromPem(_node.Authority.Pem);
+        var named = new List<string>();
+
+        await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = _node.Hosts[0],
+            CertificateChainPolicy = new()
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                CustomTrustStore = { root },
+                RevocationMode = X509RevocationMode.NoCheck,
+            },
+            LocalCertificateSelectionCallback = (_, _, _, _, issuers) =>
+            {
+                named.AddRange(issuers);
+                return null;
+            },
+        });
+
+        Assert.Contains(root.Subject, named);
+    }
+
+    [Fact]
+    public async Task Expired_certificate_does_not_replace_a_valid_one()
+    {
+        var expired = _node.Authority.Issue("CN=old", _node.Hosts, isExpired: true);
+
+        var refused = await ClientProgram.Run(_node.Testbed(
+            _node.At("PLAINTEXT"), "configs", "--alter", "--broker", "1",
+            "--add-config", $"{Prefix}{Location}={_node.Write("old.pem", expired)}"));
+
+        Assert.Contains("the new certificate has expired", refused.Errors);
     }
 
     [Fact]

@@ -25,6 +25,7 @@ public sealed class ClientSecurityTests
     [InlineData("cannot be read", Tls, "ssl.truststore.location=missing.pem")]
     [InlineData("has no certificate", Tls, $"ssl.keystore.key={Password}")]
     [InlineData("older versions are not offered", Tls, "ssl.enabled.protocols=TLSv1.1")]
+    [InlineData("only DHE suites", Tls, "ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_128_GCM_SHA256")]
     [InlineData("ssl.cipher.suites has AES", Tls, "ssl.cipher.suites=AES")]
     [InlineData(
         "a suite of that version",
