@@ -28,6 +28,7 @@ internal sealed class TrafficMeters
     private readonly ConcurrentDictionary<(ApiKey, ErrorCode), StrongBox<long>> _errors = new();
     private readonly Histogram<double> _duration;
     private (string? Name, StrongBox<long> Count) _lastRequest;    // saves most lookups in _requests
+    private TopicTraffic? _lastTopic;    // saves most lookups in _topics
     private long _replicatedBytes;
     private long _leaderChanges;
     private long _isrShrinks;
@@ -112,13 +113,16 @@ internal sealed class TrafficMeters
 
     public void ForgetDeletedTopics(MetadataImage image)
     {
-        foreach (var (topic, _) in _topics.Where(it => image.Topic(it.Key) is null))
+        foreach (var (topic, traffic) in _topics.Where(it => image.Topic(it.Key) is null))
         {
             _topics.TryRemove(topic, out _);
+            traffic.Topic = null;
         }
     }
 
-    private TopicTraffic TrafficOf(string topic) => _topics.GetOrAdd(topic, static _ => new());
+    private TopicTraffic TrafficOf(string topic) => _lastTopic?.Topic == topic
+        ? _lastTopic
+        : _lastTopic = _topics.GetOrAdd(topic, static it => new() { Topic = it });
 
     private void OnAnswered(in RequestAnswered it)
     {
@@ -145,6 +149,9 @@ internal sealed class TrafficMeters
 
     private sealed class TopicTraffic
     {
+        /// <summary>Null once the topic is deleted.</summary>
+        public string? Topic { get; set; }
+
         public long Records { get; set; }
 
         public long BytesIn { get; set; }

@@ -58,11 +58,18 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>
+    /// If true, a caller goes on on the shard's thread after each result, and must not block it. A series of
+    /// short queries then needs no switch of threads.
+    /// </summary>
+    public bool KeepsCallers { get; init; }
+
+    /// <summary>
     /// Runs an async function on the shard. Rethrows its <see cref="CommandException"/> to the caller.
     /// </summary>
     public async Task<T> Run<T>(Func<ClusterClient, EngineTask<T>> workflow, CancellationToken cancel)
     {
-        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var result = new TaskCompletionSource<T>(
+            KeepsCallers ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
         _shard.Post(() => _ = Follow(workflow, result));
         var ended = await Task.WhenAny(result.Task, _shard.Completion).WaitAsync(cancel);
         if (ended == result.Task)

@@ -39,6 +39,7 @@ internal sealed class SpareSession : IDisposable
         }
         finally
         {
+            await Task.Yield();    // leaves the session's thread
             await (session?.DisposeAsync() ?? default);
         }
     }

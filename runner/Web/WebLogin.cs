@@ -144,14 +144,13 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
     private async Task<bool> InSession(
         WebCall call, SaslCredentials? sasl, Func<ClientSession, Task<bool>> work)
     {
+        var security = new ConnectionSecurity { Tls = Tls, Sasl = sasl };
         if (sasl is null && call.IsShortQuery)
         {
-            return await _spare.Lend(Open, work, call.Cancel);
+            return await _spare.Lend(() => new(Address, security) { KeepsCallers = true }, work, call.Cancel);
         }
-        await using var session = Open();
+        await using var session = new ClientSession(Address, security);
         return await work(session);
-
-        ClientSession Open() => new(Address, new() { Tls = Tls, Sasl = sasl });
     }
 
     /// <summary>A token comes as Bearer or, from a browser, as the password of the user `token`.</summary>

@@ -47,7 +47,7 @@ public interface IShard
 
     /// <summary>
     /// Reads a clock that advances while a unit of work runs, in the ticks of <see cref="Instant"/>. Request
-    /// quotas use the difference of two readings.
+    /// quotas use the difference of two readings. On a real shard, <see cref="Now"/> is such a reading.
     /// </summary>
     long ReadWorkClock();
 

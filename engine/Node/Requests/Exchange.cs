@@ -29,7 +29,7 @@ public sealed class Exchange
         _frame = frame;
         Head = head;
         IsMeasured = Shard.Trace.WantsTraffic;
-        _beganTicks = IsMeasured ? Shard.ReadWorkClock() : 0;
+        _beganTicks = IsMeasured ? Shard.Now.Ticks : 0;
     }
 
     /// <summary>The request header.</summary>
