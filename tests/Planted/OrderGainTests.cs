@@ -1,8 +1,8 @@
 using System;
-using System.Diagnostics;
 using System.Globalization;
 using System.IO;
-using System.Threading.Tasks;
+using System.Linq;
+using Testbed.Sim.Plans;
 using Testbed.Tests.Shared;
 using Xunit;
 
@@ -11,7 +11,7 @@ namespace Testbed.Tests.Planted;
 /// <summary>
 /// Measures how soon drawn plans find each planted bug, in time order and with the portfolio of orders. Each
 /// test adds a row to order-gain.tsv beside the assembly: the bug, then the first failing seed and the
-/// seconds of processor time for both searches.
+/// seconds of processor time for both searches. The time is that of the process, so run these tests alone.
 /// </summary>
 public sealed class OrderGainTests
 {
@@ -20,42 +20,43 @@ public sealed class OrderGainTests
 
     [LongTheory]
     [MemberData(nameof(PlantedBugs.Names), MemberType = typeof(PlantedBugs))]
-    public async Task Orders_lose_no_bug(string name)
+    public void Orders_lose_no_bug(string name)
     {
         var bug = PlantedBugs.Find(name);
-        using var program = MutatedProgram.Build(bug);
-        var inTime = await Search(program, bug, "none");
-        var ordered = await Search(program, bug, "all");
-        var row = $"{name}\t{inTime.Seed}\t{inTime.Seconds:F0}\t{ordered.Seed}\t{ordered.Seconds:F0}\n";
-        await File.AppendAllTextAsync(Path.Combine(AppContext.BaseDirectory, "order-gain.tsv"), row);
-        Assert.True(ordered.Seed is not null || inTime.Seed is null, row);
+        var run = WitnessRuns.With(bug);
+        Assert.NotNull(run(File.ReadAllText(bug.Witness)));    // also compiles most of the code
+        var (inTime, ordered) = (new Search(bug, OrderShare.None), new Search(bug, OrderShare.All));
+
+        // The searches take turns, so that other load on the machine slows both alike.
+        Search[] both = [inTime, ordered];
+        while (both.Where(static it => !it.HasEnded).MinBy(static it => it.Used) is { } next)
+        {
+            next.TryNextSeed(run);
+        }
+        var row = $"{name}\t{inTime}\t{ordered}\n";
+        File.AppendAllText(Path.Combine(AppContext.BaseDirectory, "order-gain.tsv"), row);
+        Assert.True(ordered.HasFound || !inTime.HasFound, row);
     }
 
-    /// <summary>Runs all seeds in one process, so that other load on the machine does not count.</summary>
-    private static async Task<(string? Seed, double Seconds)> Search(
-        MutatedProgram program, PlantedBug bug, string orders)
+    private sealed class Search(PlantedBug bug, OrderShare orders)
     {
-        string[] mode = bug.Mode is { } told ? ["--mode", told.ToString().ToLowerInvariant()] : [];
-        var command = program.Command(["sim", "run", "--seed", "1..100000", "--orders", orders, .. mode]);
-        command.Environment["DOTNET_TieredCompilation"] = "0";
-        using var process = Process.Start(command)!;
-        try
+        private ulong _seed;
+
+        public TimeSpan Used { get; private set; }
+
+        public bool HasFound { get; private set; }
+
+        public bool HasEnded => HasFound || Used >= ProcessorTimeMax;
+
+        public void TryNextSeed(Func<string, string?> run)
         {
-            while (process.TotalProcessorTime < ProcessorTimeMax)
-            {
-                var line = await process.StandardOutput.ReadLineAsync();
-                Assert.NotNull(line);
-                if (line.Split(' ') is ["seed", var seed, "FAILED", ..])
-                {
-                    return (seed, process.TotalProcessorTime.TotalSeconds);
-                }
-            }
-            return (null, ProcessorTimeMax.TotalSeconds);
+            var before = Environment.CpuUsage.TotalTime;
+            var plan = PlanDraw.Of(
+                ++_seed, bug.Mode, null, null, orders, TransactionShare.Some, SecurityShare.Some);
+            HasFound = run(PlanText.Write(plan)) is not null;
+            Used += Environment.CpuUsage.TotalTime - before;
         }
-        finally
-        {
-            process.Kill();
-            await process.WaitForExitAsync();
-        }
+
+        public override string ToString() => $"{(HasFound ? _seed : null)}\t{Used.TotalSeconds:F1}";
     }
 }

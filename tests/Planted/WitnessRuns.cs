@@ -31,12 +31,18 @@ internal static class WitnessRuns
         var witness = await File.ReadAllTextAsync(bug.Witness);
         // This run also shows that no other bug of the shared assemblies is on.
         Assert.Null(Switched.Value.Call<string?>(Replay, witness, "no bug"));
+        var broken = With(bug)(witness) ?? "nothing is broken";
+        output.WriteLine(broken);
+        Assert.Contains(bug.Promises, id => Shows(broken, id));
+    }
+
+    /// <summary>Returns a function that runs a plan's text with the bug, and gives the violation.</summary>
+    public static Func<string, string?> With(PlantedBug bug)
+    {
         var mutated = SwitchedSources.CanSwitch(bug)
             ? Switched.Value
             : new MutatedAssemblies(MutatedSources.Compile(MutatedSources.Of(bug)));
-        var broken = mutated.Call<string?>(Replay, witness, name) ?? "nothing is broken";
-        output.WriteLine(broken);
-        Assert.Contains(bug.Promises, id => Shows(broken, id));
+        return plan => mutated.Call<string?>(Replay, plan, bug.Name);
     }
 
     /// <summary>
