@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Immutable;
 
 namespace Testbed.Compression;
 
@@ -23,6 +24,10 @@ internal ref struct Inflater
     private const int LiteralCount = 286;
     private const int DistanceCount = 30;
 
+    // Small batches use the fixed code, and building its tables would cost more than decoding them.
+    private static readonly ImmutableArray<ushort> FixedTables = BuildFixedTables();
+
+    private readonly Span<ushort> _tables;
     private BitReader _input;
     private readonly ByteBuffer _output;
 
@@ -42,6 +47,7 @@ internal ref struct Inflater
     {
         _input = new BitReader(input);
         _output = output;
+        _tables = scratch;
         _literals = new HuffmanCode(scratch[..HuffmanCode.ScratchSize]);
         _distances = new HuffmanCode(scratch.Slice(HuffmanCode.ScratchSize, HuffmanCode.ScratchSize));
         _start = output.Length;
@@ -95,7 +101,7 @@ internal ref struct Inflater
         return _input.Take(2) switch
         {
             0 => Stored(),
-            1 => TryFixedCodes() ? Symbols(until) : DecompressStatus.Corrupt,
+            1 => FixedSymbols(until),
             2 => TryReadCodes() ? Symbols(until) : DecompressStatus.Corrupt,
             _ => DecompressStatus.Corrupt,
         };
@@ -232,7 +238,7 @@ internal ref struct Inflater
         }
     }
 
-    private readonly bool TryFixedCodes()
+    private static ImmutableArray<ushort> BuildFixedTables()
     {
         Span<byte> lengths = stackalloc byte[HuffmanCode.SymbolsMax];
         lengths[..144].Fill(8);
@@ -241,8 +247,16 @@ internal ref struct Inflater
         lengths[280..].Fill(8);
         Span<byte> distanceLengths = stackalloc byte[32];
         distanceLengths.Fill(5);
-        return _literals.TryBuild(lengths, mayBeSingle: false)
-            && _distances.TryBuild(distanceLengths, mayBeSingle: false);
+        Span<ushort> tables = new ushort[ScratchSize];
+        new HuffmanCode(tables).TryBuild(lengths, mayBeSingle: false);
+        new HuffmanCode(tables[HuffmanCode.ScratchSize..]).TryBuild(distanceLengths, mayBeSingle: false);
+        return [.. tables];
+    }
+
+    private DecompressStatus? FixedSymbols(long until)
+    {
+        FixedTables.AsSpan().CopyTo(_tables);
+        return Symbols(until);
     }
 
     private bool TryReadCodes()

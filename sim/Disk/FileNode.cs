@@ -18,7 +18,7 @@ internal sealed class FileNode(long id) : DiskNode(id)
     public const int PageBytes = 4096;
 
     private readonly List<byte[]> _pages = [];                      // the live contents
-    private readonly SortedDictionary<int, byte[]> _synced = [];    // saved durable versions of pages
+    private readonly Dictionary<int, byte[]> _synced = [];    // saved durable versions of pages
     private long _truncatedTo = long.MaxValue;    // lowest unsynced truncation below the durable length
 
     public long Length { get; private set; }

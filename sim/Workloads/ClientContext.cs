@@ -13,7 +13,7 @@ namespace Testbed.Sim.Workloads;
 internal sealed record ClientContext(
     IShard Shard, ExpectedState Expected, ClusterClient Cluster, HistoryClient History)
 {
-    private readonly SortedDictionary<TopicPartition, NodeId> _leaders = [];    // last known leaders
+    private readonly Dictionary<TopicPartition, NodeId> _leaders = [];    // last known leaders
 
     public NodeId Node => Shard.Id.Node;
 

@@ -11,7 +11,7 @@ namespace Testbed.Sim.Workloads;
 /// </summary>
 internal sealed class KeyedValues(string name)
 {
-    private readonly SortedDictionary<(long Key, long Number), Sent> _sent = [];
+    private readonly Dictionary<(long Key, long Number), Sent> _sent = [];
 
     /// <summary>The records whose offsets are known, with their timestamps.</summary>
     public StoredTimes Times { get; } = new();

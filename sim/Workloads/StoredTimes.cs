@@ -5,26 +5,31 @@ namespace Testbed.Sim.Workloads;
 /// <summary>The timestamps of those records of a partition whose offsets clients have learned.</summary>
 internal sealed class StoredTimes
 {
-    private readonly SortedDictionary<long, long> _times = [];
+    private readonly List<long> _offsets = [];    // ascending; most offsets arrive in that order
+    private readonly List<long> _timesMs = [];
 
-    public void Add(long offset, long timestampMs) => _times[offset] = timestampMs;
+    public void Add(long offset, long timestampMs)
+    {
+        var index = _offsets.BinarySearch(offset);
+        if (index >= 0)
+        {
+            _timesMs[index] = timestampMs;
+            return;
+        }
+        _offsets.Insert(~index, offset);
+        _timesMs.Insert(~index, timestampMs);
+    }
 
     /// <summary>Returns the timestamp at an offset; null if no record is known there.</summary>
-    public long? Find(long offset) => _times.TryGetValue(offset, out var timestampMs) ? timestampMs : null;
+    public long? Find(long offset) => _offsets.BinarySearch(offset) is >= 0 and var at ? _timesMs[at] : null;
 
     /// <summary>Returns the known records in offset order. <paramref name="end"/> is exclusive.</summary>
     public IEnumerable<StoredTime> Between(long from, long end)
     {
-        foreach (var (offset, timestampMs) in _times)
+        var first = _offsets.BinarySearch(from);
+        for (var i = first < 0 ? ~first : first; i < _offsets.Count && _offsets[i] < end; i++)
         {
-            if (offset >= end)
-            {
-                yield break;
-            }
-            if (offset >= from)
-            {
-                yield return new StoredTime(offset, timestampMs);
-            }
+            yield return new StoredTime(_offsets[i], _timesMs[i]);
         }
     }
 }

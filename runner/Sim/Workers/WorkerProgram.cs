@@ -27,6 +27,7 @@ public sealed record WorkerProgram(
         "DOTNET_GCgen0size=10000000",       // hexadecimal
         "DOTNET_GCgen1MaxSize=10000000",
         "DOTNET_GCRetainVM=1",
+        "DOTNET_GCLOHThreshold=200000",     // buffers up to 2 MiB count as young objects too
     ];
 
     /// <summary>Returns a worker that is another instance of this program.</summary>

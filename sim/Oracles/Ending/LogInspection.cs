@@ -14,7 +14,7 @@ public sealed class LogInspection : IOracle, IDiskWatcher
 {
     private const string Draft = ".log.cleaned";
 
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), AppendedBatches> _appended = [];
+    private readonly Dictionary<(int Node, TopicPartition Partition), AppendedBatches> _appended = [];
 
     // The logs that were ever replaced by an older copy.
     private readonly SortedSet<(int Node, TopicPartition Partition)> _replaced = [];

@@ -18,7 +18,7 @@ internal sealed class DamageIsNotTruncated(
 {
     public const string PromiseId = "S2";
 
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), SyncedGroups> _synced = [];
+    private readonly Dictionary<(int Node, TopicPartition Partition), SyncedGroups> _synced = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

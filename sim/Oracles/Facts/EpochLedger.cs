@@ -12,7 +12,7 @@ internal sealed class EpochLedger(string topicId)
 {
     private readonly SortedDictionary<int, Offset> _starts = [];
     private readonly SortedDictionary<int, Offset> _ends = [];
-    private readonly SortedDictionary<(int Epoch, long BaseOffset), uint> _checksums = [];
+    private readonly Dictionary<(int Epoch, long BaseOffset), uint> _checksums = [];
 
     public string TopicId => topicId;
 

@@ -11,8 +11,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 public sealed class LogOracle(LogIdentities identities) : IOracle
 {
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), LogLedger> _logs = [];
-    private readonly SortedDictionary<TopicPartition, EpochLedger> _epochs = [];
+    private readonly Dictionary<(int Node, TopicPartition Partition), LogLedger> _logs = [];
+    private readonly Dictionary<TopicPartition, EpochLedger> _epochs = [];
 
     private readonly IReadOnlyList<ILogPromise> _promises =
     [

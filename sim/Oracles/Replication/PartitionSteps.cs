@@ -15,11 +15,11 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class PartitionSteps(LogIdentities identities) : IOracle
 {
-    private readonly SortedDictionary<(Uuid Topic, int Index), (ReplicationTrace Trace, int Epoch)> _traces =
+    private readonly Dictionary<(Uuid Topic, int Index), (ReplicationTrace Trace, int Epoch)> _traces =
         [];
 
     // The topic id that a partition name currently has on each node.
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), Uuid> _topics = [];
+    private readonly Dictionary<(int Node, TopicPartition Partition), Uuid> _topics = [];
 
     private Offset _seenEnd;    // the highest metadata offset processed
 
@@ -45,7 +45,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
                     _traces[key] = (known.Trace, partition.PartitionEpoch);
                     var name = new TopicPartition(topic.Name, partition.Index);
                     identities.OnReplicas(name, partition.Replicas);
-                    Judge(world, node, $"{name}", known.Trace.OnDecided(Of(partition)));
+                    Judge(world, node, name, known.Trace.OnDecided(Of(partition)));
                 }
             }
         }
@@ -69,7 +69,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
             && _topics.TryGetValue((node.Value, partition), out var topic)
             && _traces.TryGetValue((topic, partition.Partition), out var known))
         {
-            Judge(world, node, $"{partition}", Tell(known.Trace, node, happened));
+            Judge(world, node, partition, Tell(known.Trace, node, happened));
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class PartitionSteps(LogIdentities identities) : IOracle
         }
     }
 
-    private static void Judge(World world, NodeId node, string partition, BrokenPromise? broken)
+    private static void Judge(World world, NodeId node, TopicPartition partition, BrokenPromise? broken)
     {
         if (broken is not null && !world.Damage.IsAny)
         {

@@ -7,7 +7,7 @@ namespace Testbed.Sim.Oracles;
 /// <summary>Tracks the batches of every replica on every node, for use by other oracles.</summary>
 public sealed class ReplicaLogs : IOracle
 {
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), ReplicaLog> _logs = [];
+    private readonly Dictionary<(int Node, TopicPartition Partition), ReplicaLog> _logs = [];
 
     private readonly SortedSet<TopicPartition> _compacted = [];
 

@@ -17,11 +17,11 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
 
     private const string EpochFile = "leader-epoch-checkpoint";
 
-    private readonly SortedDictionary<(int Node, string Log), LogEpochs> _logs = [];
+    private readonly Dictionary<(int Node, string Log), LogEpochs> _logs = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
-        if (LogFacts.PartitionOf(happened) is not { } partition)
+        if (happened is LogWritten or LogSynced || LogFacts.PartitionOf(happened) is not { } partition)
         {
             return;
         }

@@ -18,7 +18,7 @@ public sealed class UnsyncedIsLimited(Func<string, UnsyncedLimit> limitOf) : IOr
     private const long ToleranceMs = 5_000;
 
     private readonly StoredLogs _durable = new(static _ => true);
-    private readonly SortedDictionary<int, WrittenTimes> _nodes = [];
+    private readonly Dictionary<int, WrittenTimes> _nodes = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
