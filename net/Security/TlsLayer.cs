@@ -119,6 +119,9 @@ internal sealed class TlsLayer : ITlsLayer
             : _settings.CheckIdentity(_isServer) is null ? next.CheckIdentity(_isServer)
             : null;
         return problem is not null ? $"the other nodes would reject this one, because {problem}"
+            : IsBetweenNodes && next.LostSubject(_settings) is { } subject
+                ? $"the other nodes would reject this one if they know it by its old subject {subject}. To "
+                    + "change the subject, restart the node, or start it with ssl.allow.dn.changes=true"
             : HasExpired(next) && !HasExpired(_settings) ? "the new certificate has expired"
             : null;
     }

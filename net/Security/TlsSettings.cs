@@ -27,6 +27,7 @@ internal sealed class TlsSettings
     private readonly PrincipalRules _rules;
     private readonly string _clientAuth;
     private readonly bool _checksHostName;
+    private readonly bool _mayChangeSubject;
 
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
     public TlsSettings(SecuritySource settings, bool isServer)
@@ -41,12 +42,15 @@ internal sealed class TlsSettings
                 $"ssl.client.auth={_clientAuth}: allowed are none, requested and required");
         }
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
+        _mayChangeSubject =
+            string.Equals(settings["ssl.allow.dn.changes"], "true", StringComparison.OrdinalIgnoreCase);
 
         // Java lists this signal among its suites. OpenSSL sends it by itself.
-        var suites = settings.List("ssl.cipher.suites")
+        var named = settings.List("ssl.cipher.suites")
             .Where(static name => name != "TLS_EMPTY_RENEGOTIATION_INFO_SCSV").Select(SuiteOf).ToArray();
-        if (suites.Length > 0
-            && suites.All(static one => $"{one}".StartsWith("TLS_DH", StringComparison.Ordinal)))
+        var suites =
+            named.Where(static it => !$"{it}".StartsWith("TLS_DH", StringComparison.Ordinal)).ToArray();
+        if (named.Length > 0 && suites.Length == 0)
         {
             throw new SecuritySettingException(
                 "ssl.cipher.suites has only DHE suites, which are not offered; use their ECDHE forms");
@@ -123,6 +127,13 @@ internal sealed class TlsSettings
             Uri.CheckHostName(host) == UriHostNameType.Unknown
                 || !now.TargetCertificate.MatchesHostname(host));
     }
+
+    /// <summary>Returns the previous certificate's subject if it must stay and does not, or null.</summary>
+    public string? LostSubject(TlsSettings previous) =>
+        !_mayChangeSubject && previous.Identity?.TargetCertificate.Subject is { } subject
+            && subject != Identity?.TargetCertificate.Subject
+            ? subject
+            : null;
 
     private static IEnumerable<string> HostsOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names

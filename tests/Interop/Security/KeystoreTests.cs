@@ -62,6 +62,19 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_DHE_suite_beside_a_suite_of_TLS_13_is_left_out()
+    {
+        var login = _node.At("SASL_SSL", "PLAIN");
+        var file = _node.FileOf(
+            login, "ssl.cipher.suites=TLS_AES_128_GCM_SHA256,TLS_DHE_RSA_WITH_AES_256_GCM_SHA384");
+
+        var run = await ClientProgram.Run(TestbedProgram.Run(
+            "topics", "--list", "--bootstrap-server", login.Bootstrap, "--command-config", file));
+
+        Assert.Equal((0, ""), (run.ExitCode, run.Errors));
+    }
+
+    [Fact]
     public async Task Listener_names_the_authorities_whose_client_certificates_it_accepts()
     {
         using var socket = new TcpClient(_node.Hosts[0], SecureNodes.PortOf("NARROW"));
@@ -191,6 +204,7 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
             (new TestAuthority("Other").Issue("CN=foreign", _node.Hosts), "not in the truststore"),
             (_node.Authority.Issue("CN=elsewhere", ["127.0.0.9"]), "does not name"),
             (_node.Authority.Issue("CN=client", _node.Hosts, usage: TestAuthority.ForClients), "key usage"),
+            (_node.Authority.Issue("CN=renamed", _node.Hosts), "ssl.allow.dn.changes=true"),
         ];
         foreach (var (keystore, reason) in cases)
         {
