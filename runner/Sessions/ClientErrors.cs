@@ -24,11 +24,15 @@ internal static class ClientErrors
             : ""));
 
     /// <summary>Creates the failure for an admin request that got no response or a top-level error.</summary>
-    public static CommandException Of<T>(AdminResult<T> result, IReadOnlyList<NetworkAddress> bootstrap)
+    /// <param name="result">The result of the request.</param>
+    /// <param name="bootstrap">Null in the console, whose own node is known to respond.</param>
+    public static CommandException Of<T>(AdminResult<T> result, IReadOnlyList<NetworkAddress>? bootstrap)
         where T : class =>
-        !result.IsRefused && result.Error is (ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
-            ? Unreachable(bootstrap, result.Message)
-            : new CommandException(Words(result.Error, result.Message));
+        result.IsRefused || result.Error is not (ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
+            ? new CommandException(Words(result.Error, result.Message))
+        : bootstrap is null
+            ? new CommandException("another node has not answered. The page Brokers shows which one is down.")
+        : Unreachable(bootstrap, result.Message);
 
     public static CommandException NoSuchTopic(string topic) => new(
         $"topic '{topic}' does not exist. To list the topics: testbed topics --list; "

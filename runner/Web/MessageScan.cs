@@ -30,6 +30,7 @@ internal sealed class MessageScan
     private readonly ClientSession _session;
     private readonly MessageFilter _filter;
     private readonly SortedDictionary<int, (long Next, long End)> _ranges = [];
+    private Uuid _topicId;
 
     private MessageScan(WebCall call, ClientSession session) =>
         (_call, _session, _filter, Topic) = (call, session, new MessageFilter(call), call.Required("topic"));
@@ -44,13 +45,13 @@ internal sealed class MessageScan
     /// <summary>The offsets that are not read yet.</summary>
     public long LeftCount => _ranges.Values.Sum(static it => Math.Max(0, it.End - it.Next));
 
-    /// <summary>PARTITION:NEXT:END for each partition, with commas.</summary>
+    /// <summary>The topic's id, then PARTITION:NEXT:END for each partition, with commas.</summary>
     public string Cursor =>
-        string.Join(',', _ranges.Select(static it => $"{it.Key}:{it.Value.Next}:{it.Value.End}"));
+        $"{_topicId}," + string.Join(',', _ranges.Select(static it => $"{it.Key}:{it.Value.Next}:{it.Value.End}"));
 
     /// <summary>
     /// Finds the offsets to read. The parameter `from` is oldest, newest, tail or an offset. With tail,
-    /// the ends of a cursor are replaced by the present ones.
+    /// the ends of a cursor are replaced by the present ones, and a recreated topic is read from its start.
     /// </summary>
     /// <param name="call">Has the parameters.</param>
     /// <param name="session">The user's connection.</param>
@@ -59,8 +60,16 @@ internal sealed class MessageScan
     {
         var scan = new MessageScan(call, session);
         var (only, known) = (call.Number("partition", 0, int.MaxValue), ParseCursor(call["cursor"]));
-        var partitions = (await TopicPages.Describe(session, scan.Topic, call)).Partitions
-            .Where(it => only is null || it.Index == only).ToList();
+        var topic = await TopicPages.Describe(session, scan.Topic, call);
+        var isTail = call["from"] == "tail";
+        scan._topicId = topic.Id;
+        if (call["cursor"]?.StartsWith($"{topic.Id},", StringComparison.Ordinal) == false)
+        {
+            known = isTail
+                ? topic.Partitions.ToDictionary(static it => it.Index, static _ => (0L, 0L))
+                : throw new CommandException($"topic '{scan.Topic}' was created again; start anew");
+        }
+        var partitions = topic.Partitions.Where(it => only is null || it.Index == only).ToList();
         if (partitions.Count == 0)
         {
             throw new CommandException($"topic '{scan.Topic}' has no partition {only}");
@@ -69,13 +78,17 @@ internal sealed class MessageScan
         foreach (var partition in partitions)
         {
             var (index, isKnown) = (partition.Index, known.TryGetValue(partition.Index, out var range));
-            if (isKnown && (call["from"] != "tail" || partition.Leader == NodeId.None))
+            if (isKnown && !isTail)
             {
                 scan._ranges[index] = range;
             }
             else if (partition.Leader == NodeId.None)
             {
                 scan.Unavailable.Add(index);
+                if (isKnown)
+                {
+                    scan._ranges[index] = (range.Next, range.Next);
+                }
             }
             else
             {
@@ -177,7 +190,7 @@ internal sealed class MessageScan
     private static Dictionary<int, (long Next, long End)> ParseCursor(string? cursor)
     {
         var ranges = new Dictionary<int, (long Next, long End)>();
-        foreach (var part in cursor?.Split(',') ?? [])
+        foreach (var part in cursor?.Split(',', StringSplitOptions.RemoveEmptyEntries).Skip(1) ?? [])
         {
             var numbers = part.Split(':').Select(
                 static it => long.TryParse(it, CultureInfo.InvariantCulture, out var number) ? number : -1);

@@ -39,6 +39,7 @@ export function Messages({ topic, readOnly }) {
   const [filter, setFilter] = useState({ topic });
   const search = useWork();
   const copying = useWork();
+  const exporting = useWork();
 
   // Reads slice after slice, until a page is full. A live tail never ends.
   const read = (wanted, cursor, before = []) => search.start(async (signal, report) => {
@@ -84,6 +85,18 @@ export function Messages({ topic, readOnly }) {
       report(`${count(stored)} copied, ${count(slice.left)} to go. Keep this page open.`);
     }
   });
+  // A browser cancels a refused download without showing the reason.
+  const download = event => {
+    event.preventDefault();
+    const link = event.currentTarget.cloneNode();
+    exporting.start(async signal => {
+      const [lost] = (await get('messages', { ...filter, from: 'tail' }, signal)).unavailable;
+      if (lost !== undefined) {
+        throw new Error(`partition ${lost} has no leader, so its records would be missing`);
+      }
+      link.click();
+    });
+  };
   useEffect(() => begin({ show: 'newest' }), []);
 
   return html`
@@ -104,7 +117,7 @@ export function Messages({ topic, readOnly }) {
     <${Outcome} of=${search} />
     ${unavailable.length > 0 && html`<${Problem} words=${`Partitions without a leader are left out: ${unavailable.join(', ')}`} />`}
     ${records && html`
-      <${Table} label="Records" rows=${records} id=${it => `${it.partition} ${it.offset}`}
+      <${Table} label="Records" rows=${records} id=${it => `${it.partition} ${it.offset} ${it.timestamp}`}
         empty=${search.isBusy ? '' : 'There are no such records.'} columns=${[
           ['Key', it => html`<code>${preview(textOf(it, 'key'))}</code>`],
           ['Value', it => html`<${Value} record=${it} />`, 'long'],
@@ -114,7 +127,8 @@ export function Messages({ topic, readOnly }) {
         ]} />`}
     ${rest && html`<div class="row"><button onClick=${() => read(rest.wanted, rest.cursor, records)}>Find more</button></div>`}
     <h2>All records that match the last search</h2>
-    <p><a href=${url('api/export', filter)} download=${`${topic}.jsonl`}>Export as JSON lines</a></p>
+    <p><a href=${url('api/export', filter)} download=${`${topic}.jsonl`} onClick=${download}>Export as JSON lines</a></p>
+    <${Outcome} of=${exporting} />
     ${!readOnly && html`
       <${Form} work=${copying} onValues=${copy}>
         <${Field} label="Copy to topic" name="to" required />

@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -69,6 +70,37 @@ public sealed class ProblemTests
 
         Task<ClientRun> Run(params string[] arguments) => ClientProgram.Run(
             TestbedProgram.Run([.. arguments, "--bootstrap-server", cluster.Node(1).Bootstrap]));
+    }
+
+    [Fact]
+    public async Task A_live_tail_follows_a_recreated_topic_and_names_a_partition_without_a_leader()
+    {
+        await using var cluster = await ClusterProcesses.Start(new LoopbackNetwork());
+        using var http = new NodeHttp(cluster.Node(1).HttpUrl);
+        const string Tail = "/api/messages?topic=t&from=tail";
+        await Fill(records: 5);
+        var old = After(await http.Get(Tail));
+        await Run("topics", "--delete", "--topic=t");
+        await Fill(records: 2);
+
+        var read = await NodeHttp.Until(() => http.Send(old, null), static it => it.Status == 200);
+        Assert.Contains("\"scanned\":2,", read.Text);
+
+        await cluster.Node(3).Stop();
+        await NodeHttp.Until(
+            () => http.Send(After(read.Text), null), static it => it.Text.Contains("\"unavailable\":[0]"));
+
+        static string After(string slice) =>
+            $"{Tail}&cursor={JsonElement.Parse(slice).GetProperty("cursor").GetString()}";
+
+        async Task Fill(int records)
+        {
+            await Run("topics", "--create", "--topic=t", "--replica-assignment=3");
+            await Run("perf", "produce", "--topic=t", $"--num-records={records}", "--record-size=1");
+        }
+
+        async Task Run(params string[] words) =>
+            (await ClientProgram.Run(cluster.TestbedCommand(words))).Succeeded();
     }
 
     [Fact]
