@@ -57,6 +57,8 @@ public sealed class Node
         Image = Metadata.Image.Copy(),
         Controller = _quorum is null || Metadata.Problem is not null ? NodeId.None : _quorum.LiveLeader,
         QuorumEpoch = _quorum?.Epoch ?? LeaderEpoch.None,
+        HasLostItsVote = _quorum?.Voters.Find(_context.Settings.NodeId) is { } voter
+            && !voter.Key.Matches(_quorum.Self),
         MetadataLag = _quorum is null ? 0 : Math.Max(0, _quorum.HighWatermark - Metadata.Image.AppliedEnd),
         IsServing = _broker is { IsServing: true },
         NotReady = _isStopping ? "it is stopping"

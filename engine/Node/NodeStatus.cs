@@ -23,6 +23,9 @@ public sealed record NodeStatus
 
     public LeaderEpoch QuorumEpoch { get; init; }
 
+    /// <summary>True if the quorum's voter with this node's id has another metadata directory.</summary>
+    public bool HasLostItsVote { get; init; }
+
     /// <summary>The committed metadata records that the node has not applied yet.</summary>
     public long MetadataLag { get; init; }
 

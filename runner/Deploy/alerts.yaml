@@ -67,6 +67,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} reaches no controller. Check its network."
+      - alert: TestbedVoterReplaced
+        expr: testbed_problem{kind="voter-replaced"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a new disk and no longer votes. Remove it from the quorum, and add it again."
       - alert: TestbedFollowerBehind
         expr: testbed_problem{kind="follower-behind"} > 0
         for: 10m

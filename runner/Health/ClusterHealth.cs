@@ -34,7 +34,14 @@ public static class ClusterHealth
         "broker-down",
         $"broker {id} at {address} is down, cut off or still starting",
         "Start it, or check its network. If it has exited, the end of its log tells why, as after a disk "
-            + $"failure. If it is gone for good: testbed unregister --id {id}");
+            + $"failure. If it is gone for good, move its replicas and run testbed unregister --id {id}, as "
+            + "remove-node.sh does");
+
+    public static HealthProblem VoterReplaced(NodeId id) => new(
+        "voter-replaced",
+        $"controller {id} has returned with a new metadata directory, and no longer votes",
+        $"Run testbed quorum remove-controller --controller-id {id}, and then testbed quorum add-controller "
+            + $"--controller-id {id} --listener with its controller listener");
 
     /// <summary>Returns the problem of a disk that is almost full; otherwise null.</summary>
     public static HealthProblem? OfSpace(string directory, long? usableBytes, long? totalBytes) =>
@@ -53,7 +60,7 @@ public static class ClusterHealth
         }
         return quorum.Voters
             .Where(voter => IsBehind(quorum, voter))
-            .Select(static voter => new HealthProblem(
+            .Select(voter => HasReturned(quorum, voter) ? VoterReplaced(voter.Id) : new HealthProblem(
                 "controller-behind",
                 $"controller {voter.Id} does not keep up with the metadata log",
                 "Start it, or check its network. testbed quorum describe --replication shows its lag"));
@@ -105,6 +112,9 @@ public static class ClusterHealth
 
     internal static string Named(IEnumerable<string> names, int countMax) =>
         string.Join(", ", names.Take(countMax)) + (names.Skip(countMax).Any() ? " and more" : "");
+
+    private static bool HasReturned(QuorumDescription quorum, QuorumReplica voter) =>
+        quorum.Observers.Any(it => it.Id == voter.Id && !IsBehind(quorum, it));
 
     private static HealthProblem Unknown<T>(AdminResult<T> result, string kind, string words, string check)
         where T : class

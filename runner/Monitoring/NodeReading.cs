@@ -17,7 +17,7 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
     public static IReadOnlyList<string> ProblemKinds { get; } =
     [
         "directory-offline", "replica-offline", "disk-almost-full", "no-controller", "broker-down",
-        "follower-behind", "no-descriptors", "clock-jump",
+        "follower-behind", "voter-replaced", "no-descriptors", "clock-jump",
     ];
 
     /// <summary>True if the node has lately waited for a file descriptor.</summary>
@@ -73,6 +73,10 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
                 $"the files of {ClusterHealth.Named(Offline, NamesMax)} are lost on this broker",
                 "Restore their log directory, or give up their records with testbed leader-election "
                     + "--election-type unclean");
+        }
+        if (Status.HasLostItsVote)
+        {
+            yield return ClusterHealth.VoterReplaced(Status.Id);
         }
         if (LacksDescriptors)
         {

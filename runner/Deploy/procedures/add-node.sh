@@ -7,6 +7,9 @@ require NODE_START
 require_full_view
 [ $# -eq 1 ] || require_dynamic_quorum
 
+! problems voter-replaced | grep "^controller $1 " >&2 ||
+    fail "first run testbed quorum remove-controller --controller-id $1"
+
 is_broker "$1" || is_voter "$1" || hook "$NODE_START" "$1"
 if [ $# -eq 2 ]; then
     is_voter "$1" || retry tb quorum add-controller --controller-id "$1" --listener "$2"

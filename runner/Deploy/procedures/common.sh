@@ -48,13 +48,15 @@ require_full_view() {
 }
 
 # others_down ID: prints the other nodes that are down, and fails if there is none.
-others_down() { problems 'broker-down|controller-behind' | grep -Ev "^(broker|controller) $1 "; }
+others_down() { problems 'broker-down|controller-behind|voter-replaced' | grep -Ev "^(broker|controller) $1 "; }
 
 require_others_running() { ! others_down "$1" >&2 || fail "this needs all nodes other than $1. Start them first"; }
 
 # retry COMMAND...: for a step that needs a node that is still starting.
 retry() {
-    for _ in $(seq 60); do
+    "$@" && return
+    say "trying again, up to 60 times"
+    for _ in $(seq 59); do
         "$@" 2>/dev/null && return
         sleep 1
     done
@@ -87,11 +89,18 @@ require_dynamic_quorum() {
 
 # Moves replicas until they are spread over these brokers, given with commas.
 spread_over() {
+    while tb reassign-partitions --list --json | grep -q '"topic"'; do
+        say "waiting for the replicas that are still moving; see testbed reassign-partitions --list"
+        sleep 5
+    done
     plan=$(mktemp)
     trap 'rm -f "$plan"' EXIT
     tb reassign-partitions --generate --broker-list "$1" --json >"$plan"
     if grep -q '"topic"' "$plan"; then
         tb reassign-partitions --execute --reassignment-json-file "$plan" --throttle "${THROTTLE:-50000000}" --wait
+    else
+        # An interrupted run may have left its throttles.
+        tb reassign-partitions --verify --reassignment-json-file "$plan" >/dev/null
     fi
 }
 

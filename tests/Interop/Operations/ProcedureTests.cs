@@ -19,8 +19,9 @@ public sealed class ProcedureTests
         await Run("maintain"));
 
     [LongClientFact]
-    public async Task The_procedures_notice_a_separate_controller_that_is_down() =>
-        Assert.Equal(["rolling-upgrade stops", "a lost controller is replaced"], await Run("separate"));
+    public async Task The_procedures_notice_a_separate_controller_that_is_down() => Assert.Equal(
+        ["rolling-upgrade stops", "a lost controller is replaced", "a lost vote is reported"],
+        await Run("separate"));
 
     [LongClientFact(Clients.JavaTools)]
     public async Task MirrorMaker_brings_topics_and_offsets_from_Kafka() =>

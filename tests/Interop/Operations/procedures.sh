@@ -63,6 +63,17 @@ if [[ $4 == separate ]]; then
     NODE_STOP=true "$procedures/remove-node.sh" "$follower"
     [[ $("$procedures/add-node.sh" 5 "$(controller 5)" 2>&1) == *'it is not a broker'* ]]
     echo ok a lost controller is replaced
+
+    hook "$NODE_STOP" 5
+    hook "$NODE_REPLACE_DISK" 5
+    hook "$NODE_START" 5
+    timeout 60 sh -c 'until grep -q "warning: controller 5 has returned.*remove-controller" 5.log; do sleep 0.2; done'
+    [[ $(tb health --json) == *'"kind":"voter-replaced"'* ]]
+    [[ $("$procedures/add-node.sh" 5 "$(controller 5)" 2>&1) == *'first run testbed quorum remove-controller'* ]]
+    tb quorum remove-controller --controller-id 5
+    "$procedures/add-node.sh" 5 "$(controller 5)"
+    timeout 60 sh -c 'until grep -q "no longer true: controller 5 has returned" 5.log; do sleep 0.2; done'
+    echo ok a lost vote is reported
     exit
 fi
 until [[ $(tb health --wait 120) == 'healthy: 3 of 3'* ]]; do sleep 0.2; done
@@ -121,6 +132,7 @@ check remove-node
 
 rm -r data1
 "$procedures/add-node.sh" 1 "$(controller 1)"
+"$procedures/add-node.sh" 1    # has nothing to move
 ls -d data1/t-*
 "$procedures/remove-node.sh" 1
 [[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
