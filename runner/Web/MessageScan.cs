@@ -47,11 +47,12 @@ internal sealed class MessageScan
 
     /// <summary>The topic's id, then PARTITION:NEXT:END for each partition, with commas.</summary>
     public string Cursor =>
-        $"{_topicId}," + string.Join(',', _ranges.Select(static it => $"{it.Key}:{it.Value.Next}:{it.Value.End}"));
+        $"{_topicId},"
+        + string.Join(',', _ranges.Select(static it => $"{it.Key}:{it.Value.Next}:{it.Value.End}"));
 
     /// <summary>
     /// Finds the offsets to read. The parameter `from` is oldest, newest, tail or an offset. With tail,
-    /// the ends of a cursor are replaced by the present ones, and a recreated topic is read from its start.
+    /// the ends of a cursor are replaced by the present ones, and a recreated topic is read anew.
     /// </summary>
     /// <param name="call">Has the parameters.</param>
     /// <param name="session">The user's connection.</param>
