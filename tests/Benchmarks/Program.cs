@@ -13,6 +13,7 @@ namespace Testbed.Tests.Benchmarks;
 /// `-- groups HOST:PORT [MEMBERS] [PARTITIONS]` measures how long groups take to rebalance.
 /// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
 /// processor time of the brokers with these process ids.
+/// `-- growth PARTITIONS_PER_TOPIC BROKERS...` measures the metadata of large simulated clusters.
 /// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
 /// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
 /// For these four, the variable CLIENT_CONFIG may name a file with the client's security settings.
@@ -45,6 +46,11 @@ public static class Program
         if (args is [("requests" or "idle" or "failover") and var what, var address, _, ..])
         {
             await BrokerMeasurement.Run(what, Address(address), Processes(args[2..]));
+            return;
+        }
+        if (args is ["growth", var partitionsPerTopic, _, ..])
+        {
+            GrowthMeasurement.Run(int.Parse(partitionsPerTopic), args[2..].Select(int.Parse));
             return;
         }
         if (args is ["compare", var first, var firstId, var second, var secondId])

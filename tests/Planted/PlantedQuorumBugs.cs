@@ -99,8 +99,8 @@ internal static class PlantedQuorumBugs
         new("fenced-broker-leads", ["C5"], [
             new(
                 "engine/Node/Controller/Brokers/BrokerStanding.cs",
-                "if (brokers.Count > 0)\n        {\n            PartitionChanges.Settle(draft);",
-                "if (brokers.Count > 0)\n        {"),
+                "PartitionChanges.Settle(draft, brokers);",
+                ""),
         ]),
 
         // A broker that had to wait for its quorum keeps turning clients away.

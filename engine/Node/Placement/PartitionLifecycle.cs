@@ -170,9 +170,9 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     private void Configure(TopicImage topic)
     {
         _node.ForgetSettingsOf(topic.Name);
-        foreach (var partition in topic.Partitions)
+        foreach (var partition in _node.Partitions.Of(topic.Id))
         {
-            _node.Partitions.Find(topic.Id, partition.Index)?.Apply(_node.SettingsOf(topic.Name));
+            partition.Apply(_node.SettingsOf(topic.Name));
         }
     }
 
@@ -191,10 +191,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
         }
         Configure(now);
         Elect(now);
-        foreach (var image in now.Partitions)
-        {
-            _reports.Tell(_node.Partitions.Find(now.Id, image.Index));
-        }
+        _node.Partitions.Of(now.Id).ForEach(_reports.Tell);
         await RemoveUnassigned(now);
         _node.Visibility.Show(topic);
     }
@@ -226,10 +223,9 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     private async EngineTask RemoveUnassigned(TopicImage topic)
     {
         var hasLeft = false;
-        foreach (var image in topic.Partitions)
+        foreach (var index in _node.Partitions.Of(topic.Id).Select(static it => it.Name.Partition))
         {
-            if (IsOthers(topic.Id, image.Index)
-                && _node.Partitions.Remove(topic.Id, image.Index) is { } partition)
+            if (IsOthers(topic.Id, index) && _node.Partitions.Remove(topic.Id, index) is { } partition)
             {
                 _node.Shard.Trace.Mark("node.partition-left");
                 await RemoveReplica(partition, ErrorCode.NotLeaderOrFollower);
@@ -253,12 +249,9 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     /// <summary>Makes each local replica of the topic a leader or a follower, as the metadata says.</summary>
     private void Elect(TopicImage topic)
     {
-        foreach (var image in topic.Partitions)
+        foreach (var partition in _node.Partitions.Of(topic.Id))
         {
-            if (_node.Partitions.Find(topic.Id, image.Index) is not { } partition)
-            {
-                continue;
-            }
+            var image = topic.Partitions[partition.Name.Partition];
             if (image.Leader == _node.Settings.NodeId)
             {
                 _fetchers.StopFollowing(partition);

@@ -40,9 +40,9 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
     public void Add(TopicImage topic)
     {
         var own = node.Settings.NodeId.Value;
-        foreach (var partition in topic.Partitions)
+        foreach (var partition in node.Image.PartitionsOn(node.Settings.NodeId, topic))
         {
-            if (!partition.Replicas.Contains(own) || partition.DirectoryOf(own) == DirectoryIds.Unassigned)
+            if (partition.DirectoryOf(own) == DirectoryIds.Unassigned)
             {
                 continue;
             }

@@ -64,13 +64,12 @@ public sealed class PartitionTable
     /// </summary>
     public IReadOnlyList<Partition> Remove(Uuid topicId)
     {
-        if (!_byId.Remove(topicId, out var partitions))
+        var found = Of(topicId);
+        if (_byId.Remove(topicId))
         {
-            return [];
+            _byName.Remove(found[0].Name.Topic);
         }
-        var found = partitions.FindAll(static partition => partition is not null)!;
-        _byName.Remove(found[0]!.Name.Topic);
-        return found!;
+        return found;
     }
 
     /// <summary>Removes and returns one partition. Returns null if it is not in the table.</summary>
@@ -89,6 +88,10 @@ public sealed class PartitionTable
         }
         return found;
     }
+
+    /// <summary>Returns a copy of the list of a topic's partitions, ordered by index.</summary>
+    internal List<Partition> Of(Uuid topicId) =>
+        (_byId.GetValueOrDefault(topicId) ?? []).FindAll(static it => it is not null)!;
 
     private static Partition? At(List<Partition?> partitions, int index) =>
         index >= 0 && index < partitions.Count ? partitions[index] : null;

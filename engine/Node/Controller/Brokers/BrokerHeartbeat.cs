@@ -50,7 +50,7 @@ public static class BrokerHeartbeat
         var mayStop = Move(draft, sessions, request, isCaughtUp && hasDirectory);
         if (isNews)
         {
-            PartitionChanges.Settle(draft);    // elections may have waited for this first heartbeat
+            PartitionChanges.Settle(draft, [id]);    // elections may have waited for this first heartbeat
         }
         if (mayStop)
         {

@@ -42,13 +42,13 @@ public static class BrokerRegistration
             // The same incarnation registers again if its directories changed, or if it finds that it has
             // lost records while it is still fenced.
             var hasLost = known.IsFenced && request.PreviousBrokerEpoch < 0;
-            PartitionChanges.Settle(draft, hasLost ? [request.BrokerId] : []);
+            PartitionChanges.Settle(draft, [id], areUnreliable: hasLost);
         }
         else
         {
             record.BrokerEpoch = registeredAt.Value;
             draft.Add(record);
-            PartitionChanges.Settle(draft, wasClean ? [] : [request.BrokerId]);
+            PartitionChanges.Settle(draft, [id], areUnreliable: !wasClean);
         }
         return new BrokerRegistrationResponse { BrokerEpoch = record.BrokerEpoch };
     }

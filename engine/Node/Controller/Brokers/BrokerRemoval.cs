@@ -22,7 +22,7 @@ public static class BrokerRemoval
             };
         }
         draft.Add(new UnregisterBrokerRecord { BrokerId = request.BrokerId, BrokerEpoch = broker.Epoch });
-        PartitionChanges.Settle(draft, request.BrokerId);
+        PartitionChanges.Settle(draft, [broker.Id], areUnreliable: true);
         sessions.End(broker.Id);
         return new UnregisterBrokerResponse { ErrorMessage = null };
     }

@@ -27,16 +27,13 @@ public static class BrokerStanding
         {
             draft.Add(Change(draft.Image.Broker(broker)!, Fenced));
         }
-        if (brokers.Count > 0)
-        {
-            PartitionChanges.Settle(draft);
-        }
+        PartitionChanges.Settle(draft, brokers);
     }
 
     public static void Unfence(MetadataDraft draft, BrokerImage broker)
     {
         draft.Add(Change(broker, Unfenced));
-        PartitionChanges.Settle(draft);
+        PartitionChanges.Settle(draft, [broker.Id]);
     }
 
     /// <summary>
@@ -48,7 +45,7 @@ public static class BrokerStanding
         var change = Change(broker, fenced: 0);
         change.InControlledShutdown = ShuttingDown;
         draft.Add(change);
-        PartitionChanges.Settle(draft);
+        PartitionChanges.Settle(draft, [broker.Id]);
     }
 
     /// <summary>Records the log directories that are still online after a failure (KIP-858).</summary>
@@ -58,7 +55,7 @@ public static class BrokerStanding
         var change = Change(broker, fenced: 0);
         change.LogDirs = working;
         draft.Add(change);
-        PartitionChanges.Settle(draft);
+        PartitionChanges.Settle(draft, [broker.Id]);
     }
 
     /// <summary>
@@ -69,7 +66,7 @@ public static class BrokerStanding
         var change = Change(broker, fenced: 0);
         change.CordonedLogDirs = directories;
         draft.Add(change);
-        PartitionChanges.Settle(draft);
+        PartitionChanges.Settle(draft, [broker.Id]);
     }
 
     /// <summary>
@@ -79,16 +76,16 @@ public static class BrokerStanding
     /// </summary>
     public static bool DeposesUnheard(
         MetadataImage image, BrokerSessions sessions, IReadOnlyCollection<NodeId> fenced) =>
-        fenced.Count > 0 && image.Topics.Any(topic => topic.Partitions.Any(partition =>
+        image.PartitionsOn(fenced).Select(static it => it.Partition).Any(partition =>
         {
             var staying = partition.Isr.Select(static id => new NodeId(id)).Except(fenced).ToList();
             return staying.Count < partition.Isr.Count
                 && staying.Contains(partition.Leader)
                 && !staying.Exists(sessions.HasHeard);
-        }));
+        });
 
     public static bool LeadsAny(MetadataImage image, NodeId broker) =>
-        image.Topics.Any(topic => topic.Partitions.Any(partition => partition.Leader == broker));
+        image.PartitionsOn(broker).Any(it => it.Partition.Leader == broker);
 
     private static BrokerRegistrationChangeRecord Change(BrokerImage broker, sbyte fenced) =>
         new() { BrokerId = broker.Id.Value, BrokerEpoch = broker.Epoch, Fenced = fenced };

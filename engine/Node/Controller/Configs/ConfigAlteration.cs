@@ -16,11 +16,11 @@ public static class ConfigAlteration
         MetadataDraft draft, IncrementalAlterConfigsRequest request)
     {
         var response = new IncrementalAlterConfigsResponse();
+        var named = request.Resources.ToLookup(static it => (it.ResourceType, it.ResourceName));
         foreach (var entry in request.Resources)
         {
             var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
-            var isTwice = request.Resources.Count(other =>
-                other.ResourceType == entry.ResourceType && other.ResourceName == entry.ResourceName) > 1;
+            var isTwice = named[(entry.ResourceType, entry.ResourceName)].Count() > 1;
             var error = Alter(draft, resource, isTwice, [.. entry.Configs.Select(static config =>
                 new ConfigChange(config.Name, (ConfigOperation)config.ConfigOperation, config.Value))]);
             response.Responses.Add(new IncrementalAlterConfigsResponseAlterConfigsResourceResponse
@@ -40,11 +40,11 @@ public static class ConfigAlteration
     public static AlterConfigsResponse Respond(MetadataDraft draft, AlterConfigsRequest request)
     {
         var response = new AlterConfigsResponse();
+        var named = request.Resources.ToLookup(static it => (it.ResourceType, it.ResourceName));
         foreach (var entry in request.Resources)
         {
             var resource = new ConfigResource((ConfigResourceType)entry.ResourceType, entry.ResourceName);
-            var isTwice = request.Resources.Count(other =>
-                other.ResourceType == entry.ResourceType && other.ResourceName == entry.ResourceName) > 1;
+            var isTwice = named[(entry.ResourceType, entry.ResourceName)].Count() > 1;
             var names = entry.Configs.Select(static config => config.Name).ToList();
             var error = Alter(draft, resource, isTwice,
             [
@@ -100,11 +100,14 @@ public static class ConfigAlteration
         draft.Add(records);
         if (records.Exists(static record => TopicRules.IsNamedBy(record.Name)))
         {
-            PartitionChanges.Settle(draft);
-            PartitionChanges.TellLeaders(draft, before);
+            PartitionChanges.Settle(draft, TopicsOf(draft.Image, resource));
+            PartitionChanges.TellLeaders(draft, before, TopicsOf(draft.Image, resource));
         }
         return null;
     }
+
+    private static IEnumerable<TopicImage> TopicsOf(MetadataImage image, ConfigResource resource) =>
+        resource.Type == ConfigResourceType.Topic ? [image.Topic(resource.Name)!] : image.Topics;
 
     /// <summary>Validates the resource's complete config as it would be after the changes.</summary>
     private static AdminError? Conflict(

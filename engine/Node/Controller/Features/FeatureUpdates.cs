@@ -56,8 +56,8 @@ public static class FeatureUpdates
         draft.Add(new FeatureLevelRecord { Name = feature, FeatureLevel = level });
         if (feature == Features.EligibleLeaderReplicas)
         {
-            PartitionChanges.Settle(draft);
-            PartitionChanges.TellLeaders(draft, before);
+            PartitionChanges.Settle(draft, draft.Image.Topics);
+            PartitionChanges.TellLeaders(draft, before, draft.Image.Topics);
         }
     }
 

@@ -47,7 +47,7 @@ public sealed record BrokerImage(
     /// the middle of a shutdown. A fenced broker qualifies, because it is expected to return.
     /// </summary>
     public bool TakesReplicas =>
-        (IsFenced || !IsShuttingDown) && Directories.Except(CordonedDirectories).Any();
+        (IsFenced || !IsShuttingDown) && !Directories.All(CordonedDirectories.Contains);
 
     /// <summary>
     /// Returns the address of the named listener (inter.broker.listener.name), or else of the first listener;

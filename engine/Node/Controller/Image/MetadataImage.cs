@@ -9,7 +9,7 @@ namespace Testbed.Node.Controller;
 
 /// <summary>
 /// The cluster metadata that results from replaying the metadata log up to an offset. Only
-/// <see cref="MetadataReplay"/> modifies it. All fields refer to immutable objects, so a shallow copy is
+/// <see cref="MetadataReplay"/> modifies it. Its collections are immutable or copied on write, so a copy is
 /// cheap and independent of the original.
 /// </summary>
 public sealed class MetadataImage
@@ -28,6 +28,9 @@ public sealed class MetadataImage
 
     private ImmutableSortedDictionary<ConfigResource, ImmutableSortedDictionary<string, string>> _configs =
         ImmutableSortedDictionary<ConfigResource, ImmutableSortedDictionary<string, string>>.Empty;
+
+    private ImageIndex<ReplicaEntry> _replicas = new();
+    private ImageIndex<NameEntry> _names = new();
 
     private static ImmutableSortedDictionary<string, string> NoConfigs { get; } =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -71,13 +74,37 @@ public sealed class MetadataImage
     public Offset AppliedEnd { get; internal set; }
 
     /// <summary>Returns a copy that can be modified without affecting this image.</summary>
-    public MetadataImage Copy() => (MetadataImage)MemberwiseClone();
+    public MetadataImage Copy()
+    {
+        var copy = (MetadataImage)MemberwiseClone();
+        (copy._replicas, copy._names) = (_replicas.Copy(), _names.Copy());
+        return copy;
+    }
 
     public TopicImage? Topic(string name) => _topicsByName.Find(name);
 
     public TopicImage? Topic(Uuid id) => _topicsById.Find(id);
 
     public BrokerImage? Broker(NodeId id) => _brokers.Find(id.Value);
+
+    /// <summary>
+    /// Returns the partitions with a replica on one of the brokers, ordered by topic name and index. Other
+    /// partitions cost no time.
+    /// </summary>
+    public IReadOnlyList<(TopicImage Topic, PartitionImage Partition)> PartitionsOn(
+        params IReadOnlyCollection<NodeId> brokers)
+    {
+        var entries = brokers.SelectMany(
+            broker => _replicas.From(new(broker.Value, "", 0)).TakeWhile(it => it.Broker == broker.Value),
+            static (_, it) => it with { Broker = 0 });
+        var found = new List<(TopicImage Topic, PartitionImage)>();
+        foreach (var (_, name, index) in brokers.Count > 1 ? new SortedSet<ReplicaEntry>(entries) : entries)
+        {
+            var topic = found is [.., var last] && last.Topic.Name == name ? last.Topic : _topicsByName[name];
+            found.Add((topic, topic.Partitions[index]));
+        }
+        return found;
+    }
 
     /// <summary>Returns a resource's dynamic configs by name; empty if it has none.</summary>
     public ImmutableSortedDictionary<string, string> Configs(ConfigResource resource) =>
@@ -86,16 +113,44 @@ public sealed class MetadataImage
     /// <summary>The finalized level of a feature; 0 when it is off.</summary>
     public short FeatureLevel(string name) => Features.Find(name);
 
-    /// <summary>Adds or replaces a topic.</summary>
-    internal void Put(TopicImage topic)
+    /// <summary>Returns those partitions of a current topic that have a replica on the broker.</summary>
+    internal IEnumerable<PartitionImage> PartitionsOn(NodeId broker, TopicImage topic) =>
+        _replicas.From(new(broker.Value, topic.Name, 0))
+            .TakeWhile(it => it.Broker == broker.Value && it.Topic == topic.Name)
+            .Select(it => topic.Partitions[it.Index]);
+
+    /// <summary>Returns the topics whose names differ at most in case and in '.' versus '_'.</summary>
+    internal IEnumerable<TopicImage> TopicsLike(string name)
     {
-        Invariant.Assert((_topicsByName.Find(topic.Name) ?? topic).Id == topic.Id);
-        _topicsByName = _topicsByName.SetItem(topic.Name, topic);
-        _topicsById = _topicsById.SetItem(topic.Id, topic);
+        var first = NameEntry.Of(name) with { Name = "" };
+        return _names.From(first).TakeWhile(it => it.Folded == first.Folded).Select(it => Topic(it.Name)!);
+    }
+
+    internal void AddTopic(string name, Uuid id)
+    {
+        Invariant.Assert(Topic(name) is null);
+        _names.Add(NameEntry.Of(name));
+        Put(new TopicImage(name, id));
+    }
+
+    /// <summary>Adds or replaces a partition of a current topic.</summary>
+    internal void Put(TopicImage topic, PartitionImage partition)
+    {
+        var before = topic.Has(partition.Index) ? topic.Partitions[partition.Index].Replicas : [];
+        if (!ReferenceEquals(before, partition.Replicas))
+        {
+            Reassign(topic, partition.Index, before, partition.Replicas);
+        }
+        Put(topic.With(partition));
     }
 
     internal void Remove(TopicImage topic)
     {
+        foreach (var partition in topic.Partitions)
+        {
+            Reassign(topic, partition.Index, partition.Replicas, after: []);
+        }
+        _names.Remove(NameEntry.Of(topic.Name));
         _topicsByName = _topicsByName.Remove(topic.Name);
         _topicsById = _topicsById.Remove(topic.Id);
         _configs = _configs.Remove(new ConfigResource(ConfigResourceType.Topic, topic.Name));
@@ -118,6 +173,24 @@ public sealed class MetadataImage
         var before = _configs.Find(resource) ?? NoConfigs;
         var after = value is null ? before.Remove(name) : before.SetItem(name, value);
         _configs = after.IsEmpty ? _configs.Remove(resource) : _configs.SetItem(resource, after);
+    }
+
+    private void Put(TopicImage topic)
+    {
+        _topicsByName = _topicsByName.SetItem(topic.Name, topic);
+        _topicsById = _topicsById.SetItem(topic.Id, topic);
+    }
+
+    private void Reassign(TopicImage topic, int index, IReadOnlyList<int> before, IReadOnlyList<int> after)
+    {
+        foreach (var broker in before)
+        {
+            _replicas.Remove(new(broker, topic.Name, index));
+        }
+        foreach (var broker in after)
+        {
+            _replicas.Add(new(broker, topic.Name, index));
+        }
     }
 }
 

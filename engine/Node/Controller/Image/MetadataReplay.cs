@@ -16,16 +16,15 @@ public static class MetadataReplay
         switch (record)
         {
             case TopicRecord topic:
-                Invariant.Assert(image.Topic(topic.Name) is null);
-                image.Put(new TopicImage(topic.Name, topic.TopicId));
+                image.AddTopic(topic.Name, topic.TopicId);
                 break;
             case PartitionRecord partition:
-                image.Put(TopicOf(image, partition.TopicId).With(PartitionRecords.Read(partition)));
+                image.Put(TopicOf(image, partition.TopicId), PartitionRecords.Read(partition));
                 break;
             case PartitionChangeRecord change:
                 var changed = TopicOf(image, change.TopicId);
                 var before = changed.Partitions[change.PartitionId];
-                image.Put(changed.With(PartitionRecords.Apply(before, change)));
+                image.Put(changed, PartitionRecords.Apply(before, change));
                 break;
             case RemoveTopicRecord removed:
                 image.Remove(TopicOf(image, removed.TopicId));
@@ -76,12 +75,11 @@ public static class MetadataReplay
             {
                 continue;
             }
-            var cleared = topic;
             foreach (var partition in topic.Partitions)
             {
                 if (partition.Elr.Count + partition.LastKnownElr.Count > 0)
                 {
-                    cleared = cleared.With(partition with
+                    image.Put(TopicOf(image, topic.Id), partition with
                     {
                         Elr = [],
                         LastKnownElr = [],
@@ -89,7 +87,6 @@ public static class MetadataReplay
                     });
                 }
             }
-            image.Put(cleared);
         }
     }
 }

@@ -31,7 +31,7 @@ public static class DirectoryAssignment
                 ],
             });
         }
-        PartitionChanges.Settle(draft);
+        PartitionChanges.Settle(draft, [new NodeId(request.BrokerId)]);
         return response;
     }
 

@@ -22,30 +22,37 @@ internal static class PartitionChanges
         {
             draft.Add(record);
         }
-        return draft.Image.Topic(topic.Id)!.Partitions[wanted.Index];
+        var made = draft.Image.Topic(topic.Id)!.Partitions[wanted.Index];
+
+        // A leader from outside the ISR may be the last replica for which a reassignment has waited.
+        return made.IsReassigned && made.Leader != before.Leader ? Make(draft, topic, made, rules) : made;
     }
 
     /// <summary>
-    /// Updates all partitions after a broker or config change. Removes offline replicas from the ISR and
+    /// Updates the partitions of brokers whose state has changed. Removes offline replicas from the ISR and
     /// elects missing leaders (KIP-841). Also adjusts the eligible leader replicas to min.insync.replicas and
     /// assigns missing log directories.
     /// </summary>
-    /// <param name="draft">The draft, which already contains the broker or config change.</param>
-    /// <param name="unreliable">Brokers that may have lost records or were unregistered.</param>
-    public static void Settle(MetadataDraft draft, params IReadOnlyCollection<int> unreliable)
+    /// <param name="draft">The draft, which already contains the change.</param>
+    /// <param name="brokers">The changed brokers.</param>
+    /// <param name="areUnreliable">True if they may have lost records or were unregistered.</param>
+    public static void Settle(MetadataDraft draft, IReadOnlyList<NodeId> brokers, bool areUnreliable = false)
     {
-        foreach (var topic in draft.Image.Topics)
+        int[] unreliable = areUnreliable ? [.. brokers.Select(static it => it.Value)] : [];
+        foreach (var (topic, partition) in draft.Image.PartitionsOn(brokers))
         {
-            var settings = TopicRules.Of(draft.Image, draft.Settings, topic.Name);
+            Settle(draft, topic, partition, unreliable);
+        }
+    }
+
+    /// <summary>Makes the same updates in topics whose configs or features have changed.</summary>
+    public static void Settle(MetadataDraft draft, IEnumerable<TopicImage> topics)
+    {
+        foreach (var topic in topics)
+        {
             foreach (var partition in topic.Partitions)
             {
-                if (NeedsSettling(draft.Image, partition, settings, unreliable))
-                {
-                    var rules = Rules(draft, settings, partition) with { Unreliable = unreliable };
-                    var isr = partition.Isr.Where(rules.Able.Contains);
-                    var housed = ReplicaHosts.WithDirectories(draft.Image, topic.Id, partition);
-                    Make(draft, topic, housed with { Isr = [.. isr] }, rules);
-                }
+                Settle(draft, topic, partition, unreliable: []);
             }
         }
     }
@@ -57,9 +64,10 @@ internal static class PartitionChanges
     /// </summary>
     /// <param name="draft">The draft, which already contains the change.</param>
     /// <param name="before">The metadata before the change, which leaders may still be using.</param>
-    public static void TellLeaders(MetadataDraft draft, MetadataImage before)
+    /// <param name="topics">The current state of the topics to which the change applies.</param>
+    public static void TellLeaders(MetadataDraft draft, MetadataImage before, IEnumerable<TopicImage> topics)
     {
-        foreach (var topic in HasElr(draft.Image) ? draft.Image.Topics : [])
+        foreach (var topic in HasElr(draft.Image) ? topics : [])
         {
             var needed = TopicRules.Of(draft.Image, draft.Settings, topic.Name).MinInSyncReplicas;
             var known = TopicRules.Of(before, draft.Settings, topic.Name).MinInSyncReplicas;
@@ -80,32 +88,39 @@ internal static class PartitionChanges
     public static PartitionRules Rules(MetadataDraft draft, TopicImage topic, PartitionImage partition)
     {
         var settings = TopicRules.Of(draft.Image, draft.Settings, topic.Name);
-        return Rules(draft, settings, partition);
+        return new(
+            [.. partition.Replicas.Where(replica => IsAble(draft.Image, partition, replica))],
+            settings.MinInSyncReplicas,
+            HasElr(draft.Image),
+            settings.IsUncleanElectionEnabled ? ElectionKind.Unclean : ElectionKind.Clean)
+        {
+            Unheard = [.. partition.Replicas.Where(id => !draft.Sessions.HasHeard(new NodeId(id)))],
+        };
+    }
+
+    private static void Settle(
+        MetadataDraft draft, TopicImage topic, PartitionImage partition, int[] unreliable)
+    {
+        if (NeedsSettling(draft, topic, partition, unreliable))
+        {
+            var rules = Rules(draft, topic, partition) with { Unreliable = unreliable };
+            var isr = partition.Isr.Where(rules.Able.Contains);
+            var housed = ReplicaHosts.WithDirectories(draft.Image, topic.Id, partition);
+            Make(draft, topic, housed with { Isr = [.. isr] }, rules);
+        }
     }
 
     private static bool NeedsSettling(
-        MetadataImage image,
-        PartitionImage partition,
-        TopicRules settings,
-        IReadOnlyCollection<int> unreliable) =>
+        MetadataDraft draft, TopicImage topic, PartitionImage partition, int[] unreliable) =>
         partition.Leader == NodeId.None
         || partition.IsReassigned
         || partition.Directories.Contains(DirectoryIds.Unassigned)
-        || partition.Isr.Any(replica => !IsAble(image, partition, replica))
-        || partition.Elr.Any(unreliable.Contains)
-        || partition.Elr.Any(replica => EligibleLeaders.MayBeRecreated(partition, replica))
+        || partition.Isr.Any(replica => !IsAble(draft.Image, partition, replica))
         || (partition.Elr.Count > 0
-            && (!HasElr(image) || partition.Isr.Count >= settings.MinInSyncReplicas));
-
-    private static PartitionRules Rules(
-        MetadataDraft draft, TopicRules topic, PartitionImage partition) => new(
-        [.. partition.Replicas.Where(replica => IsAble(draft.Image, partition, replica))],
-        topic.MinInSyncReplicas,
-        HasElr(draft.Image),
-        topic.IsUncleanElectionEnabled ? ElectionKind.Unclean : ElectionKind.Clean)
-    {
-        Unheard = [.. partition.Replicas.Where(id => !draft.Sessions.HasHeard(new NodeId(id)))],
-    };
+            && (partition.Elr.Any(unreliable.Contains)
+                || partition.Elr.Any(id => EligibleLeaders.MayBeRecreated(partition, id))
+                || !HasElr(draft.Image)
+                || partition.Isr.Count >= Rules(draft, topic, partition).MinInSyncReplicas));
 
     private static bool HasElr(MetadataImage image) =>
         image.FeatureLevel(Features.EligibleLeaderReplicas) > 0;

@@ -27,7 +27,8 @@ public static class Placement
     {
         Invariant.Assert(replicationFactor <= brokers.Count);
         var ring = AlternateRacks(brokers);
-        var leaders = ring.Where(static broker => broker.IsActive).ToList();
+        var rackCount = ring.DistinctBy(static broker => broker.Rack).Count();
+        var leaders = Enumerable.Range(0, ring.Count).Where(at => ring[at].IsActive).ToList();
         Invariant.Assert(leaders.Count > 0);
         var start = (int)(StableHash.Of(topic) % (ulong)leaders.Count);
         var placed = new List<IReadOnlyList<int>>();
@@ -37,7 +38,12 @@ public static class Placement
             // ring. A failed broker's leaderships then move to different brokers.
             var leader = leaders[i % leaders.Count];
             var distance = 1 + i / leaders.Count % int.Max(1, ring.Count - 1);
-            placed.Add(Place(ring, leader, distance, replicationFactor));
+            List<BrokerImage> replicas = [ring[leader]];
+            while (replicas.Count < replicationFactor)
+            {
+                replicas.Add(NextFollower(ring, leader + distance, replicas, rackCount));
+            }
+            placed.Add([.. replicas.Select(static broker => broker.Id.Value)]);
         }
         return placed;
     }
@@ -81,21 +87,27 @@ public static class Placement
             .Select(static row => row.Broker),
     ];
 
-    private static List<int> Place(
-        List<BrokerImage> ring, BrokerImage leader, int distance, int replicationFactor)
+    /// <summary>
+    /// Walks the ring from <paramref name="first"/>. Returns the first broker on a least used rack, and an
+    /// active one if possible. The walk ends as soon as no later broker can be better.
+    /// </summary>
+    private static BrokerImage NextFollower(
+        List<BrokerImage> ring, int first, List<BrokerImage> placed, int rackCount)
     {
-        List<BrokerImage> placed = [leader];
-        var first = ring.IndexOf(leader) + distance;
-        var others = Enumerable.Range(first, ring.Count).Select(at => ring[at % ring.Count]).ToList();
-        others.Remove(leader);
-        while (placed.Count < replicationFactor)
+        var hasAllRacks = placed.DistinctBy(static broker => broker.Rack).Count() == rackCount;
+        var ideal = (hasAllRacks ? placed.Min(OnRackOf) : 0, false);
+        var (best, lowest) = (placed[0], (OnRack: int.MaxValue, IsInactive: true));
+        for (var at = first; at < first + ring.Count && lowest != ideal; at++)
         {
-            placed.Add(others
-                .OrderBy(broker => placed.Count(other => other.Rack == broker.Rack))
-                .ThenBy(static broker => !broker.IsActive)
-                .First());
-            others.Remove(placed[^1]);
+            var broker = ring[at % ring.Count];
+            var cost = (OnRackOf(broker), !broker.IsActive);
+            if (cost.CompareTo(lowest) < 0 && !placed.Contains(broker))
+            {
+                (best, lowest) = (broker, cost);
+            }
         }
-        return [.. placed.Select(static broker => broker.Id.Value)];
+        return best;
+
+        int OnRackOf(BrokerImage broker) => placed.Count(other => other.Rack == broker.Rack);
     }
 }

@@ -46,7 +46,7 @@ public static class TopicCreation
             return TopicCreationPlan.Refused(
                 ErrorCode.TopicAlreadyExists, $"topic '{entry.Name}' already exists");
         }
-        if (TopicNames.Collision(entry.Name, image.Topics) is { } other)
+        if (TopicNames.Collision(entry.Name, image.TopicsLike(entry.Name)) is { } other)
         {
             return TopicCreationPlan.Refused(
                 ErrorCode.InvalidTopicException,
@@ -112,8 +112,8 @@ public static class TopicCreation
     /// </summary>
     private static string? CaseProblem(MetadataImage image, string name)
     {
-        var broker = image.Brokers.FirstOrDefault(static broker => broker.IgnoresCase);
-        return broker is not null && TopicNames.SameButForCase(name, image.Topics) is { } other
+        var other = TopicNames.SameButForCase(name, image.TopicsLike(name));
+        return other is not null && image.Brokers.FirstOrDefault(static it => it.IgnoresCase) is { } broker
             ? $"topic '{name}' collides with topic '{other}': their names differ only in case, and the file "
                 + $"system of a log directory of broker {broker.Id} ignores case; choose another name"
             : null;

@@ -30,6 +30,8 @@ internal sealed class ControllerPromises(ControllerSettings settings, bool hasEl
         foreach (var broker in after.Brokers)
         {
             CheckIncarnation(broker);
+            CheckIndex(before, broker.Id);
+            CheckIndex(after, broker.Id);
         }
         foreach (var topic in after.Topics)
         {
@@ -68,6 +70,12 @@ internal sealed class ControllerPromises(ControllerSettings settings, bool hasEl
         }
         _brokers[broker.Id.Value] = (broker.Epoch, broker.IncarnationId);
     }
+
+    private static void CheckIndex(MetadataImage image, NodeId broker) => Demand(
+        image.Topics.SelectMany(static it => it.Partitions, static (topic, partition) => (topic, partition))
+            .Where(it => it.partition.Replicas.Contains(broker.Value))
+            .SequenceEqual(image.PartitionsOn(broker)),
+        $"the image lists the wrong partitions for broker {broker}");
 
     /// <summary>C1: one leader an epoch. C5: it takes part. I9: it is in sync.</summary>
     private void CheckLeader(MetadataImage image, Uuid topic, PartitionImage partition, string name)

@@ -108,7 +108,26 @@ internal sealed class ControllerWalk
         _history.Add(before, Image, step);
         _promises.Check(before, Image, step);
         _committed.Check(Image);
+        CheckSettled();
         return answer;
+    }
+
+    /// <summary>
+    /// A decision visits only the partitions that it affects. A visit to all must find nothing left to do.
+    /// </summary>
+    private void CheckSettled()
+    {
+        var left = _bench.Core.Preview(_bench.End, static draft =>
+        {
+            foreach (var broker in draft.Image.Brokers)
+            {
+                BrokerStanding.Cordon(draft, broker, [.. broker.CordonedDirectories]);
+            }
+            return draft.Records.OfType<PartitionChangeRecord>()
+                .Select(it => PartitionText.Of(draft.Image.Topic(it.TopicId)!.Partitions[it.PartitionId]))
+                .FirstOrDefault();
+        });
+        ControllerPromises.Demand(left is null, $"a partition should have become {left}");
     }
 
     private void StartOrBeat(int broker)
