@@ -26,6 +26,7 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         {
             _tls[listener] = new TlsLayer(TlsSource(listener, []), listener.IsServed)
             {
+                Owner = $"listener {listener.Name}",
                 IsBetweenNodes = listener == settings.InterBroker || listener == settings.Controller,
             };
         }

@@ -23,6 +23,7 @@ internal sealed class TlsLayer : ITlsLayer
     private TlsSettings _settings;
     private byte[] _files;        // the content that was last loaded, or that failed to load
     private long _checkedAtMs;
+    private DateTime? _retryAt;   // when the refused certificate in the files becomes valid
 
     public TlsLayer(SecuritySource source, bool isServer)
     {
@@ -30,38 +31,19 @@ internal sealed class TlsLayer : ITlsLayer
         (_files, _settings) = (ReadFiles(source), Load(source));
     }
 
+    /// <summary>Names the layer in reports, such as "listener INTERNAL".</summary>
+    public string Owner { get; init; } = "a client";
+
     /// <summary>True if the cluster's nodes connect to each other through this layer.</summary>
     public bool IsBetweenNodes { get; init; }
 
     /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
-    public TlsSettings Load(SecuritySource source)
-    {
-        var loaded = new TlsSettings(source, _isServer);
-        if (_isServer && loaded.Identity is null)
-        {
-            throw new SecuritySettingException(
-                $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file");
-        }
-        return loaded;
-    }
+    public TlsSettings Load(SecuritySource source) => Tried(new TlsSettings(source, _isServer));
 
     /// <summary>
     /// Like <see cref="Load"/>, but refuses a change that would make working handshakes fail.
     /// </summary>
-    public TlsSettings LoadSuccessor(SecuritySource source)
-    {
-        var loaded = Load(source);
-        try
-        {
-            return Objection(loaded) is { } objection
-                ? throw new SecuritySettingException(objection)
-                : loaded;
-        }
-        catch (CryptographicException error)
-        {
-            throw new SecuritySettingException($"the certificate cannot be read: {error.Message}");
-        }
-    }
+    public TlsSettings LoadSuccessor(SecuritySource source) => Successor(new TlsSettings(source, _isServer));
 
     public void Replace(SecuritySource source, TlsSettings loaded)
     {
@@ -107,18 +89,46 @@ internal sealed class TlsLayer : ITlsLayer
     private static byte[] ReadFiles(SecuritySource source) =>
         [.. source.File(KeyStores.KeystoreFile) ?? [], .. source.File(KeyStores.TruststoreFile) ?? []];
 
+    private TlsSettings Tried(TlsSettings loaded) =>
+        !_isServer ? loaded
+        : loaded.Identity is null ? throw new SecuritySettingException(
+            $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file")
+        : TrialHandshake.Succeeds(loaded) ? loaded
+        : throw new SecuritySettingException(
+            $"no handshake is possible with this key and ssl.cipher.suites. Use an RSA key of {RsaBitsMin} "
+                + "bits or more, or an EC key on P-256, P-384 or P-521, and current suites for that key");
+
+    private TlsSettings Successor(TlsSettings loaded)
+    {
+        try
+        {
+            return Objection(loaded) is { } objection
+                ? throw new SecuritySettingException(objection)
+                : Tried(loaded);
+        }
+        catch (CryptographicException error)
+        {
+            throw new SecuritySettingException($"the certificate cannot be read: {error.Message}");
+        }
+    }
+
     private string? Objection(TlsSettings next)
     {
+        if (next.ValidFrom > DateTime.UtcNow && next.ValidFrom != _settings.ValidFrom)
+        {
+            return $"the new certificate is not valid before {next.ValidFrom:u}";
+        }
         if (HasShortKey(next) && !HasShortKey(_settings))
         {
             return $"the RSA key is too short; use at least {RsaBitsMin} bits";
         }
-        var problem = !IsBetweenNodes ? null
-            : _isServer && next.LostHost(_settings) is { } host
-                ? $"the new certificate does not name {host}; to drop a name, restart the node"
-            : _settings.CheckIdentity(_isServer) is null ? next.CheckIdentity(_isServer)
+        var problem = _isServer && next.LostHost(_settings) is { } host
+            ? $"the new certificate does not name {host}. To drop a name, restart the node, or start it with "
+                + "ssl.allow.san.changes=true"
+            : IsBetweenNodes && _settings.CheckIdentity(_isServer) is null ? next.CheckIdentity(_isServer)
             : null;
-        return problem is not null ? $"the other nodes would reject this one, because {problem}"
+        var peers = IsBetweenNodes ? "the other nodes" : "clients";
+        return problem is not null ? $"{peers} would reject this one, because {problem}"
             : IsBetweenNodes && next.LostSubject(_settings) is { } subject
                 ? $"the other nodes would reject this one if they know it by its old subject {subject}. To "
                     + "change the subject, restart the node, or start it with ssl.allow.dn.changes=true"
@@ -130,22 +140,26 @@ internal sealed class TlsLayer : ITlsLayer
 
     private void ReloadIfChanged(Action<SecurityReloaded> report)
     {
-        var before = _files;
+        var (before, now) = (_files, DateTime.UtcNow);
+        var isDue = _retryAt <= now;
+        _retryAt = isDue ? null : _retryAt;
         try
         {
             _files = [];
             _files = ReadFiles(_source);
-            if (!_files.SequenceEqual(before))
+            if (isDue || !_files.SequenceEqual(before))
             {
-                _settings = LoadSuccessor(_source);
-                report(new SecurityReloaded(null));
+                var loaded = new TlsSettings(_source, _isServer);
+                _retryAt = loaded.ValidFrom > now ? loaded.ValidFrom : null;
+                _settings = Successor(loaded);
+                report(new SecurityReloaded(null) { Owner = Owner });
             }
         }
         catch (SecuritySettingException error)
         {
-            if (!_files.SequenceEqual(before))
+            if (isDue || !_files.SequenceEqual(before))
             {
-                report(new SecurityReloaded(error.Message));
+                report(new SecurityReloaded($"{Owner}: {error.Message}"));
             }
         }
     }
@@ -172,6 +186,9 @@ internal sealed class TlsLayer : ITlsLayer
 public readonly record struct SecurityReloaded(string? Problem) : ITraceEvent
 {
     public string Name => "security-reloaded";
+
+    /// <summary>The user of keystores that were loaded, such as "listener INTERNAL".</summary>
+    public string? Owner { get; init; }
 
     public void Describe(ITraceFields fields) => fields.Add("problem", Problem ?? "");
 }

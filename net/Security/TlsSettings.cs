@@ -28,6 +28,7 @@ internal sealed class TlsSettings
     private readonly string _clientAuth;
     private readonly bool _checksHostName;
     private readonly bool _mayChangeSubject;
+    private readonly bool _mayDropHosts;
 
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
     public TlsSettings(SecuritySource settings, bool isServer)
@@ -42,8 +43,8 @@ internal sealed class TlsSettings
                 $"ssl.client.auth={_clientAuth}: allowed are none, requested and required");
         }
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
-        _mayChangeSubject =
-            string.Equals(settings["ssl.allow.dn.changes"], "true", StringComparison.OrdinalIgnoreCase);
+        _mayChangeSubject = settings["ssl.allow.dn.changes"]?.ToLowerInvariant() is "true";
+        _mayDropHosts = !_checksHostName || settings["ssl.allow.san.changes"]?.ToLowerInvariant() is "true";
 
         // Java lists this signal among its suites. OpenSSL sends it by itself.
         var named = settings.List("ssl.cipher.suites")
@@ -64,6 +65,10 @@ internal sealed class TlsSettings
 
     /// <summary>The own certificate; null for a client without a keystore.</summary>
     public SslStreamCertificateContext? Identity { get; }
+
+    /// <summary>When the last certificate of the own chain becomes valid, in UTC.</summary>
+    public DateTime? ValidFrom => Identity?.IntermediateCertificates.Append(Identity.TargetCertificate)
+        .Max(static it => it.NotBefore.ToUniversalTime());
 
     public SslServerAuthenticationOptions ForServer(TlsPeer peer)
     {
@@ -119,7 +124,7 @@ internal sealed class TlsSettings
     /// <summary>Returns a host that only the previous certificate names, or null.</summary>
     public string? LostHost(TlsSettings previous)
     {
-        if (!_checksHostName || (Identity, previous.Identity) is not ({ } now, { } before))
+        if (_mayDropHosts || (Identity, previous.Identity) is not ({ } now, { } before))
         {
             return null;
         }
@@ -268,8 +273,8 @@ internal sealed class TlsSettings
                 + "clientAuth";
         }
         return flaws.HasFlag(X509ChainStatusFlags.NotTimeValid)
-            ? $"{own} or of its issuer has expired or is not valid yet; its own ends at "
-                + $"{certificate.NotAfter.ToUniversalTime():u}"
+            ? $"{own} or of its issuer has expired or is not valid yet; its own lasts from "
+                + $"{certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}"
             : $"{own} is invalid: {flaws}";
     }
 

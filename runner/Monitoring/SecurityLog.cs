@@ -35,8 +35,8 @@ internal sealed class SecurityLog(NodeLog log, string? denialsFile)
                 Warn($"this node cannot log in at {it.Server}: {it.Problem}");
                 break;
             case SecurityReloaded { Problem: null } it:
-                _logger.Say(
-                    LogLevel.Information, it, "a keystore or truststore has changed; new connections use it");
+                var text = $"{it.Owner}: a keystore or truststore has changed; new connections use it";
+                _logger.Say(LogLevel.Information, it, text);
                 break;
             case SecurityReloaded it:
                 _logger.Say(LogLevel.Warning, it, $"{it.Problem}. The previous keys stay in use.");

@@ -79,6 +79,7 @@ internal static class EffectiveSettings
         "ssl.truststore.password", "ssl.truststore.certificates", "ssl.client.auth", "ssl.enabled.protocols",
         "ssl.cipher.suites", "ssl.endpoint.identification.algorithm", "ssl.principal.mapping.rules",
         "ssl.allow.dn.changes",
+        "ssl.allow.san.changes",
         "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.server.max.receive.size",
         "sasl.server.callback.handler.class", "sasl.login.callback.handler.class",
         "sasl.oauthbearer.jwks.endpoint.url", "sasl.oauthbearer.jwks.endpoint.refresh.ms",

@@ -26,7 +26,10 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     private const string Password = "store" + Login.Secret;
 
     private static readonly string[] Settings =
-        [Location, StorePassword, "key.password", "keystore.key", "keystore.certificate.chain"];
+    [
+        Location, StorePassword, "key.password", "keystore.key", "keystore.certificate.chain",
+        "cipher.suites",
+    ];
 
     private readonly SecureNodes _node = fixture.Node;
     private readonly IAdminClient _admin = new AdminClientBuilder(fixture.Node.At("PLAINTEXT").Librdkafka)
@@ -106,11 +109,43 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     {
         var expired = _node.Authority.Issue("CN=old", _node.Hosts, isExpired: true);
 
+        var refusal = await Refusal((Location, _node.Write("old.pem", expired)));
+
+        Assert.Contains("the new certificate has expired", refusal);
+    }
+
+    [Fact]
+    public async Task Certificate_of_the_near_future_is_used_once_it_is_valid()
+    {
+        var from = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 4);
+        _node.Write("replaced.pem", _node.Authority.Issue("CN=early", _node.Hosts, from: from));
+
+        await Serves("early");
+
+        Assert.True(DateTimeOffset.UtcNow >= from);
+    }
+
+    [Theory]
+    [InlineData("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")]
+    [InlineData("TLS_RSA_WITH_RC4_128_SHA")]
+    public async Task Cipher_suites_that_do_not_fit_the_key_are_refused(string suite)
+    {
+        Assert.Contains("no handshake is possible", await Refusal(("cipher.suites", suite)));
+        Assert.StartsWith("CN=", await Subject());
+    }
+
+    [Fact]
+    public async Task Certificate_may_drop_a_host_name_only_where_that_is_allowed()
+    {
+        var file = _node.Write("moved.pem", _node.Authority.Issue("CN=moved", ["127.0.0.9"]));
+
         var refused = await ClientProgram.Run(_node.Testbed(
             _node.At("PLAINTEXT"), "configs", "--alter", "--broker", "1",
-            "--add-config", $"{Prefix}{Location}={_node.Write("old.pem", expired)}"));
+            "--add-config", $"listener.name.narrow.ssl.{Location}={file}"));
 
-        Assert.Contains("the new certificate has expired", refused.Errors);
+        Assert.Matches("clients would reject.*ssl.allow.san.changes=true", refused.Errors);
+        await Configure((Location, file));
+        await Serves("moved");
     }
 
     [Fact]
@@ -121,11 +156,12 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         await Serves("second");
         await before.Ask(RawClient.ApiVersions);
 
+        var logged = _node.Log.Length;
         _node.Write("replaced.pem", Issue("third")[..400]);
         await Until(async () =>
         {
             Assert.Equal("CN=second", await Subject());
-            return _node.Log.Contains("The previous keys stay in use");
+            return _node.Log[logged..].Contains("The previous keys stay in use");
         });
         _node.Write("replaced.pem", Issue("fourth"));
         await Serves("fourth");

@@ -180,6 +180,7 @@ internal sealed class SecureNodes : IAsyncDisposable
         "listener.name.narrow.ssl.client.auth=requested",
         "listener.name.narrow.ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,"
             + "TLS_EMPTY_RENEGOTIATION_INFO_SCSV",
+        "listener.name.replaced.ssl.allow.san.changes=true",
         "listener.name.replaced.ssl.keystore.location="
             + Write("replaced.pem", Authority.Issue("CN=first", Hosts)),
     ];

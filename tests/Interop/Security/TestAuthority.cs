@@ -43,8 +43,13 @@ internal sealed class TestAuthority
     /// <param name="hosts">The IP addresses of a server.</param>
     /// <param name="isExpired">True for a certificate that has ended yesterday.</param>
     /// <param name="usage">Limits the use of the key.</param>
+    /// <param name="from">The start of the validity; by default ten days ago.</param>
     public string Issue(
-        string subject, string[]? hosts = null, bool isExpired = false, X509Extension? usage = null)
+        string subject,
+        string[]? hosts = null,
+        bool isExpired = false,
+        X509Extension? usage = null,
+        DateTimeOffset? from = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
@@ -58,7 +63,7 @@ internal sealed class TestAuthority
         {
             request.CertificateExtensions.Add(usage);
         }
-        using var issued = Sign(request, Now.AddDays(-10), Now.AddDays(isExpired ? -1 : 10));
+        using var issued = Sign(request, from ?? Now.AddDays(-10), Now.AddDays(isExpired ? -1 : 10));
         return $"{key.ExportPkcs8PrivateKeyPem()}\n{issued.ExportCertificatePem()}\n{_intermediates}";
     }
 
