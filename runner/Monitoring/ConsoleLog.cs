@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -40,17 +41,27 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
 
     private SecurityLog Security => field ??= new SecurityLog(log, DenialsFile);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]    // only one branch remains for each type
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {
-        if (happened is RequestAnswered or RecordsProduced or RecordsFetched or PartitionRefused)
+        if (happened is not (RequestAnswered or RecordsProduced or RecordsFetched or PartitionRefused))
         {
-            if (WantsTraffic)
-            {
-                _requests.Say(happened is RequestAnswered ? LogLevel.Debug : LogLevel.Trace, happened);
-            }
-            return;
+            OnRareEvent(happened);
         }
+        else if (WantsTraffic)
+        {
+            _requests.Say(happened is RequestAnswered ? LogLevel.Debug : LogLevel.Trace, happened);
+        }
+    }
+
+    public void OnMark(string name)
+    {
+    }
+
+    private void OnRareEvent<T>(in T happened)
+        where T : struct, ITraceEvent
+    {
         if (_events.IsEnabled(LogLevel.Debug))
         {
             _events.Say(LogLevel.Debug, happened);
@@ -78,10 +89,6 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
         {
             _cluster.Say(LogLevel.Information, happened.Name, line);
         }
-    }
-
-    public void OnMark(string name)
-    {
     }
 
     private static (string Logger, LogLevel Level) PlaceOf(ITraceEvent happened) => happened switch

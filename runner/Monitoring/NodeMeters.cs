@@ -76,7 +76,7 @@ internal sealed class NodeMeters
         Count("underminisrpartitioncount", "Led partitions that refuse acks=all.", static it =>
             it.IsUnderMinIsr);
         Gauge(Replicas + "underreplicatedpartitions", "Led partitions with a shrunk ISR.", static it =>
-            it.Partitions.Count(
+            it.OwnPartitions.Count(
                 one => one.State.Leader == it.Status.Id && NodeReading.IsUnderReplicated(one.State)));
         Gauge("testbed.follower.lag.max", "The most records that a follower lacks.", static it =>
             it.Status.Replicas.Max(static one => (long?)one.FollowerLag) ?? 0);
@@ -132,7 +132,7 @@ internal sealed class NodeMeters
             Gauge(Controller + name, text, it => it.Status.Controller == it.Status.Id ? read(it) : 0);
 
         void Count(string name, string text, Func<PartitionImage, bool> counts) =>
-            Active(name, text, it => it.Partitions.Count(one => counts(one.State)));
+            Active(name, text, it => it.Partitions.Count(counts));
     }
 
     private void AddMachine()

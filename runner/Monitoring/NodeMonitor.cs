@@ -86,7 +86,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
             var lackedAt = Volatile.Read(ref _descriptorsLackedAt);
             return Node is null || await Node.Describe(isComplete).WaitAsync(ResponseLimit) is not { } status
                 ? null
-                : new NodeReading(status, [.. status.Directories.Select(DiskReading.Of)])
+                : new NodeReading(status)
                 {
                     LacksDescriptors =
                         lackedAt != 0 && log.Time.GetElapsedTime(lackedAt) < DescriptorsRemembered,
@@ -104,7 +104,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     {
         if (await Read(isComplete: true) is { Status: var status } reading)
         {
-            Last = new(status with { IsServing = false, NotReady = error }, reading.Disks);
+            Last = new(status with { IsServing = false, NotReady = error }) { Disks = reading.Disks };
         }
     }
 

@@ -9,7 +9,7 @@ using Testbed.Node.Controller;
 namespace Testbed.Runner.Monitoring;
 
 /// <summary>A node's state at one moment, with the values that its machine adds.</summary>
-public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> Disks)
+public sealed record NodeReading(NodeStatus Status)
 {
     private const int NamesMax = 3;
 
@@ -20,6 +20,13 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
         "follower-behind", "voter-replaced", "no-descriptors", "clock-jump",
     ];
 
+    /// <summary>Read on first use, because health checks do not need the free space.</summary>
+    public IReadOnlyList<DiskReading> Disks
+    {
+        get => field ??= [.. Status.Directories.Select(DiskReading.Of)];
+        init;
+    }
+
     /// <summary>True if the node has lately waited for a file descriptor.</summary>
     public bool LacksDescriptors { get; init; }
 
@@ -27,8 +34,12 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
     public TimeSpan? ClockJump { get; init; }
 
     /// <summary>All partitions of the cluster, as this node knows them.</summary>
-    public IReadOnlyList<(string Topic, PartitionImage State)> Partitions => field ??=
-        [.. Status.Image.Topics.SelectMany(static it => it.Partitions, static (it, one) => (it.Name, one))];
+    public IReadOnlyList<PartitionImage> Partitions =>
+        field ??= [.. Status.Image.Topics.SelectMany(static it => it.Partitions)];
+
+    /// <summary>The partitions that have a replica on this node.</summary>
+    public IReadOnlyList<(TopicImage Topic, PartitionImage State)> OwnPartitions =>
+        field ??= Status.Image.PartitionsOn(Status.Id);
 
     public IReadOnlyList<HealthProblem> Problems => field ??= [.. OfMachine(), .. OfCluster()];
 
@@ -40,10 +51,9 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
     private List<string> Offline => field ??= Status.Image.Broker(Status.Id) is not { IsActive: true } own
         ? []
         : [
-            .. from one in Partitions
-               where one.State.Replicas.Contains(own.Id.Value)
-                   && !own.HasOnline(one.State.DirectoryOf(own.Id.Value))
-               select $"{one.Topic}-{one.State.Index}",
+            .. from one in OwnPartitions
+               where !own.HasOnline(one.State.DirectoryOf(own.Id.Value))
+               select $"{one.Topic.Name}-{one.State.Index}",
         ];
 
     /// <summary>Whether replicas are outside the ISR, apart from those that a reassignment adds.</summary>
@@ -106,11 +116,11 @@ public sealed record NodeReading(NodeStatus Status, IReadOnlyList<DiskReading> D
         var down = Status.Image.Brokers.Where(it => it.IsFenced && it.Id != Status.Id)
             .Select(static it => ClusterHealth.BrokerDown(it.Id, it.Endpoints[0].Address));
         var behind =
-            from one in Partitions
+            from one in OwnPartitions
             where one.State.Leader == Status.Id && IsUnderReplicated(one.State)
             from replica in one.State.Replicas.Except(one.State.Isr).Except(one.State.AddingReplicas)
             where Status.Image.Broker(new NodeId(replica)) is { IsActive: true }
-            group $"{one.Topic}-{one.State.Index}" by replica into names
+            group $"{one.Topic.Name}-{one.State.Index}" by replica into names
             select new HealthProblem(
                 "follower-behind",
                 $"broker {names.Key} runs, but is not in sync for {ClusterHealth.Named(names, NamesMax)}",

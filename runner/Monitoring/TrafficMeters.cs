@@ -76,6 +76,7 @@ internal sealed class TrafficMeters
     /// <summary>The source of one span for each request.</summary>
     public static ActivitySource Spans { get; } = new(NodeMeters.Name);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]    // only one case remains for each type
     public void OnEvent<T>(in T happened)
         where T : struct, ITraceEvent
     {
