@@ -74,7 +74,7 @@ internal sealed class ConsumeCommand
         foreach (var topic in _group is null ? topics : [])
         {
             plans.AddRange(await session.Run(
-                cluster => new ReadingPlanner(cluster, topic, _options.Isolation, _target.Bootstrap)
+                cluster => new ReadingPlanner(cluster, topic, _options.Isolation)
                     .Plan(_partition, _begin, _exitsAtEnd), cancel));
         }
         IConsumeSource source = _group is null

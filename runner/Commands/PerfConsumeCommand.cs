@@ -68,8 +68,7 @@ internal sealed class PerfConsumeCommand(Output output)
             options with { PartitionBytesMax = parsed.GetValue(_fetchSize) ?? options.PartitionBytesMax };
         await using var session = new ClientSession(target);
         var plans = await session.Run(
-            client => new ReadingPlanner(
-                client, parsed.GetRequiredValue(_topic), options.Isolation, target.Bootstrap)
+            client => new ReadingPlanner(client, parsed.GetRequiredValue(_topic), options.Isolation)
                 .Plan(null, OffsetFinder.Earliest, count is null),
             cancel);
         var since = Stopwatch.StartNew();

@@ -9,8 +9,7 @@ namespace Testbed.Runner;
 /// Finds the partitions to read and their start and end offsets. Partitions added to the topic later are not
 /// read.
 /// </summary>
-internal sealed class ReadingPlanner(
-    ClusterClient cluster, string topic, IsolationLevel isolation, IReadOnlyList<NetworkAddress> bootstrap)
+internal sealed class ReadingPlanner(ClusterClient cluster, string topic, IsolationLevel isolation)
 {
     private readonly OffsetFinder _offsets = new(cluster);
 
@@ -22,7 +21,7 @@ internal sealed class ReadingPlanner(
         var described = await new Admin(cluster).DescribeTopics([topic], ClientSession.QueryTimeoutMs);
         if (!described.IsOk)
         {
-            throw ClientErrors.Of(described, bootstrap);
+            throw ClientErrors.Of(described, cluster);
         }
         var plans = new List<ReadingPlan>();
         foreach (var partition in Partitions(described.Value[0], onlyPartition))

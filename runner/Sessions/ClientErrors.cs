@@ -24,15 +24,15 @@ internal static class ClientErrors
             : ""));
 
     /// <summary>Creates the failure for an admin request that got no response or a top-level error.</summary>
-    /// <param name="result">The result of the request.</param>
-    /// <param name="bootstrap">Null in the console, whose own node is known to respond.</param>
-    public static CommandException Of<T>(AdminResult<T> result, IReadOnlyList<NetworkAddress>? bootstrap)
+    public static CommandException Of<T>(AdminResult<T> result, ClusterClient client)
         where T : class =>
         result.IsRefused || result.Error is not (ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
             ? new CommandException(Words(result.Error, result.Message))
-        : bootstrap is null
-            ? new CommandException("another node has not answered. The page Brokers shows which one is down.")
-        : Unreachable(bootstrap, result.Message);
+        : client.Metadata.Brokers.Count > 0
+            ? new CommandException(
+                $"a node has not answered: {result.Message ?? Words(reason: null)}. To find out which one is "
+                    + "down: testbed health")
+        : Unreachable(client.Options.Bootstrap, result.Message);
 
     public static CommandException NoSuchTopic(string topic) => new(
         $"topic '{topic}' does not exist. To list the topics: testbed topics --list; "

@@ -85,7 +85,7 @@ internal sealed class ClientSession : IAsyncDisposable
         where T : class => Run(
         async cluster => await query(new Admin(cluster)) is var result && result.IsOk
             ? result.Value
-            : throw ClientErrors.Of(result, _security is null ? null : _options.Bootstrap),
+            : throw ClientErrors.Of(result, cluster),
         cancel);
 
     /// <summary>

@@ -41,6 +41,9 @@ internal sealed class MessagePages(WebCall call, ClientSession session)
         await Respond(scan, new { records = shown.Select(static it => JsonElement.Parse(it.Json)) });
     }
 
+    /// <summary>Fails if an export would, because a page cannot show why a download has failed.</summary>
+    public async Task CheckExport() => await call.Respond(new { left = (await BeginWhole()).LeftCount });
+
     public async Task Export()
     {
         var scan = await BeginWhole();

@@ -191,7 +191,12 @@ internal sealed class MessageScan
     private static Dictionary<int, (long Next, long End)> ParseCursor(string? cursor)
     {
         var ranges = new Dictionary<int, (long Next, long End)>();
-        foreach (var part in cursor?.Split(',', StringSplitOptions.RemoveEmptyEntries).Skip(1) ?? [])
+        var parts = cursor?.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        if (parts is not null && !Uuid.TryParse(parts.FirstOrDefault(""), out _))
+        {
+            throw WebCall.Refusal(400, "the cursor does not start with a topic id");
+        }
+        foreach (var part in parts?.Skip(1) ?? [])
         {
             var numbers = part.Split(':').Select(
                 static it => long.TryParse(it, CultureInfo.InvariantCulture, out var number) ? number : -1);

@@ -21,7 +21,8 @@ internal sealed class WebCall(HttpContext http)
     public string Path => http.Request.Path.Value ?? "/";
 
     /// <summary>False for requests that change something or read records.</summary>
-    public bool IsShortQuery => Method == "GET" && Path is not ("/api/messages" or "/api/export");
+    public bool IsShortQuery =>
+        Method == "GET" && Path is not ("/api/messages" or "/api/export" or "/api/exportable");
 
     public CancellationToken Cancel => http.RequestAborted;
 

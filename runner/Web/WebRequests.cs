@@ -93,6 +93,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         ("POST", "/api/topics") => it => new TopicPages(call, it).Create(),
         ("GET", "/api/partitions") => it => new TopicPages(call, it).Partitions(),
         ("GET", "/api/messages") => it => new MessagePages(call, it).Find(),
+        ("GET", "/api/exportable") => it => new MessagePages(call, it).CheckExport(),
         ("GET", "/api/export") => it => new MessagePages(call, it).Export(),
         ("POST", "/api/messages") => it => new MessagePages(call, it).Import(),
         ("POST", "/api/copy") => it => new MessagePages(call, it).Copy(),

@@ -90,10 +90,7 @@ export function Messages({ topic, readOnly }) {
     event.preventDefault();
     const link = event.currentTarget.cloneNode();
     exporting.start(async signal => {
-      const [lost] = (await get('messages', { ...filter, from: 'tail' }, signal)).unavailable;
-      if (lost !== undefined) {
-        throw new Error(`partition ${lost} has no leader, so its records would be missing`);
-      }
+      await get('exportable', filter, signal);
       link.click();
     });
   };

@@ -89,6 +89,8 @@ public sealed class ProblemTests
         await cluster.Node(3).Stop();
         await NodeHttp.Until(
             () => http.Send(After(read.Text), null), static it => it.Text.Contains("\"unavailable\":[0]"));
+        Assert.Contains("partition 0 has no leader", (await http.Send("/api/exportable?topic=t", null)).Text);
+        Assert.Equal(400, (await http.Send($"{Tail}&cursor=nonsense", null)).Status);
 
         static string After(string slice) =>
             $"{Tail}&cursor={JsonElement.Parse(slice).GetProperty("cursor").GetString()}";
