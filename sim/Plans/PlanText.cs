@@ -17,22 +17,16 @@ namespace Testbed.Sim.Plans;
 public static class PlanText
 {
     /// <exception cref="PlanException">The text is not a valid plan.</exception>
-    public static Plan Read(string text)
+    public static Plan Read(string text) => Read(text, Options());
+
+    /// <summary>
+    /// Reads one plan from each text, as it is needed. The serializer keeps its compiled code meanwhile,
+    /// which a garbage collection between two calls of <see cref="Read(string)"/> would discard.
+    /// </summary>
+    public static IEnumerable<Plan> ReadEach(IEnumerable<string> texts)
     {
-        try
-        {
-            CheckVersion(text);
-            var plan = JsonSerializer.Deserialize<Plan>(text, Options())
-                ?? throw new PlanException("The plan is empty.");
-            CheckLists(plan);
-            PlanCheck.Check(plan);
-            return plan;
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            // The serializer throws NotSupportedException for a client without "kind".
-            throw new PlanException($"Invalid plan: {PlanMistake.Explain(text, error, Options())}");
-        }
+        var options = Options();
+        return texts.Select(text => Read(text, options));
     }
 
     /// <summary>Returns null if the text is not a valid plan.</summary>
@@ -96,6 +90,24 @@ public static class PlanText
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
     });
+
+    private static Plan Read(string text, JsonSerializerOptions options)
+    {
+        try
+        {
+            CheckVersion(text);
+            var plan = JsonSerializer.Deserialize<Plan>(text, options)
+                ?? throw new PlanException("The plan is empty.");
+            CheckLists(plan);
+            PlanCheck.Check(plan);
+            return plan;
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            // The serializer throws NotSupportedException for a client without "kind".
+            throw new PlanException($"Invalid plan: {PlanMistake.Explain(text, error, options)}");
+        }
+    }
 
     private static JsonSerializerOptions Options() => new()
     {

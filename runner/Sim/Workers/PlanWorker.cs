@@ -24,13 +24,21 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
     /// <param name="shown">The events whose trace lines are printed before the result; null for none.</param>
     public int Run(EventRange? shown)
     {
-        using var plans = new StreamReader(output.In, Encoding.UTF8);
-        while (plans.ReadLine() is { } line)
+        foreach (var plan in PlanText.ReadEach(Lines()))
         {
-            output.WriteLine(Run(PlanText.Read(line), shown).Write());
+            output.WriteLine(Run(plan, shown).Write());
             output.Flush();
         }
         return ExitCode.Ok;
+    }
+
+    private IEnumerable<string> Lines()
+    {
+        using var input = new StreamReader(output.In, Encoding.UTF8);
+        while (input.ReadLine() is { } line)
+        {
+            yield return line;
+        }
     }
 
     private WorkerResponse Run(Plan plan, EventRange? shown)
