@@ -18,6 +18,7 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     private readonly Dictionary<ListenerSecurity, TlsLayer> _tls = [];
     private readonly Dictionary<ListenerSecurity, TokenChecker> _checkers = [];
     private readonly Dictionary<ListenerSecurity, Refreshed<string>> _tokens = [];
+    private readonly Dictionary<ListenerSecurity, Dictionary<string, string>> _applied = [];
 
     /// <summary>Called once, before the node starts. Returns an error message, or null.</summary>
     public string? Load(SecuritySettings settings) => ForEach(settings.Listeners, listener =>
@@ -50,10 +51,15 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
 
     public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial)
     {
-        var changed = dynamic.ToDictionary(StringComparer.Ordinal);
         var problem = ForEach(_tls.Keys, listener =>
         {
-            var source = TlsSource(listener, changed);
+            var own = dynamic.Where(it => it.Key.StartsWith(listener.Own("ssl."), StringComparison.Ordinal))
+                .ToDictionary(StringComparer.Ordinal);
+            if (own.ToHashSet().SetEquals(_applied.GetValueOrDefault(listener, [])))
+            {
+                return;    // loading again could activate files that the listener has refused
+            }
+            var source = TlsSource(listener, own);
             if (isTrial)
             {
                 _tls[listener].LoadSuccessor(source);
@@ -61,6 +67,7 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
             else
             {
                 _tls[listener].Replace(source, _tls[listener].Load(source));
+                _applied[listener] = own;
             }
         });
         if (problem is not null && !isTrial)

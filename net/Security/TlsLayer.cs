@@ -96,7 +96,8 @@ internal sealed class TlsLayer : ITlsLayer
         : TrialHandshake.Succeeds(loaded) ? loaded
         : throw new SecuritySettingException(
             $"no handshake is possible with this key and ssl.cipher.suites. Use an RSA key of {RsaBitsMin} "
-                + "bits or more, or an EC key on P-256, P-384 or P-521, and current suites for that key");
+                + "bits or more, or an EC key on P-256, P-384 or P-521, and current suites for that key. The "
+                + "certificate must not be signed with SHA-1");
 
     private TlsSettings Successor(TlsSettings loaded)
     {

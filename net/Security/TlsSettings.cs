@@ -44,7 +44,7 @@ internal sealed class TlsSettings
         }
         _checksHostName = settings["ssl.endpoint.identification.algorithm"] is not (null or "none");
         _mayChangeSubject = settings["ssl.allow.dn.changes"]?.ToLowerInvariant() is "true";
-        _mayDropHosts = !_checksHostName || settings["ssl.allow.san.changes"]?.ToLowerInvariant() is "true";
+        _mayDropHosts = settings["ssl.allow.san.changes"]?.ToLowerInvariant() is "true";
 
         // Java lists this signal among its suites. OpenSSL sends it by itself.
         var named = settings.List("ssl.cipher.suites")

@@ -115,6 +115,21 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Change_of_another_setting_does_not_activate_a_refused_file()
+    {
+        _node.Write("replaced.pem", Issue("good"));
+        await Serves("good");
+        _node.Write("replaced.pem", _node.Authority.Issue("CN=old", _node.Hosts, isExpired: true));
+
+        await _node.Administer("configs", "--alter", "--broker=1", "--add-config=log.retention.ms=99999990");
+        await _node.Administer("configs", "--alter", "--broker=1", "--delete-config=log.retention.ms");
+        var served = await Subject();
+        _node.Write("replaced.pem", Issue("good"));
+
+        Assert.Equal("CN=good", served);
+    }
+
+    [Fact]
     public async Task Certificate_of_the_near_future_is_used_once_it_is_valid()
     {
         var from = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds() + 4);
