@@ -6,14 +6,14 @@ using Testbed.Sim.Plans;
 namespace Testbed.Runner.Sim.Workers;
 
 /// <summary>
-/// Keeps a worker process available. Replaces the process after it dies or hangs, and after 300 plans, so
+/// Keeps a worker process available. Replaces the process after it dies or hangs, and after many plans, so
 /// that little state accumulates in it.
 /// </summary>
 /// <param name="program">The worker program to start.</param>
 /// <param name="timeout">The base timeout of a run. The plan's simulated duration is added to it.</param>
 internal sealed class WorkerSupervisor(WorkerProgram program, TimeSpan timeout) : IDisposable
 {
-    private const int RunsPerProcessMax = 300;
+    private const int RunsPerProcessMax = 3_000;    // a new process compiles for as long as 25 runs take
 
     private WorkerProcess? _process;
 
