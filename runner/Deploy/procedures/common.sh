@@ -96,11 +96,9 @@ spread_over() {
     plan=$(mktemp)
     trap 'rm -f "$plan"' EXIT
     tb reassign-partitions --generate --broker-list "$1" --json >"$plan"
+    # The plan lists every partition, so running it also removes the throttles of an interrupted run.
     if grep -q '"topic"' "$plan"; then
         tb reassign-partitions --execute --reassignment-json-file "$plan" --throttle "${THROTTLE:-50000000}" --wait
-    else
-        # An interrupted run may have left its throttles.
-        tb reassign-partitions --verify --reassignment-json-file "$plan" >/dev/null
     fi
 }
 

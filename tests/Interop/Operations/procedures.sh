@@ -77,6 +77,9 @@ if [[ $4 == separate ]]; then
     exit
 fi
 until [[ $(tb health --wait 120) == 'healthy: 3 of 3'* ]]; do sleep 0.2; done
+# A cluster without topics has nothing to move.
+"$procedures/add-node.sh" 3 "$(controller 3)"
+"$procedures/drain-broker.sh" 3
 
 # Creates the topic t with 100 records, which the group g has read.
 fill() {
