@@ -104,7 +104,11 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     {
         if (await Read(isComplete: true) is { Status: var status } reading)
         {
-            Last = new(status with { IsServing = false, NotReady = error }) { Disks = reading.Disks };
+            Last = new(status with { IsServing = false, NotReady = error })
+            {
+                Disks = reading.Disks,
+                HasFailed = true,
+            };
         }
     }
 

@@ -30,6 +30,9 @@ public sealed record NodeReading(NodeStatus Status)
     /// <summary>True if the node has lately waited for a file descriptor.</summary>
     public bool LacksDescriptors { get; init; }
 
+    /// <summary>True if the node has left the cluster after a fatal error.</summary>
+    public bool HasFailed { get; init; }
+
     /// <summary>The size of a recent jump of the machine's clock; null if there was none.</summary>
     public TimeSpan? ClockJump { get; init; }
 
@@ -108,7 +111,7 @@ public sealed record NodeReading(NodeStatus Status)
     private IEnumerable<HealthProblem> OfCluster()
     {
         // Without a controller the metadata stands still, so the other problems are the last known ones.
-        HealthProblem[] alone = Status.Controller != NodeId.None ? [] :
+        HealthProblem[] alone = Status.Controller != NodeId.None || HasFailed ? [] :
         [
             new("no-controller", "the node reaches no active controller",
                 $"Check its network, and that {ClusterHealth.MajorityRuns}"),

@@ -76,6 +76,10 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
             it => new Admin(it).DescribeConfigs(kind, [name], WebCall.TimeoutMs), call.Cancel);
         ThrowIfFailed(result.Error, result.Message);
         var described = result.Value![0];
+        if (described.Error == ErrorCode.UnknownTopicOrPartition)
+        {
+            throw ClientErrors.NoSuchTopic(name);
+        }
         ThrowIfFailed(described.Error, described.Message);
         await call.Respond(described.Entries.OrderBy(static it => it.Name, StringComparer.Ordinal).Select(
             static it => new

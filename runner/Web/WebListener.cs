@@ -1,5 +1,6 @@
 using System;
 using System.Net.Sockets;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
@@ -16,7 +17,8 @@ internal sealed class WebListener : IAsyncDisposable
 {
     /// <summary>Loading the server opens each of its assemblies.</summary>
     private const int DescriptorsToStart = 256;
-    private const int RetryMs = 1_000;
+    private const int DescriptorsToRefuse = 24;
+    private const int RetryMs = 250;
 
     private readonly Socket _socket;
     private readonly CancellationTokenSource _stop = new();
@@ -85,6 +87,10 @@ internal sealed class WebListener : IAsyncDisposable
                 }
                 var text = $"{Url} waits for {DescriptorsToStart} file descriptors; {ConsoleLog.MoreFiles}.";
                 logger.Say(isTold ? LogLevel.Debug : LogLevel.Warning, "no-descriptors", text);
+                if (ProcessDescriptors.AreFree(DescriptorsToRefuse) && _socket.Poll(0, SelectMode.SelectRead))
+                {
+                    Refuse(settings.IsHttps ? null : settings.IsLoopback ? text : "See the node's log.");
+                }
                 await Task.Delay(RetryMs, _stop.Token);
             }
         }
@@ -94,6 +100,27 @@ internal sealed class WebListener : IAsyncDisposable
             var level = _stop.IsCancellationRequested ? LogLevel.Trace : LogLevel.Error;
             logger.Say(level, "http-failed", $"{Url} has stopped: {error.Message} Restart the node.");
             _socket.Dispose();
+        }
+    }
+
+    /// <summary>Sends status 503 to one waiting client. Without a text, only closes its connection.</summary>
+    private void Refuse(string? text)
+    {
+        try
+        {
+            using var client = _socket.Accept();
+            client.ReceiveTimeout = RetryMs;
+
+            // Closing with an unread request would reset the connection.
+            if (text is not null && client.Receive(new byte[16 * 1024]) > 0)
+            {
+                client.Send(Encoding.UTF8.GetBytes(
+                    $"HTTP/1.0 503 Service Unavailable\r\nContent-Type: text/plain\r\n\r\n{text}\n"));
+            }
+        }
+        catch (SocketException)
+        {
+            // The client has gone or is silent.
         }
     }
 }

@@ -189,6 +189,23 @@ public sealed class ProblemTests
     }
 
     [DescriptorLimitFact]
+    public async Task The_first_request_during_a_lack_of_descriptors_gets_the_fix()
+    {
+        await using var broker =
+            await BrokerProcess.StartAt(static command => FewDescriptorsTests.Limited(command, 600));
+        using var http = new NodeHttp(broker.HttpUrl);
+        var crowd = Enumerable.Range(0, 600).Select(_ => new TcpClient(broker.Host, broker.Port)).ToList();
+        await NodeHttp.Until(() => Task.FromResult(broker.Log), static it => it.Contains("LimitNOFILE"));
+
+        var (status, text) = await http.Send("/", null);
+
+        Assert.Equal(503, status);
+        Assert.Contains("LimitNOFILE", text);
+        crowd.ForEach(static one => one.Dispose());
+        await NodeHttp.Until(() => http.Send("/health/ready", null), static it => it.Status == 200);
+    }
+
+    [DescriptorLimitFact]
     public async Task A_lack_of_descriptors_shows_after_the_limit_of_a_running_node_was_lowered()
     {
         await using var broker = await BrokerProcess.Start();
