@@ -189,6 +189,10 @@ public sealed class NodeHost : IAsyncDisposable
         var listening = NewCompletion();
         _shard.Start(shard =>
         {
+            foreach (var certificate in _security.OutOfDate)
+            {
+                shard.Trace.Emit(certificate);
+            }
             _node = unusable is null ? new Testbed.Node.Node(shard, _settings, _security) : null;
             listening.SetResult(unusable ?? _node!.Listen());
         });

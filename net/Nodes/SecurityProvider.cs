@@ -20,6 +20,9 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     private readonly Dictionary<ListenerSecurity, Refreshed<string>> _tokens = [];
     private readonly Dictionary<ListenerSecurity, Dictionary<string, string>> _applied = [];
 
+    public IEnumerable<CertificateOutOfDate> OutOfDate =>
+        _tls.Values.Select(static it => it.OutOfDate).OfType<CertificateOutOfDate>();
+
     /// <summary>Called once, before the node starts. Returns an error message, or null.</summary>
     public string? Load(SecuritySettings settings) => ForEach(settings.Listeners, listener =>
     {

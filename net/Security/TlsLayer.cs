@@ -37,6 +37,12 @@ internal sealed class TlsLayer : ITlsLayer
     /// <summary>True if the cluster's nodes connect to each other through this layer.</summary>
     public bool IsBetweenNodes { get; init; }
 
+    /// <summary>Null unless the current certificate has expired or is not valid yet.</summary>
+    public CertificateOutOfDate? OutOfDate =>
+        HasExpired(_settings) ? new(Owner, "has expired")
+        : _settings.ValidFrom > DateTime.UtcNow ? new(Owner, $"is not valid before {_settings.ValidFrom:u}")
+        : null;
+
     /// <summary>Reads the settings and their files. Throws <see cref="SecuritySettingException"/>.</summary>
     public TlsSettings Load(SecuritySource source) => Tried(new TlsSettings(source, _isServer));
 
@@ -103,7 +109,7 @@ internal sealed class TlsLayer : ITlsLayer
     {
         try
         {
-            return Objection(loaded) is { } objection
+            return (loaded.Identity is not null || !_isServer) && Objection(loaded) is { } objection
                 ? throw new SecuritySettingException(objection)
                 : Tried(loaded);
         }
@@ -160,7 +166,7 @@ internal sealed class TlsLayer : ITlsLayer
         {
             if (isDue || !_files.SequenceEqual(before))
             {
-                report(new SecurityReloaded($"{Owner}: {error.Message}"));
+                report(new SecurityReloaded(error.Message) { Owner = Owner });
             }
         }
     }
@@ -188,8 +194,20 @@ public readonly record struct SecurityReloaded(string? Problem) : ITraceEvent
 {
     public string Name => "security-reloaded";
 
-    /// <summary>The user of keystores that were loaded, such as "listener INTERNAL".</summary>
+    /// <summary>The user of the changed keystore files, such as "listener INTERNAL".</summary>
     public string? Owner { get; init; }
 
     public void Describe(ITraceFields fields) => fields.Add("problem", Problem ?? "");
+}
+
+/// <summary>Trace event: a node starts with a certificate that has expired or is not valid yet.</summary>
+public readonly record struct CertificateOutOfDate(string Owner, string Problem) : ITraceEvent
+{
+    public string Name => "certificate-out-of-date";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("owner", Owner);
+        fields.Add("problem", Problem);
+    }
 }

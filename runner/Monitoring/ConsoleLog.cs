@@ -71,7 +71,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             case LoggerChanged it:
                 log.SetLevel(it.Logger, it.Level);
                 return;
-            case LoginRefused or LoginFailed or SecurityReloaded or AccessDenied:
+            case LoginRefused or LoginFailed or SecurityReloaded or CertificateOutOfDate or AccessDenied:
                 Security.OnEvent(happened);
                 return;
             case LogDirectoryFailed directory:

@@ -39,7 +39,13 @@ internal sealed class SecurityLog(NodeLog log, string? denialsFile)
                 _logger.Say(LogLevel.Information, it, text);
                 break;
             case SecurityReloaded it:
-                _logger.Say(LogLevel.Warning, it, $"{it.Problem}. The previous keys stay in use.");
+                var owner = it.Owner is null ? "" : $"{it.Owner}: ";
+                _logger.Say(LogLevel.Warning, it, $"{owner}{it.Problem}. The previous keys stay in use.");
+                break;
+            case CertificateOutOfDate it:
+                var warning = $"{it.Owner}: the certificate {it.Problem}, so peers will reject it. "
+                    + "Replace the keystore; no restart is needed.";
+                _logger.Say(LogLevel.Warning, it, warning);
                 break;
             case AccessDenied it:
                 OnDenied(it);

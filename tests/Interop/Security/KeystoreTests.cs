@@ -112,7 +112,18 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
         var refusal = await Refusal((Location, _node.Write("old.pem", expired)));
 
         Assert.Contains("the new certificate has expired", refusal);
+        var broker = new ConfigResource { Type = ResourceType.Broker, Name = "1" };
+        var entry = new ConfigEntry { Name = Prefix + Location, Value = _node.Inside("old.pem") };
+        var older = await Assert.ThrowsAsync<AlterConfigsException>(
+            () => _admin.AlterConfigsAsync(new() { [broker] = [entry] }));
+        Assert.Equal(refusal, older.Results[0].Error.Reason);
     }
+
+    [Fact]
+    public void Node_warns_of_an_expired_certificate_when_it_starts() =>
+        Assert.Contains(
+            "listener EXPIRED: the certificate has expired",
+            Assert.Single(_node.Log.Split('\n'), static it => it.Contains("peers will reject it")));
 
     [Fact]
     public async Task Change_of_another_setting_does_not_activate_a_refused_file()

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Node.Authorization;
@@ -21,16 +22,34 @@ internal static class KeystoreChanges
     public static IResponse? Refusal(
         NodeContext node, RequestAccess access, IncrementalAlterConfigsRequest request)
     {
-        var own = BrokerConfigs.ResourceOf(node.Settings.NodeId);
         var changes = request.Resources
-            .Where(one => new ConfigResource((ConfigResourceType)one.ResourceType, one.ResourceName) == own)
+            .Where(one => IsOwn(node, one.ResourceType, one.ResourceName))
             .SelectMany(static one => one.Configs)
-            .Where(static one => one.Name.Contains(".ssl.", StringComparison.Ordinal))
-            .Select(static one => (one.Name, one.ConfigOperation == Delete ? null : one.Value))
-            .ToList();
-        return changes.Count > 0 && access.Covers(AclResource.Cluster)
-            && node.Security.TryConfig(changes) is { } problem
-            ? new AdminFailures(ErrorCode.InvalidRequest, ErrorText.Short(problem)).Respond(request, access)
+            .Select(static one => (one.Name, one.ConfigOperation == Delete ? null : one.Value));
+        return Failures(node, access, changes)?.Respond(request, access);
+    }
+
+    /// <summary>The same for the older request, which deletes every setting that it does not name.</summary>
+    public static IResponse? Refusal(NodeContext node, RequestAccess access, AlterConfigsRequest request)
+    {
+        var deletions = node.Image.Configs(BrokerConfigs.ResourceOf(node.Settings.NodeId)).Keys
+            .Select(static name => (name, (string?)null));
+        var changes = request.Resources
+            .Where(one => IsOwn(node, one.ResourceType, one.ResourceName))
+            .SelectMany(one => deletions.Concat(one.Configs.Select(static it => (it.Name, it.Value))));
+        return Failures(node, access, changes)?.Respond(request, access);
+    }
+
+    private static bool IsOwn(NodeContext node, sbyte type, string name) =>
+        new ConfigResource((ConfigResourceType)type, name) == BrokerConfigs.ResourceOf(node.Settings.NodeId);
+
+    private static AdminFailures? Failures(
+        NodeContext node, RequestAccess access, IEnumerable<(string Name, string? Value)> changes)
+    {
+        var ofTls = changes.Where(static one => one.Name.Contains(".ssl.", StringComparison.Ordinal));
+        return ofTls.Any() && access.Covers(AclResource.Cluster)
+            && node.Security.TryConfig(ofTls) is { } problem
+            ? new AdminFailures(ErrorCode.InvalidRequest, ErrorText.Short(problem))
             : null;
     }
 }
