@@ -65,7 +65,7 @@ public sealed class Node
             : _quorum is null ? "it is opening its log directories"
             : _directories.FirstOrDefault(static it => it.IsOffline) is { } failed
                 ? $"its log directory {failed.Disk.Name} is offline"
-            : Metadata.Problem is not null ? "its metadata log is lost"
+            : Metadata.Problem is not null ? "its metadata log has failed"
             : _quorum.LiveLeader == NodeId.None ? "it knows no active controller"
             : _broker is not null ? _broker.NotReady
             : Metadata.Image.AppliedEnd == Offset.Zero ? "it is catching up with the metadata log"
@@ -142,7 +142,9 @@ public sealed class Node
         {
             await new EngineOp<bool>(_context.Shard);    // never completes
         }
-        return $"the metadata log is lost: {Metadata.Problem}; repair the disk and start the node again";
+        var hasAdvice = Metadata.Problem!.EndsWith("start the node again", StringComparison.Ordinal);
+        return $"the metadata log has failed: {Metadata.Problem}"
+            + (hasAdvice ? "" : "; repair the disk and start the node again");
     }
 
     /// <summary>

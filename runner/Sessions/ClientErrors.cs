@@ -30,8 +30,8 @@ internal static class ClientErrors
             ? new CommandException(Words(result.Error, result.Message))
         : client.Metadata.Brokers.Count > 0
             ? new CommandException(
-                $"a node has not answered: {result.Message ?? Words(reason: null)}. To find out which one is "
-                    + "down: testbed health")
+                $"a node has not answered: {result.Message ?? Words(reason: null)}. Check that all brokers "
+                    + "and a majority of the controllers are running.")
         : Unreachable(client.Options.Bootstrap, result.Message);
 
     public static CommandException NoSuchTopic(string topic) => new(

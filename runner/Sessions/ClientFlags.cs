@@ -47,6 +47,7 @@ internal sealed class ClientFlags
             HelpName = "file",
             Recursive = true,
         };
+        _profile.CompletionSources.Add(static _ => Profiles.Names());
         _bootstrap.Validators.Add(ValidateAddresses);
         _controllers.Validators.Add(ValidateAddresses);
         _controllers.Validators.Add(result =>

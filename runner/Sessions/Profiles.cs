@@ -11,23 +11,24 @@ internal static class Profiles
 
     private const string Extension = ".properties";
 
+    private static string Folder => Path.Combine(
+        Environment.GetFolderPath(
+            Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
+        "testbed");
+
+    public static string[] Names() =>
+    [
+        .. (Directory.Exists(Folder) ? Directory.GetFiles(Folder, $"*{Extension}") : [])
+            .Select(static path => Path.GetFileNameWithoutExtension(path))
+            .Order(StringComparer.Ordinal),
+    ];
+
     public static string PathOf(string name)
     {
-        var directory = Path.Combine(
-            Environment.GetFolderPath(
-                Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify),
-            "testbed");
-        var path = Path.Combine(directory, name + Extension);
-        if (File.Exists(path))
-        {
-            return path;
-        }
-        var known = Directory.Exists(directory) ? Directory.GetFiles(directory, $"*{Extension}") : [];
-        throw new CommandException(
+        var path = Path.Combine(Folder, name + Extension);
+        return File.Exists(path) ? path : throw new CommandException(
             $"there is no profile '{name}'. Create {path} with a line bootstrap.servers=HOST:PORT"
-                + (known.Length == 0 ? "" : ", or choose one of ")
-                + string.Join(
-                    ", ", known.Select(Path.GetFileNameWithoutExtension).Order(StringComparer.Ordinal)),
+                + (Names() is [_, ..] known ? $", or choose one of {string.Join(", ", known)}" : ""),
             ExitCode.Usage);
     }
 }

@@ -14,8 +14,10 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
     [InlineData("testbed features d", "describe disable downgrade")]
     [InlineData("testbed topics --create --repl", "--replica-assignment --replication-factor")]
     [InlineData("testbed produce --compression-codec z", "zstd")]
+    [InlineData("testbed health --profile st", "staging")]
     public async Task Bash_completes_commands_flags_and_values(string typed, string expected) =>
         Assert.Equal(expected, await Bash($$"""
+            mkdir testbed; touch testbed/staging.properties
             source <(testbed completions bash)
             COMP_LINE='{{typed}}' COMP_POINT={{typed.Length}} _testbed testbed
             echo "${COMPREPLY[@]}"

@@ -23,7 +23,7 @@ public sealed class LostMetadataLogTests
         world.RunForMs(5_000);
 
         Assert.Equal([2], _fatalErrors.Keys);
-        Assert.StartsWith("the metadata log is lost", _fatalErrors[2]);
+        Assert.StartsWith("the metadata log has failed", _fatalErrors[2]);
     }
 
     private async EngineTask Run(IShard shard)
