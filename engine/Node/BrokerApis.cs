@@ -118,7 +118,11 @@ internal static class BrokerApis
                 admin.Node.Loggers.TryAlter(request, access)
                     ?? KeystoreChanges.Refusal(admin.Node, access, request),
         });
-        Add<AlterConfigsRequest>(static _ => DefaultTimeoutMs);
+        served.Add(new ControllerRequestHandler<AlterConfigsRequest>(
+            admin, static _ => DefaultTimeoutMs, needsTime: false)
+        {
+            OwnResponse = (request, access) => KeystoreChanges.Refusal(admin.Node, access, request),
+        });
         Add<AlterClientQuotasRequest>(static _ => DefaultTimeoutMs);
         Add<AlterUserScramCredentialsRequest>(static _ => DefaultTimeoutMs);
         Add<UnregisterBrokerRequest>(static _ => DefaultTimeoutMs);

@@ -57,11 +57,9 @@ internal sealed class LargeCluster
         _topicCount += count;
         foreach (var some in topics.Chunk(Limits.PartitionsPerRequest / partitionsEach))
         {
-            var replicaCount = Broker.Partitions.All.Count();
             var creation = Create(some);
             Until(() => creation.IsCompleted);
-            replicaCount += some.SelectMany(it => Image.Topic(it.Name)!.Partitions)
-                .Count(static it => it.Replicas.Contains(CompleteBroker));
+            var replicaCount = Image.PartitionsOn(new NodeId(CompleteBroker)).Count;
             Until(() => Broker.Partitions.All.Count() == replicaCount, stepMs: 100);
         }
     }

@@ -24,10 +24,10 @@ internal sealed class PlacementReports(NodeContext node, ControllerLink controll
     private readonly WaitList _settled = new(node.Shard);
     private bool _isAsking;
 
-    /// <summary>Queues a report, unless the partition is null or the metadata is already correct.</summary>
-    public void Tell(Partition? partition)
+    /// <summary>Queues a report, unless the metadata is already correct.</summary>
+    public void Tell(Partition partition)
     {
-        if (partition is not null && IsMisplaced(partition) && !_due.Contains(partition))
+        if (IsMisplaced(partition) && !_due.Contains(partition))
         {
             _due.Add(partition);
             if (!_isAsking)

@@ -120,7 +120,8 @@ internal static class PartitionChanges
             && (partition.Elr.Any(unreliable.Contains)
                 || partition.Elr.Any(id => EligibleLeaders.MayBeRecreated(partition, id))
                 || !HasElr(draft.Image)
-                || partition.Isr.Count >= Rules(draft, topic, partition).MinInSyncReplicas));
+                || partition.Isr.Count
+                    >= TopicRules.Of(draft.Image, draft.Settings, topic.Name).MinInSyncReplicas));
 
     private static bool HasElr(MetadataImage image) =>
         image.FeatureLevel(Features.EligibleLeaderReplicas) > 0;
