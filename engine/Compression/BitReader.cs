@@ -40,7 +40,7 @@ internal ref struct BitReader(ReadOnlySpan<byte> bytes)
         }
     }
 
-    /// <summary>Consumes <paramref name="count"/> bits, at most 32.</summary>
+    /// <summary>Consumes <paramref name="count"/> bits, at most 56.</summary>
     public void Skip(int count)
     {
         Bits >>= count;

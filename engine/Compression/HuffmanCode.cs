@@ -18,6 +18,7 @@ internal readonly ref struct HuffmanCode
 
     private const int FastBits = 10;
     private const int FastSize = 1 << FastBits;
+    private const int CodesPerRefill = 56 / FastBits;
     private const int LengthMax = 15;
 
     private readonly Span<ushort> _fast;       // FastSize entries, indexed by the next input bits
@@ -77,6 +78,34 @@ internal readonly ref struct HuffmanCode
         int entry = _fast[(int)(bits & (FastSize - 1))];
         length = entry & 15;
         return length != 0 ? entry >> 4 : DecodeLong(bits, out length);
+    }
+
+    /// <summary>
+    /// Decodes bytes up to the next match or long code, and returns their count. They are invalid if the
+    /// input is past its end afterwards.
+    /// </summary>
+    public int DecodeLiterals(scoped ref BitReader input, scoped Span<byte> into)
+    {
+        var fast = _fast;
+        var count = 0;
+        while (into.Length - count >= CodesPerRefill && !input.IsPastEnd)
+        {
+            input.Refill();
+            var (bits, used) = (input.Bits, 0);
+            for (var i = 0; i < CodesPerRefill; i++)
+            {
+                int entry = fast[(int)((bits >> used) & (FastSize - 1))];
+                if (entry is 0 or >= 256 * 16)
+                {
+                    input.Skip(used);
+                    return count;
+                }
+                into[count++] = (byte)(entry >> 4);
+                used += entry & 15;
+            }
+            input.Skip(used);
+        }
+        return count;
     }
 
     private int DecodeLong(ulong bits, out int length)

@@ -158,8 +158,10 @@ internal ref struct Inflater
     private DecompressStatus? SymbolsInto(scoped Span<byte> window, out int length)
     {
         length = _output.Length;
+        var literalsEnd = window.Length - MatchMax;    // leaves room for the symbol that follows
         while (true)
         {
+            length += _literals.DecodeLiterals(ref _input, window[length..Math.Max(length, literalsEnd)]);
             _input.Refill();
             var symbol = _literals.Decode(_input.Bits, out var codeLength);
             _input.Skip(codeLength);
@@ -189,7 +191,7 @@ internal ref struct Inflater
             }
             else
             {
-                CopyMatch(window, length, matchLength, distance);
+                Matches.Copy(window, length, distance, matchLength);
                 length += matchLength;
             }
             if (window.Length - length < MatchMax && window.Length < _lengthMax)
@@ -217,25 +219,6 @@ internal ref struct Inflater
         distance = DeflateTables.DistanceBase[distanceSymbol]
             + (int)_input.Take(DeflateTables.DistanceExtraBits[distanceSymbol]);
         return !_input.IsPastEnd && distance <= historyBytes;
-    }
-
-    private static void CopyMatch(Span<byte> window, int at, int length, int distance)
-    {
-        if (distance >= length)
-        {
-            window.Slice(at - distance, length).CopyTo(window[at..]);
-        }
-        else if (distance == 1)
-        {
-            window.Slice(at, length).Fill(window[at - 1]);
-        }
-        else
-        {
-            for (var i = at; i < at + length; i++)
-            {
-                window[i] = window[i - distance];
-            }
-        }
     }
 
     private static ImmutableArray<ushort> BuildFixedTables()

@@ -115,22 +115,9 @@ internal static class SnappyBlock
         {
             return false;
         }
-        CopyWithin(output, at, (int)offset, size);
+        Matches.Copy(output, at, (int)offset, size);
         at += size;
         return true;
-    }
-
-    private static void CopyWithin(Span<byte> output, int at, int offset, int size)
-    {
-        if (offset >= size)
-        {
-            output.Slice(at - offset, size).CopyTo(output[at..]);
-            return;
-        }
-        for (var i = at; i < at + size; i++)
-        {
-            output[i] = output[i - offset];
-        }
     }
 
     private static bool TryReadNumber(ref ReadOnlySpan<byte> input, int sizeBytes, out uint number)

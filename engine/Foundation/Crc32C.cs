@@ -34,8 +34,11 @@ public static class Crc32C
     {
         var state = ~crc;
         var words = MemoryMarshal.Cast<byte, ulong>(bytes);
-        state = ThreeLanes(state, ref words, LongLaneBytes / sizeof(ulong), OverLongLane.AsSpan());
-        state = ThreeLanes(state, ref words, ShortLaneBytes / sizeof(ulong), OverShortLane.AsSpan());
+        if (bytes.Length >= LaneCount * ShortLaneBytes)
+        {
+            state = ThreeLanes(state, ref words, LongLaneBytes / sizeof(ulong), OverLongLane.AsSpan());
+            state = ThreeLanes(state, ref words, ShortLaneBytes / sizeof(ulong), OverShortLane.AsSpan());
+        }
         foreach (var word in words)
         {
             state = BitOperations.Crc32C(state, word);
