@@ -8,32 +8,46 @@ namespace Testbed.Node.Controller;
 /// A sorted set that finds a range of its entries in logarithmic time. A copy shares all entries with its
 /// original, and either can change without affecting the other.
 /// </summary>
-internal readonly struct ImageIndex<T>
+internal sealed class ImageIndex<T>
     where T : struct, IComparable<T>
 {
-    // A builder changes unshared nodes in place, so the replay of a snapshot leaves no garbage here.
-    private readonly ImmutableSortedSet<T>.Builder _entries;
+    private ImmutableSortedSet<T>.Builder? _sorted;
 
-    public ImageIndex()
-        : this([])
+    // The entries until the first use. Sorting a snapshot's entries at once is faster than inserting each.
+    private List<T>? _unsorted;
+
+    private ImmutableSortedSet<T>.Builder Entries
     {
+        get
+        {
+            _sorted ??= ImmutableSortedSet.CreateRange(_unsorted ?? []).ToBuilder();
+            _unsorted = null;
+            return _sorted;
+        }
     }
 
-    private ImageIndex(ImmutableSortedSet<T> entries) => _entries = entries.ToBuilder();
+    public ImageIndex<T> Copy() => new() { _sorted = Entries.ToImmutable().ToBuilder() };
 
-    public ImageIndex<T> Copy() => new(_entries.ToImmutable());
+    public void Add(T entry)
+    {
+        if (_sorted is null)
+        {
+            (_unsorted ??= []).Add(entry);
+            return;
+        }
+        _sorted.Add(entry);
+    }
 
-    public void Add(T entry) => _entries.Add(entry);
-
-    public void Remove(T entry) => _entries.Remove(entry);
+    public void Remove(T entry) => Entries.Remove(entry);
 
     /// <summary>Returns the entries that are not below <paramref name="first"/>, in order.</summary>
     public IEnumerable<T> From(T first)
     {
-        var found = _entries.IndexOf(first);
-        for (var i = found < 0 ? ~found : found; i < _entries.Count; i++)
+        var entries = Entries;
+        var found = entries.IndexOf(first);
+        for (var i = found < 0 ? ~found : found; i < entries.Count; i++)
         {
-            yield return _entries[i];
+            yield return entries[i];
         }
     }
 }
