@@ -20,6 +20,7 @@ public sealed class World
     private readonly IEventQueue _queue;
     private readonly ITouchWatcher? _touches;
     private readonly SortedDictionary<int, SimNode> _nodes = [];
+    private readonly Dictionary<int, SimNode> _nodesById = [];    // oracles ask several times per event
     private int _eventsAtThisInstant;
 
     public World(WorldOptions options)
@@ -91,12 +92,13 @@ public sealed class World
         Invariant.Assert(id.Value >= 0);
         var node = new SimNode(this, id, boot, options ?? new NodeOptions());
         _nodes.Add(id.Value, node);
+        _nodesById.Add(id.Value, node);
         Network.Register(node);
         node.Start();
         return node;
     }
 
-    public SimNode Node(NodeId id) => _nodes[id.Value];
+    public SimNode Node(NodeId id) => _nodesById[id.Value];
 
     /// <summary>
     /// Crashes a node as if by kill -9 or a power cut. The incarnation has no further effects, even from the

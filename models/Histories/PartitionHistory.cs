@@ -11,7 +11,7 @@ namespace Testbed.Models.Histories;
 public sealed class PartitionHistory(string name)
 {
     // These are never enumerated, so hash order cannot affect results.
-    private readonly Dictionary<(long Producer, long Sequence), ulong> _sent = [];
+    private readonly Dictionary<RecordIdentity, ulong> _sent = [];    // the keys have no content
     private readonly Dictionary<long, RecordIdentity> _acknowledged = [];
     private readonly HashSet<RecordIdentity> _failed = [];
     private readonly Dictionary<long, RecordIdentity> _seen = [];
@@ -19,7 +19,7 @@ public sealed class PartitionHistory(string name)
 
     /// <summary>The record is being sent. From now on a consumer may read it.</summary>
     public BrokenPromise? OnSent(RecordIdentity record) =>
-        _sent.TryAdd((record.Producer, record.Sequence), record.Content)
+        _sent.TryAdd(record with { Content = 0 }, record.Content)
             ? null
             : Broken("sent-twice", $"{record} was sent twice by the workload");
 
@@ -50,8 +50,13 @@ public sealed class PartitionHistory(string name)
     }
 
     /// <summary>A consumer has read this record at this offset.</summary>
+    /// <remarks>
+    /// A repeated read needs no check, because later results of the send are compared with the first read.
+    /// </remarks>
     public BrokenPromise? OnRead(long offset, RecordIdentity record) =>
-        CheckContent(offset, record) ?? CheckOffset(offset, record);
+        _seen.TryGetValue(offset, out var before) && before == record
+            ? null
+            : CheckContent(offset, record) ?? CheckOffset(offset, record);
 
     /// <summary>
     /// Checks that a consumed record was sent with these bytes, and that its send did not definitely fail.
@@ -59,7 +64,7 @@ public sealed class PartitionHistory(string name)
     /// </summary>
     public BrokenPromise? CheckContent(long offset, RecordIdentity record)
     {
-        if (!_sent.TryGetValue((record.Producer, record.Sequence), out var content))
+        if (!_sent.TryGetValue(record with { Content = 0 }, out var content))
         {
             return Broken("unsent-read", $"{record} was read at offset {offset}, but no producer sent it");
         }

@@ -92,9 +92,9 @@ public sealed class OracleSet
         IReadOnlyList<NodeId>? voters = null,
         Func<string, UnsyncedLimit>? unsyncedLimit = null) => new(
             world,
-            isSyncedTopic ?? (static _ => true),
+            OncePerTopic(isSyncedTopic ?? (static _ => true)),
             voters ?? [new NodeId(1)],
-            unsyncedLimit ?? (static _ => UnsyncedLimit.None));
+            OncePerTopic(unsyncedLimit ?? (static _ => UnsyncedLimit.None)));
 
     /// <summary>Call when a producer receives the acknowledgement for the record at this offset.</summary>
     public void OnAcknowledged(NodeId broker, TopicPartition partition, Offset offset) =>
@@ -170,5 +170,11 @@ public sealed class OracleSet
         {
             _alike.Check(_world);
         }
+    }
+
+    private static Func<string, T> OncePerTopic<T>(Func<string, T> ask)
+    {
+        var known = new Dictionary<string, T>(StringComparer.Ordinal);
+        return topic => known.TryGetValue(topic, out var answer) ? answer : known[topic] = ask(topic);
     }
 }

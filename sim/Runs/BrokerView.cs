@@ -11,6 +11,9 @@ namespace Testbed.Sim.Runs;
 /// </summary>
 internal sealed class BrokerView(Testbed.Node.Node node, NodePlan plan) : INodeView
 {
+    // By the identity of the list, which metadata images share until the ISR changes.
+    private readonly Dictionary<IReadOnlyList<int>, string> _isrTexts = [];
+
     public string Role { get; } = string.Join(" and ", plan.Roles);
 
     public IEnumerable<PartitionView> Partitions => node.Partitions.All.Select(Of);
@@ -26,7 +29,10 @@ internal sealed class BrokerView(Testbed.Node.Node node, NodePlan plan) : INodeV
     {
         var partitions = node.Metadata.Image.Topic(partition.TopicId)?.Partitions ?? [];
         var index = partition.Name.Partition;
-        return index < partitions.Count ? string.Join(',', partitions[index].Isr.Order()) : "";
+        var isr = index < partitions.Count ? partitions[index].Isr : [];
+        return _isrTexts.TryGetValue(isr, out var text)
+            ? text
+            : _isrTexts[isr] = string.Join(',', isr.Order());
     }
 
     private PartitionView Of(Partition partition)

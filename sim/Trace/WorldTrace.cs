@@ -11,7 +11,9 @@ namespace Testbed.Sim;
 public sealed class WorldTrace
 {
     private readonly World _world;
-    private readonly List<IOracle> _oracles = [];
+
+    // A delegate is called faster than an interface that has dozens of implementations.
+    private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _oracles = [];
     private readonly List<IDiskWatcher> _diskWatchers = [];
     private readonly List<ISendWatcher> _sendWatchers = [];
     private readonly List<IMessageWatcher> _messageWatchers = [];
@@ -28,7 +30,7 @@ public sealed class WorldTrace
     /// <summary>How often each rare branch was reached, by name.</summary>
     public IReadOnlyDictionary<string, long> Marks => _marks;
 
-    public void AddOracle(IOracle oracle) => _oracles.Add(oracle);
+    public void AddOracle(IOracle oracle) => _oracles.Add(oracle.OnTrace);
 
     public void AddDiskWatcher(IDiskWatcher watcher) => _diskWatchers.Add(watcher);
 
@@ -61,7 +63,7 @@ public sealed class WorldTrace
         ITraceEvent boxed = happened;
         foreach (var oracle in _oracles)
         {
-            oracle.OnTrace(_world, node, _world.Now, boxed);
+            oracle(_world, node, _world.Now, boxed);
         }
     }
 

@@ -155,10 +155,16 @@ public sealed class ExpectedState
     /// </summary>
     internal Offset? ReadableEnd(TopicPartition partition)
     {
-        var brokers = _plan.Nodes.Where(static node => node.IsBroker).ToList();
-        var views = brokers.ConvertAll(broker => _world.Node(new NodeId(broker.Id)).View);
-        var found = views.Select(view => view?.Find(partition)?.HighWatermark).Max();
-        return found ?? (views.Contains(null) ? null : Offset.Zero);
+        var (found, isAnyDown) = ((Offset?)null, false);
+        foreach (var broker in Brokers)
+        {
+            isAnyDown |= broker.View is null;
+            if (broker.View?.Find(partition) is { HighWatermark: var end })
+            {
+                found = Offset.Max(found ?? end, end);
+            }
+        }
+        return found ?? (isAnyDown ? null : Offset.Zero);
     }
 
     /// <summary>Whether a consumer has read every partition up to its high watermark.</summary>
@@ -179,9 +185,12 @@ public sealed class ExpectedState
     /// <summary>
     /// Whether all brokers are running and have applied the metadata log up to the same offset.
     /// </summary>
-    internal bool IsAgreed => _plan.Nodes.Where(static node => node.IsBroker)
-        .Select(node => _world.Node(new NodeId(node.Id)).View?.MetadataEnd)
-        .Distinct().ToList() is [not null];
+    internal bool IsAgreed =>
+        Brokers is [{ View.MetadataEnd: var end }, ..]
+        && Brokers.TrueForAll(broker => broker.View?.MetadataEnd == end);
+
+    private List<SimNode> Brokers => field ??=
+        [.. _plan.Nodes.Where(static node => node.IsBroker).Select(node => _world.Node(new NodeId(node.Id)))];
 
     /// <inheritdoc cref="SimNetwork.HasHalfOpen"/>
     internal bool HasHalfOpen(NodeId node) => _world.Network.HasHalfOpen(node);

@@ -15,7 +15,7 @@ namespace Testbed.Client;
 public sealed class MetadataCache
 {
     private readonly SortedDictionary<int, NetworkAddress> _brokers = [];
-    private readonly SortedDictionary<string, TopicMetadata> _topics = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TopicMetadata> _topics = new(StringComparer.Ordinal);
     private readonly TopicUses _uses = new();
     private long _requestCount;
 

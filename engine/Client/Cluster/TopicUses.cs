@@ -24,8 +24,10 @@ internal sealed class TopicUses
     /// <param name="mayCreate">True if the topic is missing and this use may auto-create it.</param>
     public void Add(string topic, Instant now, bool mayCreate)
     {
-        var wasMissed = _uses.TryGetValue(topic, out var before) && before.MayCreate;
-        _uses[topic] = (now, mayCreate || wasMissed);
+        if (!_uses.TryGetValue(topic, out var before) || before.At != now || mayCreate)
+        {
+            _uses[topic] = (now, mayCreate || before.MayCreate);
+        }
     }
 
     /// <summary>Cancels auto-creation, because the topic exists or its creation has been requested.</summary>

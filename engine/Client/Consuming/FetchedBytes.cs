@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -55,10 +56,9 @@ internal sealed class FetchedBytes
                     return error;
                 }
             }
-            while (_takenCount < _decoded.Count && into.Count < countMax)
-            {
-                into.Add(_decoded[_takenCount++]);
-            }
+            var count = Math.Min(_decoded.Count - _takenCount, countMax - into.Count);
+            into.AddRange(CollectionsMarshal.AsSpan(_decoded).Slice(_takenCount, count));
+            _takenCount += count;
             position = _takenCount == _decoded.Count ? _decodedEnd : into[^1].Offset + 1;
         }
         return ErrorCode.None;

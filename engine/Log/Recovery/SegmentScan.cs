@@ -14,7 +14,7 @@ internal sealed class SegmentScan(
     private const int PieceBytes = 1024 * 1024;
 
     private LeaderEpoch _lastEpoch = LeaderEpoch.None;
-    private Lease _piece = shard.Buffers.Rent(PieceBytes);
+    private Lease _piece = shard.Buffers.Rent(0);    // a new log has nothing to read
     private string? _impossible;    // error for a batch with a valid CRC but a bad offset or epoch
 
     /// <summary>The end offset of the last valid batch.</summary>
@@ -33,6 +33,7 @@ internal sealed class SegmentScan(
         var length = segment.File!.Length;
         while (segment.SizeBytes < length)
         {
+            Reserve(PieceBytes);
             var read = await store.Disk.Read(segment.File, segment.SizeBytes, _piece.Memory);
             if (!read.IsOk)
             {
@@ -53,10 +54,18 @@ internal sealed class SegmentScan(
             {
                 return null;
             }
-            _piece.Release();
-            _piece = shard.Buffers.Rent((int)size);
+            Reserve((int)size);
         }
         return null;
+    }
+
+    private void Reserve(int sizeBytes)
+    {
+        if (_piece.Capacity < sizeBytes)
+        {
+            _piece.Release();
+            _piece = shard.Buffers.Rent(sizeBytes);
+        }
     }
 
     private int TakeBatches(Segment segment, int count)

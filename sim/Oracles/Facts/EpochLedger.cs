@@ -10,8 +10,8 @@ namespace Testbed.Sim.Oracles;
 /// <param name="topicId">The topic id, which changes if the topic is deleted and recreated.</param>
 internal sealed class EpochLedger(string topicId)
 {
-    private readonly SortedDictionary<int, Offset> _starts = [];
-    private readonly SortedDictionary<int, Offset> _ends = [];
+    private readonly Dictionary<int, Offset> _starts = [];
+    private readonly Dictionary<int, Offset> _ends = [];
     private readonly Dictionary<(int Epoch, long BaseOffset), uint> _checksums = [];
 
     public string TopicId => topicId;

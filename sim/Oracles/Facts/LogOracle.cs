@@ -14,7 +14,7 @@ public sealed class LogOracle(LogIdentities identities) : IOracle
     private readonly Dictionary<(int Node, TopicPartition Partition), LogLedger> _logs = [];
     private readonly Dictionary<TopicPartition, EpochLedger> _epochs = [];
 
-    private readonly IReadOnlyList<ILogPromise> _promises =
+    private readonly ILogPromise[] _promises =
     [
         new OffsetsHaveNoGap(), new EpochsNeverGoBack(), new EpochNamesOneBatch(), new SyncedIsKept(),
         new TruncatedStaysTruncated(), new WrittenNeverGoesBack(), new DeletedStaysDeleted(),

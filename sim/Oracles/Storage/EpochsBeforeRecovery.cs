@@ -17,7 +17,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
 
     private const string EpochFile = "leader-epoch-checkpoint";
 
-    private readonly Dictionary<(int Node, string Log), LogEpochs> _logs = [];
+    private readonly Dictionary<(int Node, TopicPartition? Log), LogEpochs> _logs = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -25,7 +25,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
         {
             return;
         }
-        var log = Of(node, $"{partition}");
+        var log = Of(node, partition);
         switch (happened)
         {
             case BatchAppended batch when log.Newest != batch.Epoch.Value:
@@ -56,7 +56,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
     {
         foreach (var (name, point) in RecoveryPoints.Saved(world, disk, in request, status))
         {
-            var log = Of(disk.Node, name);
+            var log = Of(disk.Node, StoredLogLocation.PartitionOf(name));
             var epoch = log.Starts.FindLast(epoch => epoch.Start < point).Epoch;
             if (point > log.Begin
                 && NewestSaved(disk, name) < epoch
@@ -80,7 +80,7 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
         return columns.Length == 2 ? int.Parse(columns[0], CultureInfo.InvariantCulture) : 0;
     }
 
-    private LogEpochs Of(NodeId node, string name)
+    private LogEpochs Of(NodeId node, TopicPartition? name)
     {
         if (!_logs.TryGetValue((node.Value, name), out var log))
         {

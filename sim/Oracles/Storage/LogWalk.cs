@@ -21,10 +21,10 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
     /// Whether the log has or had a record at the offset. Also true if the log no longer exists, because its
     /// topic was deleted.
     /// </summary>
-    public bool Reaches(Offset offset) => offset < End || !GoOn() || offset < End;
+    public bool Reaches(Offset offset) => offset < End || !GoOn(offset) || offset < End;
 
     /// <summary>Continues the scan. Returns false if the log's directory no longer exists.</summary>
-    private bool GoOn()
+    private bool GoOn(Offset wanted)
     {
         if (StoredLogLocation.Find(node, name) is not { } location)
         {
@@ -44,7 +44,7 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
         {
             Enter(names, SegmentNames.Find(names, End));
         }
-        while (_segment is not null && WalkSegment() && HasNext(names))
+        while (_segment is not null && WalkSegment() && End <= wanted && HasNext(names))
         {
             Enter(names, SegmentNames.Of(End));
         }

@@ -45,10 +45,9 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
     /// while the response was in flight.
     /// </summary>
     public string? MissingAnywhere(World world, NodeId broker, TopicPartition partition, Offset offset) =>
-        world.Nodes.Any(node => StoredLogLocation.Find(node, partition) is not null
-            && Of(node, partition).Reaches(offset, world.Now))
-            ? null
-            : Missing(world, broker, partition, offset);
+        Missing(world, broker, partition, offset) is { } problem && !IsAnywhere(world, partition, offset)
+            ? problem
+            : null;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -73,6 +72,10 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
                 break;
         }
     }
+
+    private bool IsAnywhere(World world, TopicPartition partition, Offset offset) =>
+        world.Nodes.Any(node => StoredLogLocation.Find(node, partition) is not null
+            && Of(node, partition).Reaches(offset, world.Now));
 
     private StoredLog Of(SimNode node, TopicPartition partition)
     {
