@@ -1,6 +1,7 @@
 using System;
 using System.CommandLine;
 using Testbed.Runner.Sim;
+using Testbed.Runner.Sim.Workers;
 using Testbed.Sim.Plans;
 
 namespace Testbed.Runner.Commands;
@@ -8,6 +9,8 @@ namespace Testbed.Runner.Commands;
 /// <summary>`testbed sim run`: runs one simulation for each seed of a range.</summary>
 internal sealed class SimRunCommand
 {
+    private const int ManySeeds = 8;    // from here on, compiling all code at once pays off
+
     private readonly SeedRange _seeds;
     private readonly Func<ulong, Plan> _draw;
     private readonly Func<ulong, string> _replay;
@@ -31,7 +34,15 @@ internal sealed class SimRunCommand
             "Runs a simulated cluster with clients and faults. The last line for a seed is its verdict; exit "
                 + "code 1 if a promise (checked guarantee) is broken.");
         flags.AddTo(command);
-        command.SetAction(parsed => new SimRunCommand(flags, output, parsed).Run());
+        command.SetAction(parsed =>
+        {
+            var (first, last) = flags.Seeds(parsed);
+            if (output.OwnsProcess && last - first >= ManySeeds - 1)
+            {
+                RuntimeRestart.With(WorkerProgram.Fast);
+            }
+            return new SimRunCommand(flags, output, parsed).Run();
+        });
         return command;
     }
 

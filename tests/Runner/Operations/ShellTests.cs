@@ -52,6 +52,17 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             KAFKA_OPTS=-Djava.security.auth.login.config=jaas list
             """));
 
+    [Fact]
+    public async Task A_run_of_many_seeds_restarts_itself_with_its_flags_and_leaves_no_file() =>
+        Assert.Equal("DOTNET_TieredCompilation=0\nsame\nmany", await Bash("""
+            export TMPDIR=$PWD; unset ${!DOTNET_GC*} DOTNET_gcConcurrent DOTNET_TieredCompilation
+            testbed sim run --seconds 1 --seed 1..8 > many &
+            until [ -s many ] || ! kill -0 $!; do sleep 0.05; done
+            grep -ao DOTNET_TieredCompilation=0 /proc/$!/environ
+            wait $! && grep -qF "$(testbed sim run --seconds 1 --seed 1 | sed 's/wall.*//')" many && echo same
+            ls
+            """));
+
     private static async Task<string> Bash(string script)
     {
         using var folder = new TemporaryFolder();
