@@ -21,6 +21,20 @@ public sealed class RealTrace : ITrace
     public void Emit<T>(in T happened)
         where T : struct, ITraceEvent => Listener?.OnEvent(in happened);
 
+    public TraceEmitter<T> EmitterOf<T>()
+        where T : struct, ITraceEvent
+    {
+        (ITraceListener? Listener, TraceEmitter<T>? Emit) bound = default;
+        return (in happened) =>
+        {
+            if (bound.Listener != Listener)
+            {
+                bound = (Listener, Listener is null ? null : Listener.OnEvent);
+            }
+            bound.Emit?.Invoke(happened);
+        };
+    }
+
     public void Mark(string name) => Listener?.OnMark(name);
 }
 

@@ -25,11 +25,21 @@ public interface ITrace
         where T : struct, ITraceEvent;
 
     /// <summary>
+    /// Returns a delegate that emits one type of event. Keep it for events of every request, because .NET
+    /// looks up the target of a generic interface method at each call.
+    /// </summary>
+    TraceEmitter<T> EmitterOf<T>()
+        where T : struct, ITraceEvent => Emit;
+
+    /// <summary>
     /// Increments a mark, the coverage counter of a rare branch. A sweep (a series of simulated runs) fails
     /// if it never reaches a required mark.
     /// </summary>
     void Mark(string name);
 }
+
+/// <summary>See <see cref="ITrace.EmitterOf"/>.</summary>
+public delegate void TraceEmitter<T>(in T happened);
 
 /// <summary>
 /// An event that the engine reports, such as an election or a truncation. Implement it as a small readonly

@@ -59,6 +59,8 @@ public sealed class Exchange
     /// <summary>True if the handler shall emit the events about traffic.</summary>
     internal bool IsMeasured { get; }
 
+    internal TrafficTrace Traffic => _connection.Traffic;
+
     /// <summary>Set by the handler of a follower's fetch, which metrics count separately.</summary>
     internal bool IsOfFollower { get; set; }
 
@@ -174,8 +176,10 @@ public sealed class Exchange
         ReleaseRequest();
         if (IsMeasured)
         {
-            var ticks = Shard.ReadWorkClock() - _beganTicks;
-            Shard.Trace.Emit(new RequestAnswered(Head, Policy.IsOfController, IsOfFollower, Remote, ticks));
+            // Now is cheap, but stands still during the unit of work that has started the request.
+            var now = Shard.Now.Ticks;
+            var ticks = (now > _beganTicks ? now : Shard.ReadWorkClock()) - _beganTicks;
+            Traffic.Answered(new RequestAnswered(Head, Policy.IsOfController, IsOfFollower, Remote, ticks));
         }
         _connection.OnCompleted();
     }

@@ -62,6 +62,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public ClientSoftware Client => field ??= new ClientSoftware();
 
+    public TrafficTrace Traffic => field ??= new TrafficTrace(_shard.Trace);
+
     public IShard Shard => _shard;
 
     /// <summary>Called once, when the connection has closed for any reason.</summary>

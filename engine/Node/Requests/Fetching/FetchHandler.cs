@@ -250,7 +250,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
                 }
                 else if (part is { Records.SizeBytes: > 0 and var bytes, Partition.Name.Topic: var topic })
                 {
-                    _node.Shard.Trace.Emit(new RecordsFetched(topic, bytes, _reading.IsReplica));
+                    _exchange.Traffic.Fetched(new RecordsFetched(topic, bytes, _reading.IsReplica));
                 }
             }
         }

@@ -303,7 +303,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         if (exchange.IsMeasured)
         {
             var count = appended.EndOffset - appended.BaseOffset;
-            _node.Shard.Trace.Emit(new RecordsProduced(partition.Name.Topic, count, records.Length));
+            exchange.Traffic.Produced(new RecordsProduced(partition.Name.Topic, count, records.Length));
         }
         return new ProduceOutcome(appended.BaseOffset, appended.EndOffset)
         {
