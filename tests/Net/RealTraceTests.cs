@@ -20,6 +20,21 @@ public sealed class RealTraceTests
         Assert.Equal(expected, string.Join(' ', listener.Names));
     }
 
+    [Fact]
+    public void An_emitter_follows_a_change_of_the_listener()
+    {
+        var (first, second) = (new NameListener(true), new NameListener(true));
+        var trace = new RealTrace();
+        var emit = trace.EmitterOf<Named>();
+        foreach (var (listener, name) in new[] { (null, "a"), (first, "b"), (second, "c"), (null, "d") })
+        {
+            trace.Listener = listener;
+            emit(new Named(name));
+        }
+        Assert.Equal(["b"], first.Names);
+        Assert.Equal(["c"], second.Names);
+    }
+
     private readonly record struct Named(string Name) : ITraceEvent
     {
         public void Describe(ITraceFields fields)

@@ -4,16 +4,6 @@ using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Monitoring;
 
-/// <summary>Emits the events that nearly every request causes.</summary>
-internal sealed class TrafficTrace(ITrace trace)
-{
-    public TraceEmitter<RequestAnswered> Answered { get; } = trace.EmitterOf<RequestAnswered>();
-
-    public TraceEmitter<RecordsProduced> Produced { get; } = trace.EmitterOf<RecordsProduced>();
-
-    public TraceEmitter<RecordsFetched> Fetched { get; } = trace.EmitterOf<RecordsFetched>();
-}
-
 /// <summary>
 /// Trace event, if <see cref="ITrace.WantsTraffic"/>: a response is ready to be sent. The time, in
 /// <see cref="Instant"/> ticks, includes the wait for replicas or records.
