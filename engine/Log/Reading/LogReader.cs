@@ -28,6 +28,11 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
     {
         var request = new ReadRequest(from, bound, maxBytes, atLeastOne);
         var segment = from < bound ? store.SegmentOf(from) : null;
+        if (!atLeastOne && segment?.Known(from)?.SizeBytes > maxBytes)
+        {
+            // This is the usual case for the later partitions of a fetch whose response is full.
+            return LogSlice.Nothing with { IsLimited = true, IsInOlderSegment = segment.EndOffset < bound };
+        }
         while (segment is not null && segment.BaseOffset < bound)
         {
             var pin = new SegmentPin(store.Cache, segment);
@@ -117,6 +122,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         Segment segment, OffsetPosition near, bool isEntry, int written, ReadRequest request)
     {
         var walker = new BatchWalker(shard, store.Disk, segment.File!, near.Position);
+        var ends = segment.ReadEnds;
         var start = -1;
         var end = near.Position;
         var previousEnd = segment.BaseOffset;
@@ -151,6 +157,10 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
                 if (batch.BaseOffset >= request.Bound || !fits)
                 {
                     isLimited = batch.BaseOffset < request.Bound;
+                    if (batch.BaseOffset == request.From && !segment.Knows(start))
+                    {
+                        ends.Add(batch.BaseOffset, start, batch.SizeBytes);
+                    }
                     break;
                 }
                 end = walker.Position + batch.SizeBytes;
@@ -208,7 +218,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         {
             return (status, false);
         }
-        ends.Add(batch.BaseOffset, end);
+        ends.Add(batch.BaseOffset, end, batch.SizeBytes);
         return (status, true);
     }
 
@@ -222,7 +232,7 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         var ends = segment.ReadEnds;
         if (await Peek(segment, end) is { Batch: { } next })
         {
-            ends.Add(next.BaseOffset, end);
+            ends.Add(next.BaseOffset, end, next.SizeBytes);
         }
     }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 
@@ -129,7 +130,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         MaxTimestampMs = Indexes.MaxTimestampMs;
         FirstTimestampMs = SizeBytes == 0 ? batch.MaxTimestampMs : FirstTimestampMs;
         _written ??= new KnownBatches();
-        _written.Add(batch.BaseOffset, SizeBytes);
+        _written.Add(batch.BaseOffset, SizeBytes, batch.SizeBytes);
         Checked.Add(SizeBytes, SizeBytes + batch.SizeBytes);
         EndOffset = batch.EndOffset;
         SizeBytes += batch.SizeBytes;
@@ -149,10 +150,11 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     public bool IsNear(in StoredBatch batch) => batch.EndOffset - 1 - BaseOffset <= int.MaxValue;
 
     /// <summary>Returns the cached position of the batch with this base offset, or -1.</summary>
-    public int PositionOf(Offset offset) =>
-        offset <= BaseOffset ? 0
-        : _written?.PositionOf(offset) is { } written and >= 0 ? written
-        : _readEnds?.PositionOf(offset) ?? -1;
+    public int PositionOf(Offset offset) => offset <= BaseOffset ? 0 : Known(offset)?.Position ?? -1;
+
+    /// <summary>Returns the batch with this base offset, or null if it is not cached.</summary>
+    public (int Position, int SizeBytes)? Known(Offset offset) =>
+        _written?.Find(offset) ?? _readEnds?.Find(offset);
 
     /// <summary>Whether <see cref="PositionOf"/> finds the batch that begins at this position.</summary>
     public bool Knows(int position) => _written?.Has(position) == true || _readEnds?.Has(position) == true;
@@ -186,51 +188,34 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     }
 
     /// <summary>
-    /// Caches the file positions of the last 64 batches added. A fetch that starts at one of them needs no
-    /// index lookup.
+    /// Caches the file positions and sizes of the last 64 batches added. A fetch that starts at one of them
+    /// needs no index lookup.
     /// </summary>
     internal sealed class KnownBatches
     {
-        private const int Count = 64;
+        private const int CountMax = 64;
 
-        // A ring buffer. The newest entry is at (_added - 1) % Count.
-        private readonly OffsetPosition[] _batches = new OffsetPosition[Count];
+        // A ring buffer, with one array for each field so that a search compares many entries at once.
+        private readonly long[] _offsets = new long[CountMax];
+        private readonly int[] _positions = new int[CountMax];
+        private readonly int[] _sizes = new int[CountMax];
         private long _added;
 
-        public void Add(Offset baseOffset, int position)
+        private int Count => (int)long.Min(_added, CountMax);
+
+        public void Add(Offset baseOffset, int position, int sizeBytes)
         {
-            _batches[_added % Count] = new OffsetPosition(baseOffset, position);
-            _added++;
+            var slot = _added++ % CountMax;
+            (_offsets[slot], _positions[slot], _sizes[slot]) = (baseOffset.Value, position, sizeBytes);
         }
 
-        /// <summary>Returns the position of the batch with this base offset, or -1 if not cached.</summary>
-        public int PositionOf(Offset offset)
-        {
-            var oldest = _added > Count ? _added - Count : 0;
-            for (var i = _added - 1; i >= oldest; i--)
-            {
-                var batch = _batches[i % Count];
-                if (batch.Offset == offset)
-                {
-                    return batch.Position;
-                }
-            }
-            return -1;
-        }
+        public (int Position, int SizeBytes)? Find(Offset baseOffset) =>
+            _offsets.AsSpan(0, Count).IndexOf(baseOffset.Value) is >= 0 and var slot
+                ? (_positions[slot], _sizes[slot])
+                : null;
 
         /// <summary>Whether a cached batch starts at this position.</summary>
-        public bool Has(int position)
-        {
-            var oldest = _added > Count ? _added - Count : 0;
-            for (var i = _added - 1; i >= oldest; i--)
-            {
-                if (_batches[i % Count].Position == position)
-                {
-                    return true;
-                }
-            }
-            return false;
-        }
+        public bool Has(int position) => _positions.AsSpan(0, Count).Contains(position);
     }
 
     /// <summary>

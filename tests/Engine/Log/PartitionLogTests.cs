@@ -60,6 +60,28 @@ public sealed class PartitionLogTests
     }
 
     [Fact]
+    public void A_batch_that_did_not_fit_is_refused_again_without_reading_the_disk()
+    {
+        var bench = new LogBench(1);
+        for (var i = 0; i < 100; i++)
+        {
+            bench.AppendAndWait("a");
+        }
+        var size = bench.Wait(Read(maxBytes: 1, atLeastOne: true)).SizeBytes;
+        Assert.False(Read(size - 1).IsCompleted);
+        bench.World.RunForMs(1_000);
+
+        var again = Read(size - 1);
+
+        Assert.True(again.IsCompleted);
+        Assert.True(bench.Wait(again) is { IsLimited: true, SizeBytes: 0 });
+        Assert.Equal(size, bench.Wait(Read(size)).SizeBytes);
+
+        EngineTask<LogSlice> Read(int maxBytes, bool atLeastOne = false) =>
+            bench.Log.Read(new Offset(5), bench.Log.WrittenEnd, maxBytes, atLeastOne);
+    }
+
+    [Fact]
     public void Nothing_at_or_above_the_bound_is_read()
     {
         var bench = new LogBench(1);
