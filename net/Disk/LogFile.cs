@@ -67,6 +67,12 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         CatchUp();
     }
 
+    public IFileLoan Lend()
+    {
+        BeginSend();
+        return new Loan(this, Length);
+    }
+
     public void BeginSend()
     {
         Invariant.Assert(!IsClosed);
@@ -104,6 +110,18 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
         {
             disk.ReleaseHandle(this);
         }
+    }
+
+    /// <summary>The borrowing shard may use only the owner's <see cref="Handle"/>.</summary>
+    internal sealed record Loan(LogFile Owner, long Length) : IFileLoan, IFile
+    {
+        IFile IFileLoan.File => this;
+
+        public string Path => Owner.Path;
+
+        public IFileLoan Lend() => throw new InvariantException("only the owner lends a file");
+
+        public void Release() => Owner.EndSend();
     }
 
     /// <summary>

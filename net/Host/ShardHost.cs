@@ -33,6 +33,7 @@ public sealed class ShardHost : IShard
     private readonly SocketNetwork _network;
     private readonly FileDisk[] _disks;
     private readonly BufferPool _buffers;
+    private readonly NetworkShards _networkShards;
     private Action<IShard>? _boot;         // set once by Start
     private int _threadId;                 // 0 until the shard thread runs
     private volatile bool _isStopping;
@@ -51,6 +52,7 @@ public sealed class ShardHost : IShard
         Descriptors = new Descriptors(options.Portable);
         _poller = options.Portable ? new SelectPoller() : new EpollPoller();
         _network = new SocketNetwork(this, _poller, options);
+        _networkShards = new NetworkShards(this, options);
         _disks = new FileDisk[options.LogDirectories.Count];
         for (var i = 0; i < _disks.Length; i++)
         {
@@ -156,6 +158,15 @@ public sealed class ShardHost : IShard
         return _timers.Remove(new HeapHandle(timer.Slot, timer.Version));
     }
 
+    public IShard StartNetworkShard() => _networkShards.Start();
+
+    public void SendTo(IShard other, Action message)
+    {
+        Invariant.Assert(IsOnShard);
+        StoreNumbers();    // the other shard may send a response at once
+        ((ShardHost)other).Post(message);
+    }
+
     internal Descriptors Descriptors { get; }
 
     internal bool IsOnShard => Environment.CurrentManagedThreadId == _threadId;
@@ -209,7 +220,7 @@ public sealed class ShardHost : IShard
     private void RunToTheEnd()
     {
         _threadId = Environment.CurrentManagedThreadId;
-        var error = FirstError(RunTurns, _network.Abandon, StopDisks, _poller.Dispose);
+        var error = FirstError(RunTurns, _network.Abandon, _networkShards.Stop, StopDisks, _poller.Dispose);
         _completion.SetResult(error ?? Volatile.Read(ref _failureElsewhere));
     }
 
@@ -329,29 +340,6 @@ public sealed class ShardHost : IShard
             disk.Stop();
         }
     }
-}
-
-/// <summary>The configuration of a <see cref="ShardHost"/>.</summary>
-public sealed record ShardOptions
-{
-    public required ShardId Id { get; init; }
-
-    /// <summary>The log directories as written in the settings, in order. Each becomes one disk.</summary>
-    public IReadOnlyList<string> LogDirectories { get; init; } = [];
-
-    public ITrace Trace { get; init; } = new RealTrace();
-
-    /// <summary>The maximum size of the returned buffers that the pool retains for reuse.</summary>
-    public long RetainedBufferBytesMax { get; init; } = 64 * 1024 * 1024;
-
-    /// <summary>
-    /// Avoids Linux-specific calls: uses Socket.Select instead of epoll, read and send instead of sendfile,
-    /// and fsync instead of fdatasync. Directories are not synced. Must be true outside Linux.
-    /// </summary>
-    public bool Portable { get; init; } = !OperatingSystem.IsLinux();
-
-    /// <summary>True to send and receive with Pipelines.Sockets.Unofficial, on the thread pool.</summary>
-    public bool UsesPipelines { get; init; }
 }
 
 /// <summary>A queued callback with the token to pass to it.</summary>

@@ -11,9 +11,13 @@ namespace Testbed.Net;
 /// </summary>
 internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Start, int Count)
 {
+    /// <summary>True if another shard owns the file, and keeps it open.</summary>
+    private bool IsLent { get; init; }
+
     /// <summary>True if copying the piece costs less than sending it from where it is.</summary>
     public bool IsWorthCopying =>
-        Count <= NetLimits.CopiedPieceMaxBytes || File?.Length - Start <= NetLimits.CopiedTailBytes;
+        Count <= NetLimits.CopiedPieceMaxBytes
+        || (!IsLent && File?.Length - Start <= NetLimits.CopiedTailBytes);
 
     /// <summary>Takes over one reference to the lease.</summary>
     public static SendPiece Of(Lease lease, int start, int count)
@@ -24,9 +28,14 @@ internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Star
 
     public static SendPiece Of(FileRange range)
     {
+        Invariant.Assert(
+            range.Offset >= 0 && range.Count >= 0 && range.Offset <= range.File.Length - range.Count);
+        if (range.File is LogFile.Loan loan)
+        {
+            return new SendPiece(null, loan.Owner, range.Offset, range.Count) { IsLent = true };
+        }
         var file = range.File as LogFile;
         Invariant.Assert(file is not null);
-        Invariant.Assert(range.Offset >= 0 && range.Count >= 0 && range.Offset <= file.Length - range.Count);
         file.BeginSend();
         return new SendPiece(null, file, range.Offset, range.Count);
     }
@@ -61,6 +70,9 @@ internal readonly record struct SendPiece(Lease? Lease, LogFile? File, long Star
     public void Release()
     {
         Lease?.Release();
-        File?.EndSend();
+        if (!IsLent)
+        {
+            File?.EndSend();
+        }
     }
 }

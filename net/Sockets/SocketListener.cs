@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Net;
 using System.Net.Sockets;
 using Testbed.Foundation;
@@ -14,23 +15,27 @@ internal sealed class SocketListener : IPollable, IWork
     private readonly ShardHost _shard;
     private readonly SocketNetwork _network;
     private readonly Socket _socket;
-    private readonly IConnectionHost _host;
+    private readonly Queue<(IShard, IConnectionHost)> _hosts;    // they take turns
     private readonly int _port;
     private readonly int _slot;
     private readonly Reminder _reminder = new();
 
-    private SocketListener(ShardHost shard, SocketNetwork network, Socket socket, IConnectionHost host)
+    private SocketListener(
+        ShardHost shard, SocketNetwork network, Socket socket, IEnumerable<(IShard, IConnectionHost)> hosts)
     {
         _shard = shard;
         _network = network;
         _socket = socket;
-        _host = host;
+        _hosts = new(hosts);
         _port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         _slot = network.Poller.Add(this, socket, PollEvents.Readable);
     }
 
     public static ListenResult Open(
-        ShardHost shard, SocketNetwork network, NetworkAddress at, IConnectionHost host)
+        ShardHost shard,
+        SocketNetwork network,
+        NetworkAddress at,
+        IEnumerable<(IShard, IConnectionHost)> hosts)
     {
         Socket? socket = null;
         try
@@ -50,7 +55,7 @@ internal sealed class SocketListener : IPollable, IWork
             socket?.Dispose();
             return new ListenResult(SocketErrors.ListenStatusOf(error.SocketErrorCode), 0);
         }
-        var listener = new SocketListener(shard, network, socket, host);
+        var listener = new SocketListener(shard, network, socket, hosts);
         return new ListenResult(ListenStatus.Listening, listener._port);
     }
 
@@ -100,9 +105,23 @@ internal sealed class SocketListener : IPollable, IWork
         }
         if (SocketNetwork.TryConfigure(accepted))
         {
-            _network.Open(accepted, SocketNetwork.AddressOf(accepted.RemoteEndPoint), _host, 0);
+            HandOver(accepted, SocketNetwork.AddressOf(accepted.RemoteEndPoint));
         }
         return true;
+    }
+
+    private void HandOver(Socket accepted, NetworkAddress remote)
+    {
+        var (shard, host) = _hosts.Dequeue();
+        _hosts.Enqueue((shard, host));
+        if (shard == _shard)
+        {
+            _network.Open(accepted, remote, host, 0);
+        }
+        else
+        {
+            _shard.SendTo(shard, () => ((SocketNetwork)shard.Network).Open(accepted, remote, host, 0));
+        }
     }
 
     private void Pause(string reason)

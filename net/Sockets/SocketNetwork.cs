@@ -29,14 +29,17 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
 
     public bool HasDirty => _dirty.Count > 0;
 
+    public ListenResult Listen(NetworkAddress at, IConnectionHost host) => ListenFor(at, [(shard, host)]);
+
     /// <summary>
     /// Opens a listener. The DNS lookup blocks, which is acceptable because listeners are opened at startup,
     /// before other work runs.
     /// </summary>
-    public ListenResult Listen(NetworkAddress at, IConnectionHost host)
+    public ListenResult ListenFor(
+        NetworkAddress at, IReadOnlyList<(IShard Shard, IConnectionHost Host)> hosts)
     {
         Invariant.Assert(shard.IsOnShard);
-        return SocketListener.Open(shard, this, at, host);
+        return SocketListener.Open(shard, this, at, hosts);
     }
 
     public void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline)

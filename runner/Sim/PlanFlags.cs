@@ -10,6 +10,7 @@ namespace Testbed.Runner.Sim;
 internal sealed class PlanFlags
 {
     private const long SecondsMax = 86_400;
+    private const int ShardsMax = 4;
     private const int ReplicasMax = 5;    // generated clusters have at most this many brokers
 
     private readonly Option<SearchMode?> _mode = new("--mode")
@@ -34,6 +35,13 @@ internal sealed class PlanFlags
         Description = $"Maximum replication factor, 1 to {ReplicasMax}. Default: chosen by the seed.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(1, ReplicasMax),
+    };
+
+    private readonly Option<int?> _shards = new("--shards")
+    {
+        Description = $"Maximum number of shards in a broker, 1 to {ShardsMax}. Default: 1.",
+        HelpName = "n",
+        CustomParser = NumberFlag.Between(1, ShardsMax),
     };
 
     private readonly Option<OrderShare?> _orders = new("--orders")
@@ -63,6 +71,7 @@ internal sealed class PlanFlags
         command.Add(_security);
         command.Add(_orders);
         command.Add(_replicas);
+        command.Add(_shards);
         command.Add(_mode);
         command.Add(_seconds);
     }
@@ -73,6 +82,7 @@ internal sealed class PlanFlags
         FlagRules.Allow(result, _mode, seed);
         FlagRules.Allow(result, _seconds, seed);
         FlagRules.Allow(result, _replicas, seed);
+        FlagRules.Allow(result, _shards, seed);
         FlagRules.Allow(result, _orders, seed);
         FlagRules.Allow(result, _transactions, seed);
         FlagRules.Allow(result, _security, seed);
@@ -95,7 +105,9 @@ internal sealed class PlanFlags
         var replicasMax = parsed.GetValue(_replicas);
         var orders = parsed.GetValue(_orders) ?? OrderShare.Half;
         var (transactions, security) = (Transactions(parsed), Security(parsed));
-        return seed => PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions, security);
+        var shardsMax = parsed.GetValue(_shards) ?? 1;
+        return seed => PlanDraw.WithShards(
+            PlanDraw.Of(seed, mode, seconds * 1_000, replicasMax, orders, transactions, security), shardsMax);
     }
 
     /// <summary>Formats the given flags, for appending after the seed in a command line.</summary>
@@ -108,7 +120,8 @@ internal sealed class PlanFlags
         var transactions =
             parsed.GetValue(_transactions) is { } some ? $" --transactions {NameOf(some)}" : "";
         var security = parsed.GetValue(_security) is { } secure ? $" --security {NameOf(secure)}" : "";
-        return mode + seconds + replicas + orders + transactions + security;
+        var shards = parsed.GetValue(_shards) is { } shardsMax ? $" --shards {shardsMax}" : "";
+        return mode + seconds + replicas + shards + orders + transactions + security;
     }
 
     private static T? ReadWord<T>(ArgumentResult result, string flag)

@@ -8,10 +8,12 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, string path) : IFile
 {
+    private long? _lentLength;
+
     /// <summary>The path that the file was opened with. A rename does not change it.</summary>
     public string Path => path;
 
-    public long Length => node.Length;
+    public long Length => _lentLength ?? node.Length;
 
     public FileNode Node => node;
 
@@ -21,6 +23,15 @@ internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, strin
 
     /// <summary>False after the handle is closed.</summary>
     public bool IsOpen { get; set; } = true;
+
+    /// <summary>True once a loan has ended. A real file's descriptor could be closed by then.</summary>
+    public bool IsReturned => _lentLength is not null && !IsOpen;
+
+    public IFileLoan Lend()
+    {
+        Invariant.Assert(IsOpen);
+        return new Loan(new SimFile(disk, owner, node, path) { _lentLength = Length });
+    }
 
     /// <summary>
     /// Reads bytes for a connection that is sending this file, even if the handle has been closed. Returns
@@ -35,5 +46,16 @@ internal sealed class SimFile(SimDisk disk, SimShard owner, FileNode node, strin
         }
         disk.OnSent(new FileSend(path, node, offset, offset + into.Length));
         return true;
+    }
+
+    private sealed class Loan(SimFile file) : IFileLoan
+    {
+        public IFile File => file;
+
+        public void Release()
+        {
+            Invariant.Assert(file.IsOpen);
+            file.IsOpen = false;
+        }
     }
 }

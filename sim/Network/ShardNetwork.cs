@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;
@@ -9,13 +10,16 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard shard) : INetwork
 {
-    private readonly SortedDictionary<int, IConnectionHost> _listeners = [];
+    private readonly SortedDictionary<int, Queue<IConnectionHost>> _listeners = [];    // hosts take turns
     private readonly List<SimConnection> _connections = [];
     private readonly List<Handshake> _handshakes = [];
 
     public SimShard Shard => shard;
 
-    public ListenResult Listen(NetworkAddress at, IConnectionHost host)
+    public ListenResult Listen(NetworkAddress at, IConnectionHost host) => ListenFor(at, [(shard, host)]);
+
+    public ListenResult ListenFor(
+        NetworkAddress at, IReadOnlyList<(IShard Shard, IConnectionHost Host)> hosts)
     {
         Invariant.Assert(at.Port is >= 0 and <= ushort.MaxValue);
         if (!shard.MayAct() || !IsOwn(at.Host))
@@ -27,7 +31,7 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
         {
             port = node.TakeEphemeralPort();
         }
-        if (!_listeners.TryAdd(port, host))
+        if (!_listeners.TryAdd(port, new(hosts.Select(static it => it.Host))))
         {
             return new ListenResult(ListenStatus.AddressInUse, 0);
         }
@@ -58,13 +62,14 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
     public bool TryAccept(Pipe incoming, int port, NetworkAddress client, NodeId clientNode)
     {
         network.World.Touch((ulong)node.Id.Value);
-        if (!_listeners.TryGetValue(port, out var host))
+        if (!_listeners.TryGetValue(port, out var hosts))
         {
             return false;
         }
         var connection = new SimConnection(this, incoming.Reverse, incoming, client, clientNode);
         _connections.Add(connection);
-        connection.AcceptBy(host);
+        connection.AcceptBy(hosts.Peek());
+        hosts.Enqueue(hosts.Dequeue());
         return true;
     }
 

@@ -307,6 +307,7 @@ internal sealed class SimConnection : IConnection, IWork
     private void BecomeClosing(CloseReason reason)
     {
         _state = ConnectionState.Closing;
+        _outgoing.Unsent.IsClosed = true;
         _reason = reason;
         Schedule(ConnectionStep.Closed);
     }

@@ -16,6 +16,9 @@ internal sealed class SimSendQueue
     /// <summary>The total number of unsent bytes.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>True after a close. The remaining bytes then stand for the kernel's buffer.</summary>
+    public bool IsClosed { get; set; }
+
     public void Add(in Outgoing item)
     {
         Invariant.Assert(item.Count > 0);
@@ -89,6 +92,7 @@ internal sealed class SimSendQueue
             item.Lease.Span.Slice((int)item.Start + _taken, into.Length).CopyTo(into);
             return true;
         }
+        Invariant.Assert(IsClosed || !item.File!.IsReturned);
         return item.File!.TryReadForSending(item.Start + _taken, into);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;
@@ -19,6 +20,7 @@ public sealed class SimShard : IShard
 
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
     private readonly List<IDisk> _disks = [];
+    private readonly List<SimNetworkShard> _networkShards = [];
     private readonly NodeClock _clock;
     private readonly SimNode _node;
     private readonly BufferPool _buffers;
@@ -117,6 +119,14 @@ public sealed class SimShard : IShard
 
     public bool Cancel(TimerId timer) => MayAct() && World.Remove(new HeapHandle(timer.Slot, timer.Version));
 
+    public IShard StartNetworkShard()
+    {
+        _networkShards.Add(new SimNetworkShard(this, _networkShards.Count + 1));
+        return _networkShards[^1];
+    }
+
+    public void SendTo(IShard other, Action message) => ((SimNetworkShard)other).Receive(message);
+
     /// <summary>Converts a time of this shard's clock to simulation time.</summary>
     internal Instant WorldTimeOf(Instant local) => _clock.WorldAt(local);
 
@@ -132,7 +142,8 @@ public sealed class SimShard : IShard
         return IsAlive;
     }
 
-    internal int LeakedLeases() => _buffers.OutstandingCount - _network.QueuedLeases();
+    internal int LeakedLeases() =>
+        _buffers.OutstandingCount + _networkShards.Sum(static it => it.RentedCount) - _network.QueuedLeases();
 
     /// <summary>
     /// Crashes the shard without running engine code. Returns the count of dropped units of work.
@@ -142,6 +153,7 @@ public sealed class SimShard : IShard
         Invariant.Assert(IsAlive);
         IsAlive = false;
         _network.Die(kind);
+        _networkShards.Clear();
         return World.DropEventsOf(this);
     }
 }

@@ -55,6 +55,18 @@ public sealed class KeptNumbersTests : IDisposable
     }
 
     [Fact]
+    public async Task Numbers_are_stored_before_a_message_leaves_for_a_network_shard()
+    {
+        await using var shard = new TestShard(portable: false, _directory.Path);
+        Assert.Equal(9, await shard.Run(s =>
+        {
+            s.Disks[0].Keep("orders-0").Set(9);
+            s.SendTo(s.StartNetworkShard(), static () => { });
+            return Stored()[0];
+        }));
+    }
+
+    [Fact]
     public async Task A_larger_number_waits_for_the_end_of_the_iteration_and_a_smaller_one_does_not()
     {
         await using var shard = new TestShard(portable: false, _directory.Path);

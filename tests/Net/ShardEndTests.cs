@@ -50,6 +50,20 @@ public sealed class ShardEndTests
     }
 
     [Fact]
+    public async Task An_exception_on_a_network_shard_ends_all_shards_of_the_node()
+    {
+        var host = NewHost(Transport.Epoll);
+        ShardHost? healthy = null;
+        host.Start(s =>
+        {
+            healthy = (ShardHost)s.StartNetworkShard();
+            s.SendTo(s.StartNetworkShard(), static () => new Bomb().Run(0));
+        });
+        Assert.IsType<InvalidTimeZoneException>(await Deadline.Of(host.Completion));
+        Assert.True(healthy!.Completion.IsCompleted);
+    }
+
+    [Fact]
     public async Task A_failed_boot_ends_the_shard()
     {
         var host = NewHost(Transport.Epoll);

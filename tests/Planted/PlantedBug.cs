@@ -18,6 +18,9 @@ internal sealed record PlantedBug(
     /// <summary>Topics of the runs that find it have up to so many replicas.</summary>
     public int Replicas { get; init; } = 1;
 
+    /// <summary>Brokers of the runs that find it have up to so many shards.</summary>
+    public int Shards { get; init; } = 1;
+
     /// <summary>Whether only plans with transactions can show it.</summary>
     public bool NeedsTransactions { get; init; }
 

@@ -75,7 +75,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output)
         var sweep = await program.Run(
         [
             "sim", "sweep", "--seeds", Seeds, "--fail-fast", "--failures", "found",
-            "--replicas", $"{bug.Replicas}", .. mode,
+            "--replicas", $"{bug.Replicas}", "--shards", $"{bug.Shards}", .. mode,
             "--transactions", bug.NeedsTransactions ? "all" : "none",
             "--security", bug.NeedsSecurity ? "all" : "none",
         ]);

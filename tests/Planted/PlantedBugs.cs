@@ -25,7 +25,7 @@ internal static class PlantedBugs
     private static IReadOnlyList<PlantedBug> OfCluster =>
     [
         .. PlantedQuorumBugs.All, .. PlantedReplicationBugs.All, .. PlantedGroupBugs.All,
-        .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All,
+        .. PlantedTransactionBugs.All, .. PlantedSecurityBugs.All, .. PlantedShardBugs.All,
     ];
 
     private static IReadOnlyList<PlantedBug> OfBroker { get; } =

@@ -1,8 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// Identifies a shard, the single-threaded event loop of a node. A node has one shard today; the index allows
-/// for more.
+/// Identifies a shard, a single-threaded event loop of a node. The main shard has the index 0, and network
+/// shards follow.
 /// </summary>
 public readonly record struct ShardId(NodeId Node, int Index)
 {

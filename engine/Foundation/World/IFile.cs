@@ -8,6 +8,19 @@ public interface IFile
 
     /// <summary>The file length in bytes, counting only completed writes.</summary>
     long Length { get; }
+
+    /// <summary>Lets a connection on another shard send from this file, even after it is closed.</summary>
+    IFileLoan Lend();
+}
+
+/// <summary>Keeps a file readable for a connection on another shard.</summary>
+public interface IFileLoan
+{
+    /// <summary>Use this only in a <see cref="FileRange"/>. Its length is fixed.</summary>
+    IFile File { get; }
+
+    /// <summary>Call this on the lending shard, once the connection has sent the bytes or closed.</summary>
+    void Release();
 }
 
 /// <summary>

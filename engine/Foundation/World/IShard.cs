@@ -62,6 +62,17 @@ public interface IShard
 
     /// <summary>Cancels a timer. Returns false if it has already fired or been cancelled.</summary>
     bool Cancel(TimerId timer);
+
+    /// <summary>
+    /// Starts another shard of this node, for connections. It has no disks, and ends with this shard.
+    /// </summary>
+    IShard StartNetworkShard();
+
+    /// <summary>
+    /// Runs <paramref name="message"/> on another shard of this node. The messages from one shard to another
+    /// keep their order. The sender must not change or release what the receiver still reads.
+    /// </summary>
+    void SendTo(IShard other, Action message);
 }
 
 /// <summary>Identifies a timer of a shard. The default value means no timer.</summary>

@@ -4,6 +4,7 @@ using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Requests;
 using Testbed.Node.Requests.Quotas;
+using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Node.Settings;
 
@@ -31,6 +32,10 @@ internal static class ListenerBinding
             Quotas = quotas,
             Limits = quotas is null ? null : new ConnectionLimits(node, quotas.BurstMs),
         };
+
+        // The controller's messages are few and small, so its connections stay on the main shard.
+        var count = shared.IsOfController ? 0 : node.Settings.Values.Int(BrokerSettingTable.NetworkShards);
+        var shards = Enumerable.Range(0, count).Select(_ => node.Shard.StartNetworkShard()).ToList();
         for (var i = 0; i < listeners.Count; i++)
         {
             var security = node.Settings.Security.Of(listeners[i]);
@@ -42,10 +47,13 @@ internal static class ListenerBinding
                     ? new SaslListener(node.Shard, node.Security, security)
                     : null,
             });
-            host = security.Protocol.UsesTls()
-                ? node.Security.Provider.TlsOf(security).Accepting(node.Shard, host)
-                : host;
-            var result = node.Shard.Network.Listen(AddressOf(listeners[i], listeners), host);
+            var tls = security.Protocol.UsesTls() ? node.Security.Provider.TlsOf(security) : null;
+            var hosts = shards.DefaultIfEmpty(node.Shard).Select(shard =>
+            {
+                var near = shard == node.Shard ? host : new ConnectionRelay(shard, node.Shard, host);
+                return (shard, tls?.Accepting(shard, near) ?? near);
+            });
+            var result = node.Shard.Network.ListenFor(AddressOf(listeners[i], listeners), [.. hosts]);
             if (result.Status != ListenStatus.Listening)
             {
                 return Problem(listeners[i], listeners.Take(i), result.Status);

@@ -20,6 +20,9 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the implementation of a real node's connections.</summary>
     public const string SocketTransport = "socket.transport";
 
+    /// <summary>Testbed only: the number of further shards for a broker's sockets and TLS.</summary>
+    public const string NetworkShards = "num.network.shards";
+
     /// <summary>Testbed only: the file that lists the operations that the authorizer has denied.</summary>
     public const string AuthorizerLog = "authorizer.log.file";
 
@@ -62,6 +65,7 @@ public static class BrokerSettingTable
         log.durability      string static replicated replicated|fsync
         logging.format      string static text       text|json
         logging.level       string static INFO       TRACE|DEBUG|INFO|WARN|ERROR|FATAL
+        num.network.shards  int    static 0          0..15
         socket.transport    string static polling    polling|pipelines
         """;
 

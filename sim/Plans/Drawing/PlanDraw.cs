@@ -1,6 +1,7 @@
 using System;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 
 namespace Testbed.Sim.Plans;
 
@@ -69,6 +70,18 @@ public static class PlanDraw
             || (security == SecurityShare.Some && Stream(seed, "has-security").Chance(1, SecureOneIn));
         return isSecure ? SecurityDraw.AddTo(plan, replicas) : plan;
     }
+
+    /// <summary>Gives each broker 1 to <paramref name="shardsMax"/> shards, counting its main one.</summary>
+    public static Plan WithShards(Plan plan, int shardsMax) => plan with
+    {
+        Nodes =
+        [
+            .. plan.Nodes.Select(node =>
+                node.IsBroker && Stream(plan.Seed, "shards", node.Id).Below(shardsMax) is > 0 and var more
+                    ? node with { Settings = node.Settings.Add(BrokerSettingTable.NetworkShards, $"{more}") }
+                    : node),
+        ],
+    };
 
     /// <summary>
     /// Returns an independent random stream for one purpose and entity, such as "client" and the client's id.

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 
 namespace Testbed.Tests.Engine.Wire;
@@ -8,4 +9,6 @@ public sealed class NamedFile : IFile
     public string Path => "topic-0/00000000000000000000.log";
 
     public long Length => 1 << 20;
+
+    public IFileLoan Lend() => throw new NotSupportedException();
 }

@@ -30,15 +30,12 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
     public Task Slow_reader_gets_large_fetches_intact() => ReadSlowly(fixture.Node);
 
     [LongClientFact]
-    public async Task Slow_reader_gets_large_fetches_intact_with_pipelines()
-    {
-        await using var node = await SecureNodes.Start(1, "socket.transport=pipelines");
-        await ReadSlowly(node);
-        foreach (var login in SecureFixture.Accepted(node))
-        {
-            Assert.Equal("ok", await ConfluentLogin.Try(login));
-        }
-    }
+    public Task Slow_reader_gets_large_fetches_intact_with_pipelines() =>
+        ReadSlowlyAndLogIn("socket.transport=pipelines");
+
+    [Fact]
+    public Task Slow_reader_gets_large_fetches_intact_with_network_shards() =>
+        ReadSlowlyAndLogIn("num.network.shards=2");
 
     [Theory]
     [InlineData("SASL_PLAINTEXT", "00100000")]                // a frame above sasl.server.max.receive.size
@@ -92,6 +89,16 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
         await Measure("until all are closed", node, steady, closing);
         crowd.ForEach(static one => one.Dispose());
         Assert.InRange(node.Log.Count(static letter => letter == '\n'), 0, 100);
+    }
+
+    private async Task ReadSlowlyAndLogIn(string setting)
+    {
+        await using var node = await SecureNodes.Start(1, setting);
+        await ReadSlowly(node);
+        foreach (var login in SecureFixture.Accepted(node))
+        {
+            Assert.Equal("ok", await ConfluentLogin.Try(login));
+        }
     }
 
     private static async Task LogIn(SecureNodes node)

@@ -18,12 +18,13 @@ public sealed class TestClusterTests(ITestOutputHelper output)
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);
 
     [Theory]
-    [InlineData("polling")]
-    [InlineData("pipelines")]
-    public async Task Records_survive_the_kill_of_each_leader(string transport)
+    [InlineData("socket.transport", "polling")]
+    [InlineData("socket.transport", "pipelines")]
+    [InlineData("num.network.shards", "2")]
+    public async Task Records_survive_the_kill_of_each_leader(string setting, string choice)
     {
         await using var kafka =
-            await TestCluster.Start(3, new Dictionary<string, string> { ["socket.transport"] = transport });
+            await TestCluster.Start(3, new Dictionary<string, string> { [setting] = choice });
         await kafka.CreateTopic("t");
         using var producer = Producer(kafka, config => config.EnableIdempotence = true);
         foreach (var value in new[] { "a", "b" })

@@ -1,0 +1,28 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Foundation;
+
+namespace Testbed.Net;
+
+/// <summary>The configuration of a <see cref="ShardHost"/>.</summary>
+public sealed record ShardOptions
+{
+    public required ShardId Id { get; init; }
+
+    /// <summary>The log directories as written in the settings, in order. Each becomes one disk.</summary>
+    public IReadOnlyList<string> LogDirectories { get; init; } = [];
+
+    public ITrace Trace { get; init; } = new RealTrace();
+
+    /// <summary>The maximum size of the returned buffers that the pool retains for reuse.</summary>
+    public long RetainedBufferBytesMax { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>
+    /// Avoids Linux-specific calls: uses Socket.Select instead of epoll, read and send instead of sendfile,
+    /// and fsync instead of fdatasync. Directories are not synced. Must be true outside Linux.
+    /// </summary>
+    public bool Portable { get; init; } = !OperatingSystem.IsLinux();
+
+    /// <summary>True to send and receive with Pipelines.Sockets.Unofficial, on the thread pool.</summary>
+    public bool UsesPipelines { get; init; }
+}
