@@ -104,6 +104,9 @@ internal static class NetLimits
     /// </summary>
     public const int LingerMs = 5_000;
 
+    /// <summary>How long the engine may take to read the bytes that arrived before a reset.</summary>
+    public const int ReadAfterResetMs = 1_000;
+
     /// <summary>The maximum number of addresses that are tried for one host name.</summary>
     public const int AddressesPerName = 8;
 

@@ -12,6 +12,7 @@ namespace Testbed.Net;
 ///   state        entered by                    receives  sends  left by
 ///   open         accept or connect             yes       yes    the peer's end of stream, Close, error
 ///   half-closed  the peer's end of stream      no        yes    all sent, Close, error, linger timeout
+///   broken       a reset or a failed send      yes       no     all read, Close, timeout
 ///   closed       any other exit listed above   no        no     -
 /// </code>
 /// After a half-close, the peer still receives the queued bytes and the responses of units of work that are
@@ -29,10 +30,11 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     private readonly Socket _socket;
     private readonly SendQueue _unsent;
     private IConnectionSink? _sink;        // the engine's receiver; set by Start
-    private int _slot = -1;                // the poller slot; -1 before Start and after closing
+    private int _slot = -1;                // the poller slot; -1 while the socket is not polled
     private PollEvents _interest;          // the events registered with the poller
     private bool _isPaused;
     private bool _hasPeerEnded;
+    private bool _isBroken;
     private bool _isBlocked;               // queued bytes wait for the socket to become writable
     private bool _isDirty;                 // in the network's list of connections to flush
     private bool _isClosed;
@@ -58,11 +60,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     public void Start(IConnectionSink sink)
     {
         _sink = sink;
-        if (!_isClosed)
-        {
-            _interest = Wanted();
-            _slot = _network.Poller.Add(this, _socket, _interest);
-        }
+        StartPolling();
     }
 
     public void Send(Lease lease, int start, int count) => Add(SendPiece.Of(lease, start, count));
@@ -78,6 +76,10 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     public void ResumeReading()
     {
         _isPaused = false;
+        if (_isBroken)
+        {
+            StartPolling();
+        }
         UpdateInterest();
     }
 
@@ -101,7 +103,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     {
         if ((events & PollEvents.Broken) != PollEvents.None && !IsReading)
         {
-            End(BrokenReason());
+            Break();
             return;
         }
         if ((events & PollEvents.Writable) != PollEvents.None && _isBlocked)
@@ -146,7 +148,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
                 UpdateInterest();
                 break;
             case SendProgress.Broken:
-                End(BrokenReason());
+                Break();
                 break;
             case SendProgress.FileUnreadable:
                 _shard.Trace.Mark("net.file-unreadable");
@@ -169,7 +171,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
                 _linger = _shard.SetTimer(_shard.Now.PlusMs(NetLimits.LingerMs), this, LingerToken);
                 break;
             case LingerToken:
-                End(CloseReason.Remote);
+                End(BrokenReason());
                 break;
         }
     }
@@ -183,7 +185,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
 
     private void Add(in SendPiece piece)
     {
-        if (_isClosed || piece.Count == 0)
+        if (_isClosed || _isBroken || piece.Count == 0)
         {
             piece.Release();
             return;
@@ -210,7 +212,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
             {
                 return;
             }
-            if (error != SocketError.Success)
+            if (error != SocketError.Success || (count == 0 && _isBroken))
             {
                 End(BrokenReason());
                 return;
@@ -234,6 +236,29 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         _hasPeerEnded = true;
         UpdateInterest();
         _shard.Post(this, PeerEndedToken);
+    }
+
+    /// <summary>
+    /// Gives the sink time to read what arrived before a reset. A producer with acks=0 causes a reset if it
+    /// closes its socket with an unread response or TLS session ticket.
+    /// </summary>
+    private void Break()
+    {
+        if (_hasPeerEnded)
+        {
+            End(CloseReason.Remote);
+            return;
+        }
+        if (!_isBroken)
+        {
+            (_isBroken, _isBlocked) = (true, false);
+            _unsent.Clear();
+            _linger = _shard.SetTimer(_shard.Now.PlusMs(NetLimits.ReadAfterResetMs), this, LingerToken);
+        }
+        if (_isPaused)
+        {
+            StopPolling();    // the poller reports a broken socket whatever the interest is
+        }
     }
 
     private void OnAllSent()
@@ -261,6 +286,24 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         (IsReading ? PollEvents.Readable : PollEvents.None)
         | (_isBlocked ? PollEvents.Writable : PollEvents.None);
 
+    private void StartPolling()
+    {
+        if (_slot < 0 && !_isClosed)
+        {
+            _interest = Wanted();
+            _slot = _network.Poller.Add(this, _socket, _interest);
+        }
+    }
+
+    private void StopPolling()
+    {
+        if (_slot >= 0)
+        {
+            _network.Poller.Remove(_slot);
+            _slot = -1;
+        }
+    }
+
     private void UpdateInterest()
     {
         var wanted = Wanted();
@@ -282,11 +325,7 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
         _isClosed = true;
         _closeReason = reason;
         _shard.Cancel(_linger);
-        if (_slot >= 0)
-        {
-            _network.Poller.Remove(_slot);
-            _slot = -1;
-        }
+        StopPolling();
         if (reason == CloseReason.Reset)
         {
             // Send RST, so that the peer does not mistake a truncated stream for a complete one.

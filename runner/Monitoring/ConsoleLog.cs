@@ -21,7 +21,7 @@ namespace Testbed.Runner.Monitoring;
 public sealed class ConsoleLog(NodeLog log) : ITraceListener
 {
     internal const string MoreFiles =
-        "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit)";
+        "let the broker open more files (ulimit -n, or LimitNOFILE in its systemd unit)";
 
     private readonly ClusterChangeReporter _news = new();
     private readonly ILogger _cluster = log.CreateLogger("cluster");

@@ -121,6 +121,27 @@ public sealed class ConnectionTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task Bytes_that_arrived_before_a_reset_are_received_after_a_pause(int responseBytes)
+    {
+        await using var shard = new TestShard(Transport.Epoll);
+        var host = new PlainHost();
+        using var peer = new Peer(await shard.Listen(host));
+        var connection = await Deadline.Of(host.Opened);
+        await shard.Run(s =>
+        {
+            connection.PauseReading();
+            peer.Send(new byte[10_000]);
+            peer.Reset();
+            connection.Send(s.Buffers.Rent(1), 0, responseBytes);
+            s.SetTimer(s.Now.PlusMs(20), new Resume(connection), 0);
+        });
+        Assert.Equal(CloseReason.Reset, await Deadline.Of(host.Closed));
+        Assert.Equal((10_000, 0), await shard.Run(s => (host.ReceivedBytes, s.Buffers.OutstandingCount)));
+    }
+
+    [Theory]
     [InlineData(Transport.Epoll, CloseReason.Local, true)]
     [InlineData(Transport.Epoll, CloseReason.Malformed, true)]
     [InlineData(Transport.Epoll, CloseReason.Reset, false)]
@@ -181,5 +202,10 @@ public sealed class ConnectionTests
             Assert.Equal(0, s.Buffers.OutstandingCount);
         });
         await Deadline.Of(host.Closed);
+    }
+
+    private sealed class Resume(IConnection connection) : IWork
+    {
+        public void Run(long token) => connection.ResumeReading();
     }
 }

@@ -38,13 +38,19 @@ public sealed class RelayTests
         }
     }
 
-    [Fact]
-    public void A_paused_server_gets_the_last_bytes_before_the_close()
+    [Theory]
+    [InlineData(CloseReason.Remote)]
+    [InlineData(CloseReason.Reset)]
+    public void A_paused_server_gets_the_last_bytes_before_the_close(CloseReason reason)
     {
         var pair = Relayed(1);
         pair.Server.Connection!.PauseReading();
         pair.Client.Send("last");
         Run(pair);
+        if (reason == CloseReason.Reset)
+        {
+            pair.World.Network.ResetConnections(Pair.ServerId, Pair.ClientId);
+        }
         pair.Client.Connection!.Close(CloseReason.Local);
         Run(pair);
         Assert.Null(pair.Server.Closed);
@@ -52,7 +58,7 @@ public sealed class RelayTests
         pair.Server.Connection.ResumeReading();
         Run(pair);
 
-        Assert.Equal(("last", CloseReason.Remote), (pair.Server.ReceivedText, pair.Server.Closed));
+        Assert.Equal(("last", reason), (pair.Server.ReceivedText, pair.Server.Closed));
     }
 
     [Fact]

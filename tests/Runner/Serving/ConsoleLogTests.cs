@@ -61,7 +61,7 @@ public sealed class ConsoleLogTests
     public void A_listener_that_rests_is_told_with_the_limit_to_raise() =>
         Assert.Equal(
             "warning: no new connections on port 9092 for a moment: TooManyOpenSockets. If this goes on, "
-                + "let the broker open more files (`ulimit -n`, or LimitNOFILE in its systemd unit) or "
+                + "let the broker open more files (ulimit -n, or LimitNOFILE in its systemd unit) or "
                 + "reduce the number of client connections.\n",
             Told(new AcceptingPaused(9092, "TooManyOpenSockets")));
 
@@ -69,7 +69,7 @@ public sealed class ConsoleLogTests
     public void Files_that_wait_to_be_opened_are_told_with_the_limit_to_raise() =>
         Assert.Equal(
             "warning: /data waits for a file descriptor: the broker has reached its limit of open files "
-                + "and connections. If this goes on, let the broker open more files (`ulimit -n`, or "
+                + "and connections. If this goes on, let the broker open more files (ulimit -n, or "
                 + "LimitNOFILE in its systemd unit).\n",
             Told(new DescriptorsAwaited("/data")));
 

@@ -115,8 +115,8 @@ internal sealed class MainEnd(IShard shard, NetworkAddress remote, IShard socket
             _latest = _latest with { Input = default };    // an idle connection must not keep a buffer alive
         }
 
-        // As on a socket, an orderly end comes after the last byte, and only while reading.
-        if (_latest.Closed is { } reason && (reason != CloseReason.Remote || !_isPaused))
+        // As on a socket, the end comes after the last byte, and an orderly end only while reading.
+        if (_latest.Closed is { } reason && UnreadBytes == 0 && (reason != CloseReason.Remote || !_isPaused))
         {
             Close(reason);
         }
