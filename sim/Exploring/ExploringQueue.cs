@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using Testbed.Foundation;
 
 namespace Testbed.Sim.Exploring;
@@ -168,26 +169,12 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
             {
                 return;
             }
-            if (!FollowsAnother(index))
+            if (!_waiting.FollowsAnother(index))
             {
                 _ready.Add(next);
                 _readyAt.Add(index);
             }
         }
-    }
-
-    /// <summary>Whether an earlier event must run before the event at this index.</summary>
-    private bool FollowsAnother(int index)
-    {
-        var next = _waiting[index].Event;
-        for (var earlier = index - 1; earlier >= 0; earlier--)
-        {
-            if (EventOrder.IsKept(_waiting[earlier].Event, next))
-            {
-                return true;
-            }
-        }
-        return false;
     }
 }
 
@@ -217,6 +204,7 @@ internal static class EventOrder
     /// shard, events that share a work object, and two actions of the simulator. Other pairs may be swapped,
     /// such as completions on different files or arrivals on different connections.
     /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsKept(in SimEvent one, in SimEvent other) =>
         ReferenceEquals(one.Work, other.Work)
         || (one.Kind == other.Kind

@@ -43,6 +43,22 @@ internal sealed class WaitingEvents
             ? -1
             : Count - 1 - PositionOf(handle.Slot);
 
+    /// <summary>Whether an earlier event must run before the event at this index.</summary>
+    public bool FollowsAnother(int index)
+    {
+        var slots = CollectionsMarshal.AsSpan(_slots);
+        var keys = CollectionsMarshal.AsSpan(_keys)[^(index + 1)..];
+        var next = slots[keys[0].Slot].Event.Event;
+        foreach (var earlier in keys[1..])
+        {
+            if (EventOrder.IsKept(slots[earlier.Slot].Event.Event, next))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public void RemoveAt(int index)
     {
         var position = Count - 1 - index;
@@ -118,9 +134,9 @@ internal sealed class ActorTable
         var count = _kinds.Count + _works.Count;
         if (happening.Kind == SimEventKind.Network)
         {
-            return _works.TryAdd(happening.Work, count) ? count : _works[happening.Work];
+            return _works.TryGetValue(happening.Work, out var known) ? known : _works[happening.Work] = count;
         }
         var kind = (happening.Shard?.Id.Node.Value ?? -1, happening.Kind);
-        return _kinds.TryAdd(kind, count) ? count : _kinds[kind];
+        return _kinds.TryGetValue(kind, out var actor) ? actor : _kinds[kind] = count;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
@@ -12,6 +13,9 @@ namespace Testbed.Sim.Workloads;
 internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
 {
     public const long RequestTimeoutMs = 5_000;
+
+    // By user. Clients share them, because each instance hashes a SCRAM password 4,096 times.
+    private readonly Dictionary<string, SaslCredentials> _credentials = [];
 
     public void Start(ClientPlan client, IShard shard)
     {
@@ -127,8 +131,11 @@ internal sealed class ClientPrograms(Cluster cluster, ExpectedState expected)
         var isApp = cluster.Plan.Clients.Any(
             one => one.Id == client.Value && one is ProducerPlan or ConsumerPlan);
         var user = isApp ? SimUsers.App : SimUsers.Admin;
-        return cluster.Plan.Security is { } security
-            ? new ConnectionSecurity { Sasl = SimUsers.Credentials(security.Mechanism, user) }
-            : ConnectionSecurity.Plaintext;
+        if (cluster.Plan.Security is not { } security)
+        {
+            return ConnectionSecurity.Plaintext;
+        }
+        _credentials.TryAdd(user, SimUsers.Credentials(security.Mechanism, user));
+        return new ConnectionSecurity { Sasl = _credentials[user] };
     }
 }
