@@ -26,7 +26,7 @@ internal static class BundledAssemblies
 
     public static void LoadSoon()
     {
-        if (IsSingleFile)
+        if (!ProgramVersion.IsSimulatorOnly && IsSingleFile)
         {
             new Thread(Load) { IsBackground = true, Name = "load assemblies" }.Start();
         }

@@ -57,12 +57,11 @@ public static class CommandLine
     public static (ParseResult Parsed, IReadOnlyList<string> Mistakes) Parse(
         IReadOnlyList<string> args, Output output)
     {
-        // A node would keep the code of all other commands in memory for as long as it runs.
-        var root = args is ["start", ..] ? new(Description) { StartCommand.Build(output) } : Root(output);
+        var root = RootFor(args, output);
         var checks = new CommandChecks(root);
         var parsed = root.Parse(args, Parsing);
         return (parsed, UnknownCommand(parsed) is { } unknown
-            ? [$"there is no command '{unknown}'."]
+            ? [$"there is no command '{unknown}'{(ProgramVersion.IsSimulatorOnly ? " in this build" : "")}."]
             : checks.Mistakes(parsed));
     }
 
@@ -102,6 +101,20 @@ public static class CommandLine
     {
         output.Flush();
         return Task.FromResult(ExitCode.Ok);
+    }
+
+    private static RootCommand RootFor(IReadOnlyList<string> args, Output output)
+    {
+        if (ProgramVersion.IsSimulatorOnly)
+        {
+            return new("The simulator. For the other commands, publish without -p:SimulatorOnly=true.")
+            {
+                SimCommand.Build(output), ExploreCommand.Build(output),
+            };
+        }
+
+        // A node would keep the code of all other commands in memory for as long as it runs.
+        return args is ["start", ..] ? new(Description) { StartCommand.Build(output) } : Root(output);
     }
 
     /// <summary>Builds the command tree. This is the only list of all top-level commands.</summary>

@@ -36,6 +36,11 @@ internal sealed class AssemblyFlag
 
     private static IScenarioSource Load(string path, Plan plan)
     {
+        if (ProgramVersion.IsSimulatorOnly)
+        {
+            throw CommandException.NothingRun(
+                "native code cannot load a test project; use a build without -p:SimulatorOnly=true.");
+        }
         var folder = Path.GetDirectoryName(path) ?? path;
         if (!File.Exists(path) || !File.Exists(Path.Combine(folder, $"{Package}.dll")))
         {

@@ -28,6 +28,9 @@ internal sealed class NoWaitContext : SynchronizationContext
     /// <summary>The number of continuations posted to this context. They are never run.</summary>
     public int PostedCount => Volatile.Read(ref _postedCount);
 
+    /// <summary>In native code, a monitor waits in a <see cref="Lock"/>.</summary>
+    private static Type MonitorType => ProgramVersion.IsSimulatorOnly ? typeof(Lock) : typeof(Monitor);
+
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
         var ended = IsMonitor()
@@ -49,7 +52,7 @@ internal sealed class NoWaitContext : SynchronizationContext
     /// code, because inlined library methods do not appear on the stack.
     /// </summary>
     private static bool IsMonitor() => new StackTrace().GetFrames()
-        .Select(static frame => frame.GetMethod())
-        .Any(static method => method?.DeclaringType == typeof(Monitor)
-            && method.Name.StartsWith(nameof(Monitor.Enter), StringComparison.Ordinal));
+        .Select(DiagnosticMethodInfo.Create)
+        .Any(static method => method?.DeclaringTypeName == MonitorType.FullName
+            && method!.Name.Contains(nameof(Monitor.Enter), StringComparison.Ordinal));
 }
