@@ -86,7 +86,7 @@ internal readonly ref struct HuffmanCode
     /// </summary>
     public int DecodeLiterals(scoped ref BitReader input, scoped Span<byte> into)
     {
-        var fast = _fast;
+        var fast = _fast[..FastSize];
         var count = 0;
         while (into.Length - count >= CodesPerRefill && !input.IsPastEnd)
         {
@@ -94,14 +94,15 @@ internal readonly ref struct HuffmanCode
             var (bits, used) = (input.Bits, 0);
             for (var i = 0; i < CodesPerRefill; i++)
             {
-                int entry = fast[(int)((bits >> used) & (FastSize - 1))];
+                int entry = fast[(int)(bits & (FastSize - 1))];
                 if (entry is 0 or >= 256 * 16)
                 {
                     input.Skip(used);
                     return count;
                 }
-                into[count++] = (byte)(entry >> 4);
-                used += entry & 15;
+                into[count++] = unchecked((byte)(entry >> 4));
+                bits >>= entry & 15;
+                used = unchecked(used + (entry & 15));
             }
             input.Skip(used);
         }
@@ -160,13 +161,12 @@ internal readonly ref struct HuffmanCode
         }
     }
 
+    /// <summary>Reverses 16 bits by swapping ever larger neighbours, and drops the unused ones.</summary>
     private static int Reversed(int code, int length)
     {
-        var reversed = 0;
-        for (var i = 0; i < length; i++)
-        {
-            reversed = (reversed << 1) | ((code >> i) & 1);
-        }
-        return reversed;
+        code = ((code & 0x5555) << 1) | ((code >> 1) & 0x5555);
+        code = ((code & 0x3333) << 2) | ((code >> 2) & 0x3333);
+        code = ((code & 0x0F0F) << 4) | ((code >> 4) & 0x0F0F);
+        return (((code & 0xFF) << 8) | (code >> 8)) >> (16 - length);
     }
 }

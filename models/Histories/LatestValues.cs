@@ -11,9 +11,9 @@ namespace Testbed.Models.Histories;
 public sealed class LatestValues(string name)
 {
     // Maps a key to the numbers of its values, and each number to whether it is a tombstone.
-    private readonly SortedDictionary<long, SortedDictionary<long, bool>> _sent = [];
+    private readonly Dictionary<long, SortedDictionary<long, bool>> _sent = [];
     private readonly SortedDictionary<long, long> _acknowledged = [];
-    private readonly SortedDictionary<long, long> _read = [];
+    private readonly Dictionary<long, long> _read = [];
 
     /// <summary>The number of keys with at least one acknowledged value.</summary>
     public int KeyCount => _acknowledged.Count;

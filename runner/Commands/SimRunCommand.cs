@@ -41,20 +41,26 @@ internal sealed class SimRunCommand
             {
                 RuntimeRestart.With(WorkerProgram.Fast);
             }
-            return new SimRunCommand(flags, output, parsed).Run();
+            return new SimRunCommand(flags, output, parsed).Run(output);
         });
         return command;
     }
 
-    private int Run()
+    private int Run(Output output)
     {
         var exitCode = ExitCode.Ok;
         foreach (var seed in _seeds.All())
         {
-            var result = _runner.Run(_draw(seed), _replay(seed));
-            _printer.Print(result);
-            exitCode = result.IsOk ? exitCode : ExitCode.Failed;
+            exitCode = Passes(seed) ? exitCode : ExitCode.Failed;
+            PlanWorker.CollectAfterRun(output);
         }
         return exitCode;
+    }
+
+    private bool Passes(ulong seed)
+    {
+        var result = _runner.Run(_draw(seed), _replay(seed));
+        _printer.Print(result);
+        return result.IsOk;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class Cluster
     /// </summary>
     private const long NotedWithinMs = 2_000;
 
-    private readonly SortedDictionary<int, BrokerMachine> _machines = [];
+    private readonly Dictionary<int, BrokerMachine> _machines = [];
     private readonly LossBudget _budget;
 
     public Cluster(World world, Plan plan, OracleSet oracles)

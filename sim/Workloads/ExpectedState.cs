@@ -20,7 +20,7 @@ public sealed class ExpectedState
 
     private readonly World _world;
     private readonly Plan _plan;
-    private readonly SortedDictionary<string, ExpectedTopic> _topics = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ExpectedTopic> _topics = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, GroupHistory> _groups = new(StringComparer.Ordinal);
 
     internal ExpectedState(World world, Plan plan, OracleSet oracles)

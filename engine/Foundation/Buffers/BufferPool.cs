@@ -6,7 +6,7 @@ namespace Testbed.Foundation;
 
 /// <summary>
 /// A pool of buffers whose sizes are powers of two, from 256 bytes. Keeps at most <c>retainedBytesMax</c>
-/// bytes of free buffers. With <c>poison</c>, fills a buffer with 0xA5 when rented and 0xDB when returned, so
+/// bytes of free buffers. With <c>poison</c>, fills a new buffer with 0xA5 and a returned one with 0xDB, so
 /// that the simulator exposes uninitialized reads and use after release.
 /// </summary>
 public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
@@ -25,7 +25,8 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     {
         Invariant.Assert(sizeBytes >= 0);
         var bucket = BucketOf(sizeBytes);
-        if (!_free[bucket].TryPop(out var lease))
+        var isNew = !_free[bucket].TryPop(out var lease);
+        if (lease is null)
         {
             lease = new Lease(this, new byte[1 << (bucket + SmallestLog2)]);
         }
@@ -35,7 +36,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         }
         OutstandingCount++;
         lease.Handed();
-        if (poison)
+        if (poison && isNew)
         {
             lease.Span.Fill(RentedPoison);
         }

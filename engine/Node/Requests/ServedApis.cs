@@ -23,10 +23,10 @@ public sealed class ServedApis
     /// <summary>Registers a handler, or replaces the API's handler.</summary>
     public void Add(IRequestHandler handler)
     {
-        _entries.RemoveAll(entry => entry.Key == handler.Api);
-        _handlers[(int)handler.Api] = handler;
-        _entries.Add(ApiCatalogue.Of(handler.Api));
-        _entries.Sort(static (left, right) => left.Key.CompareTo(right.Key));
+        var key = handler.Api;
+        Hide(key);
+        _handlers[(int)key] = handler;
+        _entries.Insert(_entries.FindLastIndex(entry => entry.Key < key) + 1, ApiCatalogue.Of(key));
     }
 
     /// <summary>Keeps serving an API, but leaves it out of <see cref="Entries"/>.</summary>

@@ -28,8 +28,18 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
         {
             output.WriteLine(Run(plan, shown).Write());
             output.Flush();
+            CollectAfterRun(output);
         }
         return ExitCode.Ok;
+    }
+
+    /// <summary>A collection costs little between two runs, because almost all objects are dead.</summary>
+    internal static void CollectAfterRun(Output output)
+    {
+        if (output.OwnsProcess)
+        {
+            GC.Collect(1);
+        }
     }
 
     private IEnumerable<string> Lines()

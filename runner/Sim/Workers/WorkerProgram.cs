@@ -25,6 +25,7 @@ public sealed record WorkerProgram(
         "DOTNET_ReadyToRun=0",
         "DOTNET_gcConcurrent=0",
         "DOTNET_GCgen0size=10000000",       // hexadecimal
+        "DOTNET_GCSegmentSize=40000000",    // young objects get at most half of this
         "DOTNET_GCgen1MaxSize=10000000",
         "DOTNET_GCRetainVM=1",
         "DOTNET_GCLOHThreshold=200000",     // buffers up to 2 MiB count as young objects too

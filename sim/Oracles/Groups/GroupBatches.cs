@@ -11,10 +11,10 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class GroupBatches(ReplicaLogs replicas)
 {
-    private readonly SortedDictionary<(int Node, TopicPartition Partition), Queue<GroupLogEntry>> _waiting =
+    private readonly Dictionary<(int Node, TopicPartition Partition), Queue<GroupLogEntry>> _waiting =
         [];
 
-    private readonly SortedDictionary<(TopicPartition Partition, int Epoch, long Base), List<GroupLogEntry>>
+    private readonly Dictionary<(TopicPartition Partition, int Epoch, long Base), List<GroupLogEntry>>
         _batches = [];
 
     public void OnWritten(NodeId node, TopicPartition partition, IEnumerable<GroupLogEntry> records)

@@ -15,7 +15,7 @@ public sealed class MetadataImages
     private const string PromiseId = "K7";
 
     private readonly BufferPool _buffers = new(retainedBytesMax: 1 << 20, poison: false);
-    private readonly SortedDictionary<long, (uint Digest, NodeId Node)> _seen = [];    // by offset
+    private readonly Dictionary<long, (uint Digest, NodeId Node)> _seen = [];    // by offset
 
     public void Check(World world, NodeId node, MetadataImage image)
     {

@@ -14,7 +14,7 @@ public sealed class MetadataIsTheSame : IOracle
 {
     public const string PromiseId = "K5";
 
-    private readonly SortedDictionary<(int Epoch, long Offset), (uint Crc, NodeId Node)> _batches = [];
+    private readonly Dictionary<(int Epoch, long Offset), (uint Crc, NodeId Node)> _batches = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

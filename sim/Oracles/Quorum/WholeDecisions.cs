@@ -15,7 +15,7 @@ public sealed class WholeDecisions : IOracle
 {
     public const string PromiseId = "C6";
 
-    private readonly SortedSet<long> _ends = [];    // end offsets of the metadata batches of all nodes
+    private readonly HashSet<long> _ends = [];    // end offsets of the metadata batches of all nodes
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -21,7 +21,7 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
 
     private readonly TransactionTrace _trace = new();
     private readonly SortedDictionary<TopicPartition, CommittedTransactions> _partitions = [];
-    private readonly SortedDictionary<TopicPartition, BatchAppended> _lastCommitted = [];
+    private readonly Dictionary<TopicPartition, BatchAppended> _lastCommitted = [];
     private readonly SortedDictionary<string, TransactionEntry> _entries = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, BegunTransaction> _latest = [];    // by producer id
     private readonly List<BegunTransaction> _torn = [];

@@ -17,7 +17,7 @@ public sealed class BufferPoolTests
         Assert.Equal(capacity, new BufferPool(0, poison: false).Rent(sizeBytes).Capacity);
 
     [Fact]
-    public void A_poisoning_pool_fills_what_is_rented_and_what_comes_back()
+    public void A_poisoning_pool_fills_what_is_new_and_what_comes_back()
     {
         var pool = new BufferPool(1 << 20, poison: true);
         var lease = pool.Rent(300);
@@ -27,7 +27,7 @@ public sealed class BufferPoolTests
         lease.Release();
         Assert.DoesNotContain(memory.ToArray(), value => value != BufferPool.ReturnedPoison);
         Assert.Same(lease, pool.Rent(300));
-        Assert.DoesNotContain(memory.ToArray(), value => value != BufferPool.RentedPoison);
+        Assert.DoesNotContain(memory.ToArray(), value => value != BufferPool.ReturnedPoison);
     }
 
     [Fact]
