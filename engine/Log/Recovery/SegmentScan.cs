@@ -33,7 +33,7 @@ internal sealed class SegmentScan(
         var length = segment.File!.Length;
         while (segment.SizeBytes < length)
         {
-            Reserve((int)long.Min(PieceBytes, length - segment.SizeBytes));
+            Reserve(PieceBytes);
             var read = await store.Disk.Read(segment.File, segment.SizeBytes, _piece.Memory);
             if (!read.IsOk)
             {
