@@ -76,8 +76,7 @@ internal sealed class NodeMeters
         Count("underminisrpartitioncount", "Led partitions that refuse acks=all.", static it =>
             it.IsUnderMinIsr);
         Gauge(Replicas + "underreplicatedpartitions", "Led partitions with a shrunk ISR.", static it =>
-            it.OwnPartitions.Count(
-                one => one.State.Leader == it.Status.Id && NodeReading.IsUnderReplicated(one.State)));
+            it.Own.UnderReplicated.Count);
         Gauge("testbed.follower.lag.max", "The most records that a follower lacks.", static it =>
             it.Status.Replicas.Max(static one => (long?)one.FollowerLag) ?? 0);
         Gauges("testbed.groups", "Groups that this broker coordinates.", static it =>

@@ -25,6 +25,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     private readonly ClockWatch _clock = new(log.Time);
     private readonly Lock _lock = new();
     private volatile NodeMeters? _meters;
+    private volatile OwnReplicas? _replicas;    // of the latest reading
     private long _descriptorsLackedAt;    // a timestamp of the log's clock; 0 for never
 
     /// <summary>Set once the node listens.</summary>
@@ -91,6 +92,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
                     LacksDescriptors =
                         lackedAt != 0 && log.Time.GetElapsedTime(lackedAt) < DescriptorsRemembered,
                     ClockJump = _clock.RecentJump(),
+                    Own = _replicas = OwnReplicas.Of(status, _replicas),
                 };
         }
         catch (TimeoutException)

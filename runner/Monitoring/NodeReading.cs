@@ -40,28 +40,17 @@ public sealed record NodeReading(NodeStatus Status)
     public IReadOnlyList<PartitionImage> Partitions =>
         field ??= [.. Status.Image.Topics.SelectMany(static it => it.Partitions)];
 
-    /// <summary>The partitions that have a replica on this node.</summary>
-    public IReadOnlyList<(TopicImage Topic, PartitionImage State)> OwnPartitions =>
-        field ??= Status.Image.PartitionsOn(Status.Id);
-
     public IReadOnlyList<HealthProblem> Problems => field ??= [.. OfMachine(), .. OfCluster()];
 
     /// <summary>The reason why clients should use another node; null if there is none.</summary>
     public string? NotReady =>
-        Status.NotReady ?? (Offline is [var first, ..] ? $"its replica {first} is offline" : null);
+        Status.NotReady ?? (Own.Offline is [var first, ..] ? $"its replica {first} is offline" : null);
 
-    /// <summary>The replicas of this broker that the metadata assigns to no working directory.</summary>
-    private List<string> Offline => field ??= Status.Image.Broker(Status.Id) is not { IsActive: true } own
-        ? []
-        : [
-            .. from one in OwnPartitions
-               where !own.HasOnline(one.State.DirectoryOf(own.Id.Value))
-               select $"{one.Topic.Name}-{one.State.Index}",
-        ];
-
-    /// <summary>Whether replicas are outside the ISR, apart from those that a reassignment adds.</summary>
-    public static bool IsUnderReplicated(PartitionImage it) =>
-        it.Isr.Count < it.Replicas.Count - it.AddingReplicas.Count;
+    internal OwnReplicas Own
+    {
+        get => field ??= OwnReplicas.Of(Status);
+        init;
+    }
 
     private IEnumerable<HealthProblem> OfMachine()
     {
@@ -69,9 +58,10 @@ public sealed record NodeReading(NodeStatus Status)
         {
             if (disk.OfflineReason is { } reason)
             {
+                // A reason may end with advice of its own, which the fix would repeat.
                 yield return new(
                     "directory-offline",
-                    $"the log directory {disk.Path} is offline: {reason}",
+                    $"the log directory {disk.Path} is offline: {reason.Split("; ")[0]}",
                     "Repair or mount the disk, or free some space, and restart the node");
             }
             if (ClusterHealth.OfSpace(disk.Path, disk.UsableBytes, disk.TotalBytes) is { } full)
@@ -79,11 +69,11 @@ public sealed record NodeReading(NodeStatus Status)
                 yield return full;
             }
         }
-        if (Offline.Count > 0 && Disks.All(static it => it.OfflineReason is null))
+        if (Own.Offline.Count > 0 && Disks.All(static it => it.OfflineReason is null))
         {
             yield return new(
                 "replica-offline",
-                $"the files of {ClusterHealth.Named(Offline, NamesMax)} are lost on this broker",
+                $"the files of {ClusterHealth.Named(Own.Offline, NamesMax)} are lost on this broker",
                 "Restore their log directory, or give up their records with testbed leader-election "
                     + "--election-type unclean");
         }
@@ -110,17 +100,15 @@ public sealed record NodeReading(NodeStatus Status)
 
     private IEnumerable<HealthProblem> OfCluster()
     {
-        // Without a controller the metadata stands still, so the other problems are the last known ones.
         HealthProblem[] alone = Status.Controller != NodeId.None || HasFailed ? [] :
         [
-            new("no-controller", "the node reaches no active controller",
+            new("no-controller", "the node reaches no active controller, so its metadata may be outdated",
                 $"Check its network, and that {ClusterHealth.MajorityRuns}"),
         ];
         var down = Status.Image.Brokers.Where(it => it.IsFenced && it.Id != Status.Id)
             .Select(static it => ClusterHealth.BrokerDown(it.Id, it.Endpoints[0].Address));
         var behind =
-            from one in OwnPartitions
-            where one.State.Leader == Status.Id && IsUnderReplicated(one.State)
+            from one in Own.UnderReplicated
             from replica in one.State.Replicas.Except(one.State.Isr).Except(one.State.AddingReplicas)
             where Status.Image.Broker(new NodeId(replica)) is { IsActive: true }
             group $"{one.Topic.Name}-{one.State.Index}" by replica into names

@@ -70,22 +70,25 @@ public sealed class StartSettings(
         }
     }
 
+    private static string NotRead(int count, string reason) => count == 1
+        ? $"1 setting in a KAFKA_ variable of the environment is not read, because {reason}"
+        : $"{count} settings in KAFKA_ variables of the environment are not read, because {reason}";
+
     private IReadOnlyList<KeyValuePair<string, string>> WithoutFile()
     {
         var variables = KafkaVariables.Read(environment);
         if (!KafkaVariables.AreForNode(environment))
         {
             Notice = variables.Count == 0 ? null
-                : $"{variables.Count} settings in KAFKA_ variables of the environment are not read, because "
-                    + "KAFKA_PROCESS_ROLES is not set";
+                : NotRead(variables.Count, "KAFKA_PROCESS_ROLES is not set");
             // Keep settings such as authorizer.class.name, so that the node does not run without the
             // protection that the user expects.
             var protective = variables.Where(static one =>
                 ProtectiveSettings.Restricts(one.Key, one.Value.Trim())).ToList();
             return protective.Count == 0 ? QuickStart : [.. QuickStart, .. protective];
         }
-        Notice = $"{variables.Count} settings are read from the KAFKA_ variables of the environment, as "
-            + "Kafka's container image does; --config turns that off";
+        Notice = $"{variables.Count} {(variables.Count == 1 ? "setting is" : "settings are")} read from the "
+            + "KAFKA_ variables of the environment, as Kafka's container image does; --config turns that off";
         return variables;
     }
 
@@ -97,8 +100,7 @@ public sealed class StartSettings(
     {
         var ignored = KafkaVariables.Read(environment);
         Notice = !KafkaVariables.AreForNode(environment) ? null
-            : $"{ignored.Count} settings in KAFKA_ variables of the environment are not read, because "
-                + "--config names a file; give them with --override";
+            : NotRead(ignored.Count, "--config names a file; use --override");
         return PropertiesFile.Read("--config", file);
     }
 

@@ -38,7 +38,8 @@ function Console({ readOnly }) {
     </header>
     <main>
       ${problems.map(problem => html`<${Problem} words=${`Node ${own.id}: ${problem.words}`} fix=${problem.fix} />`)}
-      <${Page} key=${hash} parameters=${parameters} readOnly=${readOnly} />
+      <${Page} key=${hash} parameters=${parameters} readOnly=${readOnly}
+        isCutOff=${problems.some(problem => problem.kind === 'no-controller')} />
     </main>`;
 }
 

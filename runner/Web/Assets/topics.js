@@ -7,7 +7,7 @@ import { Settings } from './settings.js';
 const trouble = topic => topic.leaderless > 0 ? `${plural(topic.leaderless, 'partition')} without leader`
   : topic.underReplicated > 0 && `${count(topic.underReplicated)} under-replicated`;
 
-export function Topics({ readOnly }) {
+export function Topics({ readOnly, isCutOff }) {
   const topics = useData('topics');
   const work = useWork();
   const create = values => work.start(async () => {
@@ -32,7 +32,7 @@ export function Topics({ readOnly }) {
       <${Table} label="Topics" id=${it => it.name} find=${it => it.name} empty="There are no topics that you may see."
         rows=${rows.toSorted((a, b) => !trouble(a) - !trouble(b) || a.isInternal - b.isInternal)} columns=${[
           ['Topic', it => html`<a href=${href('topic', { name: it.name })}>${it.name}</a>`, 'long'],
-          ['State', it => html`<${Verdict} problem=${trouble(it)} otherwise="in sync" />`],
+          ['State', it => html`<${Verdict} problem=${trouble(it) || isCutOff && 'unknown'} otherwise="in sync" />`],
           ['Partitions', it => count(it.partitions), 'number'],
           ['Replicas', it => it.replicas, 'number'],
         ]} />`}
