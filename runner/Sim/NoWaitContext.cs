@@ -29,7 +29,9 @@ internal sealed class NoWaitContext : SynchronizationContext
     public int PostedCount => Volatile.Read(ref _postedCount);
 
     /// <summary>In native code, a monitor waits in a <see cref="Lock"/>.</summary>
-    private static Type MonitorType => ProgramVersion.IsSimulatorOnly ? typeof(Lock) : typeof(Monitor);
+    private static (Type Type, string Method) MonitorWait => ProgramVersion.IsSimulatorOnly
+        ? (typeof(Lock), nameof(Lock.TryEnter))
+        : (typeof(Monitor), nameof(Monitor.Enter));
 
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
@@ -53,6 +55,6 @@ internal sealed class NoWaitContext : SynchronizationContext
     /// </summary>
     private static bool IsMonitor() => new StackTrace().GetFrames()
         .Select(DiagnosticMethodInfo.Create)
-        .Any(static method => method?.DeclaringTypeName == MonitorType.FullName
-            && method!.Name.Contains(nameof(Monitor.Enter), StringComparison.Ordinal));
+        .Any(static method => method?.DeclaringTypeName == MonitorWait.Type.FullName
+            && method!.Name.StartsWith(MonitorWait.Method, StringComparison.Ordinal));
 }

@@ -25,21 +25,21 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     {
         Invariant.Assert(sizeBytes >= 0);
         var bucket = BucketOf(sizeBytes);
-        var isNew = !_free[bucket].TryPop(out var lease);
-        if (lease is null)
-        {
-            lease = new Lease(this, new byte[1 << (bucket + SmallestLog2)]);
-        }
-        else
+        if (_free[bucket].TryPop(out var lease))
         {
             _retainedBytes -= lease.Capacity;
         }
+        else
+        {
+            var bytes = new byte[1 << (bucket + SmallestLog2)];
+            if (poison)
+            {
+                bytes.AsSpan().Fill(RentedPoison);
+            }
+            lease = new Lease(this, bytes);
+        }
         OutstandingCount++;
         lease.Handed();
-        if (poison && isNew)
-        {
-            lease.Span.Fill(RentedPoison);
-        }
         return lease;
     }
 
