@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -27,7 +28,7 @@ public sealed class ClientFetchSession
     /// </summary>
     public void Fill(FetchRequest request, IReadOnlyList<PartitionFetchSpec> fetches)
     {
-        var isSame = ReferenceEquals(fetches, _inOrder);
+        var isSame = ReferenceEquals(fetches, _inOrder) || fetches.SequenceEqual(_inOrder);
         if (!isSame && HasRecreatedTopic(fetches))
         {
             Restart();
@@ -36,6 +37,7 @@ public sealed class ClientFetchSession
         request.SessionEpoch = _epoch;
         if (isSame)
         {
+            _inOrder = fetches;
             return;
         }
         var cached = new Dictionary<TopicPartition, PartitionFetchSpec>(fetches.Count);

@@ -22,6 +22,7 @@ public sealed class ProducerStates
     private readonly SortedDictionary<long, ProducerState> _byId = [];
     private readonly LinkedList<ProducerState> _byIdleness = new();    // longest idle first
     private readonly TransactionBounds _transactions = new();          // open and undecided transactions
+    private bool _hadTransaction;    // false saves each fetch five cache misses
 
     public int Count => _byId.Count;
 
@@ -46,8 +47,8 @@ public sealed class ProducerStates
         Offset.Min(highWatermark, Offset.Min(firstOpen ?? highWatermark, firstUndecided ?? highWatermark));
 
     /// <summary>Returns the last stable offset of this partition.</summary>
-    public Offset LastStableOffset(Offset highWatermark) =>
-        LastStableOffset(highWatermark, _transactions.FirstOpen, _transactions.FirstUndecided(highWatermark));
+    public Offset LastStableOffset(Offset highWatermark) => !_hadTransaction ? highWatermark
+        : LastStableOffset(highWatermark, FirstOpenTransaction, _transactions.FirstUndecided(highWatermark));
 
     /// <summary>Returns the producer's state, or null if the producer is unknown.</summary>
     public ProducerState? Find(ProducerId id) => _byId.GetValueOrDefault(id.Value);
@@ -284,6 +285,7 @@ public sealed class ProducerStates
     private void Begin(ProducerState state, Offset first)
     {
         state.BeginTransaction(first);
+        _hadTransaction = true;
         _transactions.Begin(first);
     }
 

@@ -141,7 +141,7 @@ public sealed class LeaderCore
     /// <summary>Advances the high watermark as far as possible. Returns true if it moved.</summary>
     public bool Commit(in LeaderSettings terms, Instant now)
     {
-        if (!HasEnoughInSync(terms))
+        if (HighWatermark >= _end || !HasEnoughInSync(terms))
         {
             return false;
         }

@@ -40,6 +40,20 @@ public sealed class FetchSessionsTests
     }
 
     [Fact]
+    public void A_part_is_reused_only_after_its_fetch_has_ended_and_keeps_no_result()
+    {
+        var id = Open("a");
+        var first = WithWatermarks(Begin(id, 1), 7);
+        var part = first.Parts[0];
+
+        Assert.NotSame(part, Begin(id, 2).Parts[0]);
+        first.Release();
+        Assert.Same(part, Begin(id, 3).Parts[0]);
+        Assert.Equal(-1, part.HighWatermark);
+        Assert.NotSame(part, Begin(id, 4).Parts[0]);
+    }
+
+    [Fact]
     public void A_partition_in_error_comes_back_each_time()
     {
         var id = Open("a");

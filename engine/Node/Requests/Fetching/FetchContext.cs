@@ -43,18 +43,20 @@ public sealed class FetchContext
         var parts = new List<FetchPart>(session.Count);
         foreach (var part in session.InOrder)
         {
-            parts.Add(new FetchPart(part.Key, part.Spec) { SessionEntry = part });
+            parts.Add(part.TakePart());
         }
         return new FetchContext(ErrorCode.None, session, isFull, parts);
     }
 
-    /// <summary>Releases the log segments that were pinned for this fetch.</summary>
+    /// <summary>Ends the fetch: unpins its log segments, and returns its parts to the session.</summary>
     public void Release()
     {
         foreach (var part in Parts)
         {
             part.Release();
+            part.SessionEntry?.KeepPart(part);
         }
+        Parts.Clear();
     }
 
     /// <summary>

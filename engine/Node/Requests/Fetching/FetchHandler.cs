@@ -129,8 +129,22 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             }
         }
 
-        /// <summary>Called when MaxWaitMs has passed. Responds with the available records.</summary>
-        internal void OnDeadline() => Wake();
+        /// <summary>
+        /// Called when MaxWaitMs has passed. Responds with the available records. An idle follower needs no
+        /// second read: its next fetch reports what retention and compaction have done in the meantime.
+        /// </summary>
+        internal void OnDeadline()
+        {
+            if (_reading.IsReplica && _bytes == 0 && _context.Parts.TrueForAll(static part => part.IsIdle))
+            {
+                StopWaiting();
+                Respond();
+            }
+            else
+            {
+                Wake();
+            }
+        }
 
         /// <summary>
         /// Whether a read_committed fetch should respond. New bytes do not count while a transaction hides
@@ -206,10 +220,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         {
             _isWaiting = true;
             _exchange.SetWaiter(this);
-            foreach (var part in _context.Parts)
-            {
-                part.Partition?.Waits.Watch(this, _reading.IsReplica);
-            }
+            _context.Parts.ForEach(part => part.Partition?.Waits.Watch(this, _reading.IsReplica));
             _deadline = _deadlines.Add(_node.Shard.Now.PlusMs(_request.MaxWaitMs), this);
         }
 
@@ -217,10 +228,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
         {
             _isWaiting = false;
             _deadlines.Remove(_deadline);
-            foreach (var part in _context.Parts)
-            {
-                part.Partition?.Waits.Unwatch(this, _reading.IsReplica);
-            }
+            _context.Parts.ForEach(part => part.Partition?.Waits.Unwatch(this, _reading.IsReplica));
         }
 
         private void Respond()

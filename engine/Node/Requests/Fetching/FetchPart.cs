@@ -89,6 +89,13 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
         Fail(ErrorCode.None);
     }
 
+    /// <summary>Makes the part like a new one, for another fetch.</summary>
+    internal void Clear()
+    {
+        Reset();
+        (Partition, ReadUnder, WasKnown) = (null, null, false);
+    }
+
     /// <summary>
     /// Sets the records of the response. Their segment file stays open until they are sent.
     /// </summary>
@@ -121,6 +128,9 @@ public sealed class FetchPart(FetchKey key, FetchSpec spec)
 
     /// <summary>Whether an open transaction hid committed records at the last read.</summary>
     public bool HasHiddenRecords => LastStableOffset < HighWatermark;
+
+    /// <summary>Whether the client had all records at the last read, and all were committed.</summary>
+    internal bool IsIdle => Spec.FetchOffset == Bound.Value && HighWatermark == Bound.Value;
 
     public bool HasRecordsToRead =>
         Diverging is null && PreferredReplica < 0 && Spec.FetchOffset < Bound.Value;

@@ -197,6 +197,7 @@ public sealed class FetchSessions(int slots, Prng random)
     internal sealed class SessionPart(FetchKey key)
     {
         private long _sentCompacted = -1;
+        private FetchPart? _spare;    // null while a fetch uses it, because two fetches may overlap
 
         public FetchKey Key { get; } = key;
 
@@ -212,6 +213,20 @@ public sealed class FetchSessions(int slots, Prng random)
         public long SentHighWatermark { get; set; } = -1;
 
         public long SentLogStartOffset { get; set; } = -1;
+
+        /// <summary>Returns a part for a new fetch. An idle partition reuses the last fetch's.</summary>
+        public FetchPart TakePart()
+        {
+            var part = _spare?.Spec == Spec ? _spare : new FetchPart(Key, Spec) { SessionEntry = this };
+            _spare = null;
+            return part;
+        }
+
+        public void KeepPart(FetchPart ended)
+        {
+            ended.Clear();
+            _spare = ended;
+        }
 
         /// <summary>
         /// Returns whether the response must include the partition (KIP-227), and records its offsets as
