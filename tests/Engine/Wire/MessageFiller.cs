@@ -14,7 +14,7 @@ namespace Testbed.Tests.Engine.Wire;
 /// </summary>
 public sealed class MessageFiller(Random random)
 {
-    private static readonly NullabilityInfoContext Nullability = new();
+    private readonly NullabilityInfoContext _nullability = new();               // not thread-safe
     private readonly HashSet<string> _kept = new(StringComparer.Ordinal);       // Class.Field: at its default
     private readonly HashSet<string> _present = new(StringComparer.Ordinal);    // Class.Field: not null
 
@@ -80,7 +80,7 @@ public sealed class MessageFiller(Random random)
     {
         var isNullable = field.PropertyType == typeof(RecordData)
             ? MessageFields.DefaultOf(field) is RecordData { IsNull: true }
-            : Nullability.Create(field).WriteState == NullabilityState.Nullable;
+            : _nullability.Create(field).WriteState == NullabilityState.Nullable;
         var name = $"{field.DeclaringType!.Name}.{field.Name}";
         if (isNullable && random.Next(5) == 0 && !_present.Contains(name))
         {
