@@ -9,8 +9,6 @@ namespace Testbed.Runner.Commands;
 /// <summary>`testbed sim run`: runs one simulation for each seed of a range.</summary>
 internal sealed class SimRunCommand
 {
-    private const int ManySeeds = 8;    // from here on, compiling all code at once pays off
-
     private readonly SeedRange _seeds;
     private readonly Func<ulong, Plan> _draw;
     private readonly Func<ulong, string> _replay;
@@ -36,8 +34,7 @@ internal sealed class SimRunCommand
         flags.AddTo(command);
         command.SetAction(parsed =>
         {
-            var (first, last) = flags.Seeds(parsed);
-            if (output.OwnsProcess && last - first >= ManySeeds - 1)
+            if (output.OwnsProcess && WorkerProgram.IsWorthOptimizing(flags.Seeds(parsed)))
             {
                 RuntimeRestart.With(WorkerProgram.Fast);
             }

@@ -116,9 +116,10 @@ internal sealed class SimSweepCommand
         var folder = parsed.GetValue(_plans);
         var files = folder is null ? [] : PlanFile.List(folder);
         var plans = files.ConvertAll(PlanFile.Read);    // a faulty file ends the command before any run
+        var seeds = folder is null ? SeedFlag.Read(parsed, _seeds) : new SeedRange(1, (ulong)files.Count);
         return new()
         {
-            Seeds = folder is null ? SeedFlag.Read(parsed, _seeds) : new SeedRange(1, (ulong)files.Count),
+            Seeds = seeds,
             Draw = folder is null ? _plan.Draw(parsed) : number => plans[(int)number - 1],
             Files = files,
             Flags = folder is null ? _plan.Given(parsed).Trim() : $"--plans {folder}",
@@ -126,13 +127,14 @@ internal sealed class SimSweepCommand
             TimeMax = parsed.GetValue(_minutes) is { } minutes ? TimeSpan.FromMinutes(minutes) : null,
             IsFailFast = parsed.GetValue(_failFast),
             FailuresFolder = parsed.GetValue(_failures)!,
-            Programs = Programs(parsed.GetValue(_twice)),
+            Programs = Programs(seeds, parsed.GetValue(_twice)),
             Required = folder is not null || _plan.Seconds(parsed) < SecondsForMarks
                 ? []
                 : RequiredMarks.Of(_plan.Mode(parsed), _plan.Transactions(parsed), _plan.Security(parsed)),
         };
     }
 
-    private static IReadOnlyList<WorkerProgram> Programs(bool isTwice) =>
-        isTwice ? WorkerProgram.Unlike() : [WorkerProgram.Own(WorkerProgram.Fast)];
+    private static IReadOnlyList<WorkerProgram> Programs(SeedRange seeds, bool isTwice) => isTwice
+        ? WorkerProgram.Unlike()
+        : [WorkerProgram.Own(WorkerProgram.IsWorthOptimizing(seeds) ? WorkerProgram.Fast : [])];
 }

@@ -10,7 +10,7 @@ namespace Testbed.Tests.Runner;
 /// <summary>Settings, brokers and quorum of an Apache Kafka cluster, beside Kafka's own tools.</summary>
 public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBroker>
 {
-    [KafkaFact]
+    [KafkaFact(isLong: true)]
     public async Task Settings_are_altered_and_described_as_by_Kafkas_tool()
     {
         await Run("topics --create --topic s");
@@ -44,7 +44,7 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
         Assert.Equal("DYNAMIC_TOPIC_CONFIG", policy.GetProperty("source").GetString());
     }
 
-    [KafkaFact]
+    [KafkaFact(isLong: true)]
     public async Task Quotas_are_altered_and_described_as_by_Kafkas_tool()
     {
         string[] changes =

@@ -14,6 +14,8 @@ public sealed record WorkerProgram(
     /// <summary>The hidden subcommand of `testbed sim` that a worker process runs.</summary>
     public const string Command = "worker";
 
+    private const int ManySeeds = 8;
+
     /// <summary>
     /// Runtime settings for a process that runs many plans. They make the JIT compile each method once with
     /// all optimizations. Plans then take about two thirds as long as with tiered or precompiled code. The
@@ -44,6 +46,9 @@ public sealed record WorkerProgram(
         Own("DOTNET_PROCESSOR_COUNT=1", "DOTNET_TieredCompilation=0"),
         Own("DOTNET_PROCESSOR_COUNT=8", "DOTNET_TieredCompilation=1"),
     ];
+
+    /// <summary>Whether these runs repay the longer start of <see cref="Fast"/>.</summary>
+    internal static bool IsWorthOptimizing(SeedRange seeds) => seeds.Last - seeds.First >= ManySeeds - 1;
 
     internal Process Start(params IReadOnlyList<string> flags)
     {

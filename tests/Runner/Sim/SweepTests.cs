@@ -172,7 +172,7 @@ public sealed class SweepTests : IDisposable
         Seeds = new SeedRange(1, 4),
         Draw = FailingPlan.Sound,
         FailuresFolder = _folder.Path,
-        Programs = [WorkerProgram.Own(WorkerProgram.Fast)],
+        Programs = [WorkerProgram.Own()],
     };
 
     private static async Task<Invocation> Run(

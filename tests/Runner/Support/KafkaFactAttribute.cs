@@ -6,8 +6,10 @@ namespace Testbed.Tests.Runner;
 /// <summary>A test against a real Kafka: skipped, visibly, where there is none.</summary>
 public sealed class KafkaFactAttribute : FactAttribute
 {
-    public KafkaFactAttribute()
+    /// <param name="isLong">Whether the test also needs TESTBED_LONG_TESTS.</param>
+    public KafkaFactAttribute(bool isLong = false)
     {
+        Skip = isLong ? new LongTheoryAttribute().Skip : null;
         if (KafkaLauncher.Path is null)
         {
             Skip = "neither KAFKA_HOME nor ../shared/kafka has a launcher `kafka` that starts brokers";

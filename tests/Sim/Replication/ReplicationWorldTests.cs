@@ -12,7 +12,6 @@ public sealed class ReplicationWorldTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(2, 2, 2, 1, 2_000_000)]
-    [InlineData(3, 1, 2, 1, 1_500_000)]
     [InlineData(3, 1, 1, 0, 300_000)]
     public void Every_promise_is_kept(int epochs, int records, int minInSync, int crashes, int statesMin)
     {
@@ -31,6 +30,7 @@ public sealed class ReplicationWorldTests(ITestOutputHelper output)
     }
 
     [LongTheory]
+    [InlineData(3, 1, 2, 1, 1_500_000)]
     [InlineData(3, 2, 2, 0, 4_000_000)]
     [InlineData(3, 1, 2, 2, 2_500_000)]
     [InlineData(2, 2, 1, 1, 1_500_000)]

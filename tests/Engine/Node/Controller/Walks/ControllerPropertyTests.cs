@@ -3,18 +3,20 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
+using Testbed.Tests.Shared;
 using Testbed.Wire.Messages;
 using Xunit;
 
 namespace Testbed.Tests.Engine.Node;
 
 /// <summary>
-/// The promises of a controller, on thousands of walks; and that they would be seen to break.
+/// The promises of a controller, on random walks; and that they would be seen to break.
 /// </summary>
 public sealed class ControllerPropertyTests
 {
-    private const int Walks = 2000;
     private const int Steps = 120;
+
+    private static int Walks => LongTheoryAttribute.IsWanted ? 2000 : 600;
 
     [Fact]
     public void Every_image_of_every_walk_keeps_the_promises()
