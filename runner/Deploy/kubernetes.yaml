@@ -39,7 +39,7 @@ spec:
   serviceName: testbed-nodes
   replicas: 3
   podManagementPolicy: Parallel    # no node becomes ready alone
-  minReadySeconds: 30              # lets a restarted node catch up before the next one stops
+  minReadySeconds: 30              # lets clients find a restarted node before the next one stops
   selector:
     matchLabels: {app: testbed}
   template:

@@ -116,9 +116,8 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             ControllerAwaited it => "waiting for the controllers: a majority must be running, or all of them "
                 + $"at the first start of a cluster. Voters: {it.Voters}",
             LogDirectoryFailed directory => $"log directory {directory.Directory} is offline with all its "
-                + $"partitions: {directory.Reason}. Clients get KAFKA_STORAGE_ERROR for them; other log "
-                + "directories are not affected. Repair the disk and "
-                + $"{directory.Remedy ?? "restart the broker"}.",
+                + $"partitions: {directory.Reason}. Clients get KAFKA_STORAGE_ERROR for them. Repair the "
+                + $"disk and {directory.Remedy ?? "restart the broker"}.",
             LogWentOffline log when log.Reason == _failure => null,
             CleaningStopped cleaning => $"{Name(cleaning.Partition)} is not compacted: {cleaning.Reason}.",
             LogWentOffline log => $"{Name(log.Partition)} is offline here: {log.Reason}. Unless other "

@@ -26,6 +26,7 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     private readonly Lock _lock = new();
     private volatile NodeMeters? _meters;
     private volatile OwnReplicas? _replicas;    // of the latest reading
+    private volatile bool _wasReady;
     private long _descriptorsLackedAt;    // a timestamp of the log's clock; 0 for never
 
     /// <summary>Set once the node listens.</summary>
@@ -84,16 +85,23 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
         }
         try
         {
+            if (Node is null || await Node.Describe(isComplete).WaitAsync(ResponseLimit) is not { } status)
+            {
+                return null;
+            }
             var lackedAt = Volatile.Read(ref _descriptorsLackedAt);
-            return Node is null || await Node.Describe(isComplete).WaitAsync(ResponseLimit) is not { } status
-                ? null
-                : new NodeReading(status)
-                {
-                    LacksDescriptors =
-                        lackedAt != 0 && log.Time.GetElapsedTime(lackedAt) < DescriptorsRemembered,
-                    ClockJump = _clock.RecentJump(),
-                    Own = _replicas = OwnReplicas.Of(status, _replicas),
-                };
+            var reading = new NodeReading(status)
+            {
+                LacksDescriptors = lackedAt != 0 && log.Time.GetElapsedTime(lackedAt) < DescriptorsRemembered,
+                ClockJump = _clock.RecentJump(),
+                Own = _replicas = OwnReplicas.Of(status, _replicas),
+                WasReady = _wasReady,
+            };
+            if (reading.NotReady is null)
+            {
+                _wasReady = true;
+            }
+            return reading;
         }
         catch (TimeoutException)
         {

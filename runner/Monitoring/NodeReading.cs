@@ -43,8 +43,13 @@ public sealed record NodeReading(NodeStatus Status)
     public IReadOnlyList<HealthProblem> Problems => field ??= [.. OfMachine(), .. OfCluster()];
 
     /// <summary>The reason why clients should use another node; null if there is none.</summary>
-    public string? NotReady =>
-        Status.NotReady ?? (Own.Offline is [var first, ..] ? $"its replica {first} is offline" : null);
+    public string? NotReady => Status.NotReady ?? (
+        Own.Offline is [var first, ..] ? $"its replica {first} is offline"
+        : !WasReady && Own.Behind is { } behind ? $"its replica {behind} is catching up"
+        : null);
+
+    /// <summary>A follower that falls behind later stays ready, because it still leads partitions.</summary>
+    internal bool WasReady { get; init; }
 
     internal OwnReplicas Own
     {

@@ -12,10 +12,12 @@ namespace Testbed.Runner.Monitoring;
 /// </summary>
 /// <param name="AppliedEnd">The offset of the metadata that was read.</param>
 /// <param name="Offline">The replicas that are assigned to no working directory.</param>
+/// <param name="Behind">A replica that is outside the ISR and not being added; null for none.</param>
 /// <param name="UnderReplicated">The partitions that the broker leads with an incomplete ISR.</param>
 internal sealed record OwnReplicas(
     Offset AppliedEnd,
     IReadOnlyList<string> Offline,
+    string? Behind,
     IReadOnlyList<(TopicImage Topic, PartitionImage State)> UnderReplicated)
 {
     /// <summary>Reads the node's metadata, unless <paramref name="earlier"/> is still current.</summary>
@@ -30,8 +32,13 @@ internal sealed record OwnReplicas(
             from one in all
             where own is { IsActive: true } && !own.HasOnline(one.Partition.DirectoryOf(node.Id.Value))
             select $"{one.Topic.Name}-{one.Partition.Index}";
+        var behind =
+            from one in all
+            where one.Partition.Leader != NodeId.None && !one.Partition.Isr.Contains(node.Id.Value)
+                && !one.Partition.AddingReplicas.Contains(node.Id.Value)
+            select $"{one.Topic.Name}-{one.Partition.Index}";
         var lacking = all.Where(it => it.Partition.Leader == node.Id && IsUnderReplicated(it.Partition));
-        return new(node.Image.AppliedEnd, [.. offline], [.. lacking]);
+        return new(node.Image.AppliedEnd, [.. offline], behind.FirstOrDefault(), [.. lacking]);
     }
 
     /// <summary>Whether replicas are outside the ISR, apart from those that a reassignment adds.</summary>

@@ -90,6 +90,10 @@ internal sealed class MessagePages(WebCall call, ClientSession session)
     {
         var scan = await BeginWhole();
         var target = (await TopicPages.Describe(session, call.Required("to"), call)).Name;
+        if (target == call.Required("topic"))
+        {
+            throw WebCall.Refusal(400, "this would duplicate the records; copy them to another topic");
+        }
         var sender = await RecordSender.Open(session, RecordSender.Durable, target, "offset", call.Cancel);
         var records = new List<(long Offset, ProducerRecord Record)>();
         await scan.Run(

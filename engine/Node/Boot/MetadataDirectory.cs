@@ -53,7 +53,8 @@ internal sealed class MetadataDirectory(IReadOnlyList<BootDisk> disks)
         if (found is null && partitions is not null)
         {
             return $"log.dirs: {partitions.Name} has partitions, but no directory has "
-                + $"{MetadataQuorum.Directory}; put back the directory that is missing";
+                + $"{MetadataQuorum.Directory}; put back the directory that is missing. If it is lost and "
+                + "other nodes have all data of this node, empty the other log directories too";
         }
         Disk = found ?? disks[0].Disk;
         return null;

@@ -168,6 +168,11 @@ public sealed class ProblemTests
         await Shows(cluster.Node(1), path => http.Get(path), "follower-behind", "replication throttles");
         Assert.Matches("\"isInSync\":false,\"lag\":[1-9]", await http.Get("/api/partitions?topic=t"));
         Assert.Matches("\ntestbed_follower_lag_max [1-9]", await http.Get("/metrics"));
+        using var follower = new NodeHttp(cluster.Node(2).HttpUrl);
+        Assert.Equal(
+            (503, "not ready: its replica t-0 is catching up\n"), await follower.Send("/health/ready", null));
+        await http.Post("/api/settings?topic=t&name=leader.replication.throttled.replicas", "9:9");
+        await NodeHttp.Until(() => follower.Send("/health/ready", null), static it => it.Status == 200);
 
         async Task Run(params string[] arguments) =>
             (await ClientProgram.Run(cluster.TestbedCommand(arguments))).Succeeded();

@@ -93,6 +93,11 @@ if [[ $4 == mirror ]]; then
     source=$("$5" start kafka -p 29392 -h 256M offsets.topic.num.partitions=1)
     cp kafka/node1.pid kafka.pid
     BOOTSTRAP_SERVER=$source fill 1
+    BOOTSTRAP_SERVER=$source tb topics --create --topic big.replica --config max.message.bytes=3000000
+    printf '%2000000s\n' x | kcat -P -b "$source" -t big.replica -X message.max.bytes=3000000
+    tb topics --create --topic t --partitions 4
+    compare() { "$procedures/compare-with-kafka.sh" "$source" "$BOOTSTRAP_SERVER"; }
+    [[ $(compare || echo failed) == *'big.replica: missing'*'t: behind in partition'*failed ]]
     printf '#!/bin/sh\nexec "%s" mirror-maker "$@"\n' "$5" >mirror-maker
     chmod +x mirror-maker
     MIRROR_MAKER=$PWD/mirror-maker "$procedures/mirror-from-kafka.sh" "$source" "$BOOTSTRAP_SERVER" >mirror.log 2>&1 &
@@ -101,6 +106,7 @@ if [[ $4 == mirror ]]; then
         kill -0 "$(cat mirror.pid)"
         sleep 2
     done
+    until compare; do sleep 2; done
     check mirror-from-kafka
     exit
 fi

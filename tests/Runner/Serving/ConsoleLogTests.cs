@@ -30,7 +30,7 @@ public sealed class ConsoleLogTests
     public void A_failed_log_directory_is_told_with_what_brings_it_back()
     {
         const string Offline = "warning: log directory /data is offline with all its partitions: it is full. "
-            + "Clients get KAFKA_STORAGE_ERROR for them; other log directories are not affected. Repair the "
+            + "Clients get KAFKA_STORAGE_ERROR for them. Repair the "
             + "disk and ";
         Assert.Equal(
             $"{Offline}restart the broker.\n",
