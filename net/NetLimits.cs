@@ -133,6 +133,15 @@ internal static class NetLimits
     /// <summary>The number of TLS handshake steps per turn. One takes up to a few ms.</summary>
     public const int HandshakeStepsPerTurn = 4;
 
+    /// <summary>
+    /// The number of handshakes that may wait with a large or unfinished message. OpenSSL reserves up to 170
+    /// KiB for a message as soon as its header has arrived.
+    /// </summary>
+    public const int CostlyHandshakesMax = 128;
+
+    /// <summary>A handshake is costly once its peer has sent more than this.</summary>
+    public const int CheapHandshakeBytes = 16 * 1024;
+
     /// <summary>The number of bytes that a TLS connection receives or encrypts at a time.</summary>
     public const int TlsChunkBytes = 64 * 1024;
 

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Net;
@@ -13,7 +14,22 @@ internal sealed class HandshakeQueue(ShardHost shard) : IWork
 {
     private readonly Dictionary<string, Queue<TlsConnection>> _byAddress = new(StringComparer.Ordinal);
     private readonly Queue<Queue<TlsConnection>> _turns = new();    // the same queues; none is empty
+    private readonly List<TlsConnection> _costly = [];              // the oldest first
     private bool _isScheduled;
+
+    /// <summary>Over the limit, closes the oldest costly handshake of the address with the most.</summary>
+    public void AddCostly(TlsConnection connection)
+    {
+        _costly.Add(connection);
+        if (_costly.Count > NetLimits.CostlyHandshakesMax)
+        {
+            var oldest = _costly.GroupBy(static it => it.Remote.Host).MaxBy(Enumerable.Count)!.First();
+            _costly.Remove(oldest);
+            oldest.Close(CloseReason.Reset);
+        }
+    }
+
+    public void RemoveCostly(TlsConnection connection) => _costly.Remove(connection);
 
     public void Add(TlsConnection connection)
     {

@@ -28,7 +28,8 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     private IConnectionSink? _sink;
     private Task? _handshake;
     private Task<int>? _probe;    // a read of zero bytes, which ends when a record is decrypted
-    private bool _hasReceived;
+    private long _handshakeBytes;    // received
+    private bool _hasSent;
     private bool _hasDecrypted;
     private bool _isPaused;
     private bool _isEncryptPosted;
@@ -98,7 +99,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     public void OnReceived(int count)
     {
         _transport.OnReceived(count);
-        if (!_hasReceived && _transport.Unread[0] is < FirstRecordType or > LastRecordType)
+        if (_handshakeBytes == 0 && _transport.Unread[0] is < FirstRecordType or > LastRecordType)
         {
             _peer.Problem = "the peer does not speak TLS; check security.protocol";
             End(CloseReason.Authentication);
@@ -109,10 +110,14 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         }
         else
         {
+            _handshakeBytes += count;
+            if (_hasSent && _handshakeBytes <= NetLimits.CheapHandshakeBytes)
+            {
+                _network.Handshakes.RemoveCostly(this);    // it now waits for this node, not for its peer
+            }
             _socket.PauseReading();
             _network.Handshakes.Add(this);
         }
-        _hasReceived = true;
     }
 
     public void OnDrained()
@@ -135,6 +140,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         ContinueHandshake();
         _isClosed = true;
         _network.Encrypted.Remove(this);
+        _network.Handshakes.RemoveCostly(this);
         Dispose();
         _sink!.OnClosed(_peer.Problem is null ? reason : CloseReason.Authentication);
     }
@@ -172,11 +178,19 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         // an encrypted alert and report a bad record, which also ends their attempt.
         var lacksAlert = _peer is { Problem: not null, IsAlerted: false };
         _transport.Send(lacksAlert ? BadCertificate : CollectionsMarshal.AsSpan(output));
+        // A step that has read bytes and written none waits for the rest of a message.
+        var isCostly = _handshakeBytes > (output.Count == 0 ? 0 : NetLimits.CheapHandshakeBytes);
+        _hasSent |= output.Count > 0;
         output.Clear();
+        _network.Handshakes.RemoveCostly(this);
         if (_handshake!.IsCompleted && Try(_handshake.GetAwaiter().GetResult))
         {
             _transport.HeldBack = null;
             Encrypt();
+        }
+        else if (isCostly && !_isClosed)
+        {
+            _network.Handshakes.AddCostly(this);
         }
         Decrypt();
     }

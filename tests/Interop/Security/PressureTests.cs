@@ -24,6 +24,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
 
     private static readonly string Alice = $"\0alice\0{Login.PasswordOf("alice")}";
     private static readonly byte[] HalfHello = [22, 3, 1, 0x3F, 0, 1, .. new byte[8_000]];
+    private static readonly byte[] HugeHello = [22, 3, 1, 1, 6, 1, 1, 0xFF, 0, 3, 3, .. new byte[256]];
     private static readonly byte[] UnfinishedFrame = [.. RawClient.Int32(500_000), .. new byte[100_000]];
 
     [Fact]
@@ -61,9 +62,26 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
         await LogIn(fixture.Node);
     }
 
+    [Fact]
+    public async Task Only_128_handshakes_may_wait_within_a_message()
+    {
+        using var other = await RawClient.Connect(fixture.Node, "SASL_SSL");
+        await other.Send(HugeHello);
+        var otherClosed = other.Closed();
+        var crowd = await Task.WhenAll(
+            Enumerable.Range(0, 140).Select(_ => Join(fixture.Node, "huge ClientHello")));
+
+        // The limit for a login would close the older connection first.
+        await Task.WhenAny(crowd.Select(static one => one!.Closed()));
+        await LogIn(fixture.Node);
+        Assert.False(otherClosed.IsCompleted);
+        Array.ForEach(crowd, static one => one!.Dispose());
+    }
+
     [LongTheory]
     [InlineData("silent")]
     [InlineData("half a ClientHello")]
+    [InlineData("huge ClientHello")]
     [InlineData("handshake without a login")]
     [InlineData("unfinished frame")]
     public async Task Crowd_from_one_address_is_closed_while_another_client_is_served(string kind)
@@ -119,6 +137,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
             await client.Send(kind switch
             {
                 "half a ClientHello" => HalfHello,
+                "huge ClientHello" => HugeHello,
                 "unfinished frame" => UnfinishedFrame,
                 _ => [],
             });
