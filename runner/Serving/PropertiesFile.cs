@@ -18,6 +18,9 @@ public static class PropertiesFile
 {
     private const int UnicodeDigits = 4;
 
+    private static readonly string[] SecretEndings =
+        [".password=", ".jaas.config=", ".keystore.key=", ".secret.key=", ".client.secret="];
+
     /// <summary>
     /// Reads the file that a flag names. Throws <see cref="CommandException"/> if that fails.
     /// </summary>
@@ -71,11 +74,27 @@ public static class PropertiesFile
                 problem = $"line {LineNumber(text, start)} is neither UTF-8 nor Latin-1; {TextFile.Advice}";
                 return false;
             }
+            if (SwallowedSecret(name, value) is { } secret)
+            {
+                problem = $"line {LineNumber(text, start)}: the value of {name} runs into a setting with "
+                    + $"'{secret}'; remove the backslash at the end of the line, or add a line break";
+                return false;
+            }
             entries.RemoveAll(entry => entry.Key == name);
             entries.Add(new KeyValuePair<string, string>(name, value));
         }
         return true;
     }
+
+    /// <summary>
+    /// Finds a secret setting within the value of another, which an error about that value would print. JAAS
+    /// entries may rightly have such options.
+    /// </summary>
+    private static string? SwallowedSecret(string name, string value) =>
+        SecretEndings.Any(ending => $"{name}=".EndsWith(ending, StringComparison.Ordinal))
+            ? null
+            : Array.Find(SecretEndings, ending =>
+                value.Replace(" ", "", StringComparison.Ordinal).Contains(ending, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns each logical line with its start index, joining continuations and skipping comments. A line

@@ -74,6 +74,15 @@ public sealed class PropertiesFileTests
         Assert.StartsWith($"line {line}: four hexadecimal digits must follow \\u", problem);
     }
 
+    [Fact]
+    public void A_secret_that_a_stray_backslash_joins_to_another_value_is_not_printed()
+    {
+        Assert.False(PropertiesFile.TryParse("a=1 \\\nssl.key.password = hush", out _, out var problem));
+        Assert.StartsWith("line 1: the value of a runs into", problem);
+        Assert.DoesNotContain("hush", problem);
+        Assert.Equal("sasl.jaas.config>M a.password=b;", Read("sasl.jaas.config=M \\\n a.password=b;"));
+    }
+
     /// <summary>name>value, in the order of the file, with | between.</summary>
     private static string Read(string text)
     {
