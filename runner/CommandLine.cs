@@ -133,6 +133,7 @@ public static class CommandLine
             TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),
             AclsCommand.Build(output),
+            DelegationTokensCommand.Build(output),
             BrokersCommand.Build(output),
             QuorumCommand.Build(output),
             HealthCommand.Build(output),

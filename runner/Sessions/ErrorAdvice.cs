@@ -58,6 +58,14 @@ internal static class ErrorAdvice
             "this user is not authorized; ask the cluster's administrator for access",
         ErrorCode.SecurityDisabled =>
             "set authorizer.class.name=" + SecuritySettings.StandardAuthorizer + " on all nodes",
+        ErrorCode.DelegationTokenAuthDisabled =>
+            "set the same delegation.token.secret.key on all nodes",
+        ErrorCode.DelegationTokenRequestNotAllowed =>
+            "log in with --command-config, by other means than a delegation token",
+        ErrorCode.DelegationTokenNotFound or ErrorCode.DelegationTokenExpired =>
+            "testbed delegation-tokens --describe lists the valid tokens",
+        ErrorCode.DelegationTokenOwnerMismatch =>
+            "only the token's owner and its renewers may change it",
         ErrorCode.LogDirNotFound =>
             "testbed log-dirs lists the directories",
         ErrorCode.PreferredLeaderNotAvailable =>

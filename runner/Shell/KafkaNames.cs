@@ -17,6 +17,7 @@ internal static class KafkaNames
         ["kafka-console-producer"] = ["produce"],
         ["kafka-consumer-groups"] = ["groups"],
         ["kafka-consumer-perf-test"] = ["perf", "consume"],
+        ["kafka-delegation-tokens"] = ["delegation-tokens"],
         ["kafka-delete-records"] = ["delete-records"],
         ["kafka-features"] = ["features"],
         ["kafka-leader-election"] = ["leader-election"],

@@ -31,6 +31,8 @@ public sealed class Admin(ClusterClient cluster)
 
     public UserAdmin Users { get; } = new(cluster);
 
+    public TokenAdmin Tokens { get; } = new(cluster);
+
     public PartitionAdmin Partitions { get; } = new(cluster);
 
     public LogDirectoryAdmin LogDirectories { get; } = new(cluster);

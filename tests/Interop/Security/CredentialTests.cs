@@ -146,6 +146,23 @@ public sealed class CredentialTests(SecureFixture fixture)
         Assert.True(cluster.Log.AsSpan().Count("has turned away") <= 2, cluster.Log);
     }
 
+    [Fact]
+    public async Task The_command_creates_lists_renews_and_expires_a_token()
+    {
+        var created = (await Run("alice", "--create", "--renewer-principal", "User:bob")).Succeeded();
+        var row = created.Lines[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        Assert.Equal(["User:alice", "User:alice", "[User:bob]"], row[2..5]);
+        (await Run("bob", "--renew", "--hmac", row[1])).Succeeded();
+        var listed = (await Run("bob", "--describe", "--json")).Text;
+        Assert.Contains(row[0], listed);
+        Assert.DoesNotContain("==", listed);    // the end of each HMAC
+        (await Run("alice", "--expire", "--hmac", row[1])).Succeeded();
+        Assert.Contains("lists the valid tokens", (await Run("bob", "--renew", "--hmac", row[1])).Errors);
+
+        Task<ClientRun> Run(string user, params string[] flags) => ClientProgram.Run(_cluster.Testbed(
+            _cluster.At("SASL_SSL", Scram) with { User = user }, ["delegation-tokens", .. flags]));
+    }
+
     [LongClientFact(Clients.JavaTools)]
     public async Task Delegation_token_logs_in_as_its_owner_until_it_is_expired()
     {
