@@ -65,6 +65,8 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     /// </summary>
     internal sealed class FetchRun : IPartitionWatcher, IAbandonable
     {
+        private const int EmptyResponseBytes = 45;    // the least that a fetch costs of its quota
+
         private readonly NodeContext _node;
         private readonly DeadlineQueue<FetchRun> _deadlines;
         private readonly Exchange _exchange;
@@ -237,7 +239,7 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
             if (_quota is not null)
             {
                 var bytes = _context.Parts.Sum(static part => (long)part.Records.SizeBytes);
-                _exchange.Policy.Quotas!.Charge(_exchange, _quota, bytes);
+                _exchange.Policy.Quotas!.Charge(_exchange, _quota, Math.Max(bytes, EmptyResponseBytes));
             }
             if (_exchange.IsMeasured)
             {

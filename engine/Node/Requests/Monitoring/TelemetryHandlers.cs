@@ -144,6 +144,8 @@ internal sealed class ClientSoftware
 
     public string Version { get; set; } = "unknown";
 
+    public long ApiVersionsCount { get; set; }
+
     /// <summary>The earliest time at which the client may push its metrics again.</summary>
     public Instant MayPushAt { get; set; }
 }

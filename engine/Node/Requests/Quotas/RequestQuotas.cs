@@ -52,8 +52,14 @@ internal sealed class RequestQuotas
         {
             Charge(exchange, bytes, exchange.RequestBytes);
         }
-        var time = _time.AccountOf(_node.Image, access, now);
-        exchange.Throttle(Math.Min(time?.WaitMs(now) ?? 0, _windowMs));
+        return ThrottleByTime(exchange);
+    }
+
+    /// <summary>Applies only request_percentage, and returns its account.</summary>
+    public TokenBucket? ThrottleByTime(Exchange exchange)
+    {
+        var time = _time.AccountOf(_node.Image, exchange.Access, _node.Shard.Now);
+        exchange.Throttle(Math.Min(time?.WaitMs(_node.Shard.Now) ?? 0, _windowMs));
         return time;
     }
 

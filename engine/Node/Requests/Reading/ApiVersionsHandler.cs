@@ -17,10 +17,23 @@ public sealed class ApiVersionsHandler(NodeContext node, ServedApis served) : IR
     private const short FirstVersionWithSoftwareName = 3;
     private const short FirstVersionWithZeroLevels = 4;
     private const int SoftwareLengthMax = 256;
+    private const int FreeRequests = 2;    // the first may have an unsupported version
 
     public ApiKey Api => ApiKey.ApiVersions;
 
+    /// <summary>
+    /// The first requests of a connection are free of quotas, because other brokers send them too.
+    /// </summary>
     public void Handle(Exchange exchange)
+    {
+        var isFree = ++exchange.Client.ApiVersionsCount <= FreeRequests;
+        var time = isFree ? null : exchange.Policy.Quotas?.ThrottleByTime(exchange);
+        var beganTicks = time is null ? 0 : node.Shard.ReadWorkClock();
+        ReadAndRespond(exchange);
+        time?.Spend(node.Shard.Now, node.Shard.ReadWorkClock() - beganTicks);
+    }
+
+    private void ReadAndRespond(Exchange exchange)
     {
         if (!exchange.Head.Api.Has(exchange.Version))
         {

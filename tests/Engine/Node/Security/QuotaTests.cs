@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -64,15 +65,37 @@ public sealed class QuotaTests
         var later = Bench.Ask<FetchResponse>(client, next, 12);
 
         Assert.InRange(first.ThrottleTimeMs, 4_000, 4_100);
-        Assert.InRange(empty.ThrottleTimeMs, 3_900, 4_100);
+        Assert.InRange(empty.ThrottleTimeMs, 3_900, 4_150);
         Assert.Equal((true, false, true), (HasRecords(first), HasRecords(empty), HasRecords(later)));
 
         static bool HasRecords(FetchResponse one) => one.Responses[0].Partitions[0].Records.SizeBytes > 0;
     }
 
+    [Fact]
+    public void Fetches_without_records_count_too()
+    {
+        Set(Guest, "consumer_byte_rate", 15);
+
+        Assert.Equal(2_000, _node.Ask(ProbeDoor.Broker, NodeBench.Fetch("t", 0, 0), 12)!.ThrottleTimeMs);
+    }
+
+    [Theory]
+    [InlineData("producer_byte_rate", 2_000)]
+    [InlineData("consumer_byte_rate", 2_000)]
+    [InlineData("request_percentage", 0.1)]
+    public void A_quota_changes_the_time_of_a_dialogue_but_not_its_results(string key, double value)
+    {
+        Set(Guest, key, value);
+        var (limited, free) = (WriteAndRead(), new QuotaTests().WriteAndRead());
+
+        Assert.Equal(free.Results, limited.Results);
+        Assert.InRange(limited.Ms - free.Ms, 3_000, 30_000);
+    }
+
     /// <summary>The simulator charges 0.1 ms for each request, so 0.1 % allows ten a second.</summary>
     [Theory]
     [InlineData("> Metadata 12 {}", 3_700, 4_100)]
+    [InlineData("> ApiVersions 1 {}", 3_500, 4_100)]
     [InlineData("""> Fetch 12 {"replicaId":2}""", 0, 500)]
     public void Request_time_is_limited_except_for_brokers(string request, int leastMs, int mostMs)
     {
@@ -138,6 +161,21 @@ public sealed class QuotaTests
         node.Bench.RunForMs(Limits.LoginMaxMs);
 
         Assert.Single(node.Connect(3, SecuredNode.GuestPort));
+    }
+
+    private (List<(long Offset, long End, int Bytes)> Results, long Ms) WriteAndRead()
+    {
+        var (results, began) = (new List<(long, long, int)>(), Bench.World.Now);
+        for (var i = 0; i < 30; i++)
+        {
+            var client = _node.Client(ProbeDoor.Broker);
+            var written = Bench.Ask<ProduceResponse>(client, Bench.Produce("t", new string('v', 50 * i)), 9)
+                .Responses[0].PartitionResponses[0];
+            var read = Bench.Ask<FetchResponse>(client, NodeBench.Fetch("t", i, 0), 12)
+                .Responses[0].Partitions[0];
+            results.Add((written.BaseOffset, read.HighWatermark, read.Records.SizeBytes));
+        }
+        return (results, Bench.World.Now.MsSince(began));
     }
 
     private int Produce(ProbeDoor door, int bytes) =>
