@@ -11,7 +11,11 @@ public abstract record AccessPlan : ClientPlan
 }
 
 /// <summary>A super user that keeps changing the tenants' passwords, the ACLs and the quotas.</summary>
-public sealed record AccessAdminPlan : AccessPlan;
+public sealed record AccessAdminPlan : AccessPlan
+{
+    /// <summary>Whether it also sets controller_mutation_rate and connection_creation_rate.</summary>
+    public bool LimitsRates { get; init; }
+}
 
 /// <summary>
 /// A restricted user that logs in at random brokers, produces, fetches and requests metadata. It sometimes
@@ -21,6 +25,9 @@ public sealed record TenantPlan : AccessPlan
 {
     /// <summary>The user's name, in lower-case letters. Tenants may share a user.</summary>
     public required string User { get; init; }
+
+    /// <summary>Whether it also logs in with delegation tokens, before and after they are revoked.</summary>
+    public bool UsesTokens { get; init; }
 
     public LoginMechanism Mechanism { get; init; }
 

@@ -10,6 +10,7 @@ internal static class SecurityProperties
     public const string Listener = "SASL_PLAINTEXT";
 
     private const string Modules = "org.apache.kafka.common.security";
+    private const string TokenLifeMs = "3000000000000";    // longer than any jump of a clock
 
     public static IEnumerable<KeyValuePair<string, string>> Of(Plan plan, NodePlan node)
     {
@@ -31,6 +32,12 @@ internal static class SecurityProperties
             {
                 yield return new($"listener.name.{listener}.{name}.sasl.jaas.config", entry);
             }
+        }
+        if (plan.Clients.Any(static client => client is TenantPlan { UsesTokens: true }))
+        {
+            yield return new("delegation.token.secret.key", SimUsers.Password("tokens"));
+            yield return new("delegation.token.expiry.time.ms", TokenLifeMs);
+            yield return new("delegation.token.max.lifetime.ms", TokenLifeMs);
         }
         if (security.HasAuthorizer)
         {

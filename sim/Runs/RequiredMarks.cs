@@ -92,6 +92,9 @@ public static class RequiredMarks
         new("client.reauthenticated", 500),
         new("client.throttled", 500),
         new("client.password-deleted", 1_000),
+        new("client.rates-limited", 2_000),
+        new("client.token-accepted", 2_000),
+        new("client.token-refused", 2_000),
         new("client.session-outlasted", 2_000),
     ];
 

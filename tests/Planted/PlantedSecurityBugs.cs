@@ -41,6 +41,19 @@ internal static class PlantedSecurityBugs
             new(Requests + "Quotas/RequestQuotas.cs", "exchange.RequestBytes", "0"),
         ]),
 
+        // Produced bytes are charged as bits.
+        new("produce-overcharged", ["Q1"], [
+            new(Requests + "Quotas/RequestQuotas.cs", "exchange.RequestBytes", "8L * exchange.RequestBytes"),
+        ]),
+
+        // A broker accepts each delegation token that has the right HMAC, even after it was revoked.
+        new("revoked-token-accepted", ["A1"], [
+            new(
+                Requests + "Security/ScramUsers.cs",
+                "? token : null;",
+                """? token : new() { TokenId = id, Owner = "User:a", ExpirationTimestamp = 1L << 42 };"""),
+        ]),
+
         // The response has a throttle time, but a client that ignores it is served at once (KIP-219).
         new("throttled-not-muted", ["Q1"], [
             new(Requests + "ServerConnection.cs", MutesLonger, "ms < 0"),

@@ -46,6 +46,18 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
         }
     }
 
+    /// <summary>Call when a login with a delegation token has succeeded or failed.</summary>
+    public void OnTokenLogin(TenantCall call, string tokenId, bool isAccepted)
+    {
+        if (!versions.Since(call.Broker, call.SentAt)
+            .Exists(version => version.Security.DelegationTokens.ContainsKey(tokenId) == isAccepted))
+        {
+            Fail(call.Broker, isAccepted
+                ? $"{call.Tenant.User} logged in with a delegation token that the broker does not have"
+                : $"{call.Tenant.User} could not log in with a valid delegation token");
+        }
+    }
+
     /// <summary>Call when a broker has answered a request that it had to reject.</summary>
     public void OnServed(TenantCall call, string when) =>
         Fail(call.Broker, $"the broker served a request of client {call.Tenant.Id} {when}");

@@ -9,6 +9,8 @@ internal static class QuotaRules
     public const string Produced = "producer_byte_rate";
     public const string Fetched = "consumer_byte_rate";
     public const string Time = "request_percentage";
+    public const string Mutations = "controller_mutation_rate";
+    public const string Connections = "connection_creation_rate";
 
     /// <summary>Returns null if the client has no quota with this key.</summary>
     public static AppliedQuota? Find(AccessVersion version, string key, string user, string clientId)

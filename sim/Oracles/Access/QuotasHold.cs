@@ -11,7 +11,8 @@ namespace Testbed.Sim.Oracles;
 
 /// <summary>
 /// Checks promise Q1. If clients use more than their quota and one burst in any period, the throttle time
-/// covers the excess, and the connection is muted for that time. A client without a quota is not throttled.
+/// covers the excess, and the connection is muted for that time. A client without a quota is not throttled,
+/// and no client is throttled for longer than its use explains.
 /// </summary>
 /// <remarks>
 /// Only periods in which the broker kept running with the same quota count, because a restart or a change
@@ -28,6 +29,7 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     private const int UsesMax = 200;               // a period has at most so many requests
 
     private readonly List<Use> _uses = [];    // in the order of their responses
+    private readonly ThrottleCeiling _ceiling = new();
 
     /// <summary>The end of the last throttle time of the ordinary clients.</summary>
     public Instant AppThrottledUntil { get; private set; }
@@ -45,16 +47,23 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
         {
             AppThrottledUntil = time.PlusMs(throttled.ThrottleMs);
         }
+        // The controller's quota may not have reached this broker.
+        var isMutation = user == SimUsers.Admin
+            && throttled.Api is ApiKey.CreateTopics or ApiKey.DeleteTopics or ApiKey.CreatePartitions
+            && plan.Clients.Any(static client => client is AccessAdminPlan { LimitsRates: true });
         var bytesKey = isFetch ? QuotaRules.Fetched
             : throttled.Api == ApiKey.Produce ? QuotaRules.Produced
             : QuotaRules.Time;
-        if (!versions.Since(node, isFetch ? default : time).Exists(version =>
+        if (!isMutation && !versions.Since(node, isFetch ? default : time).Exists(version =>
             (QuotaRules.Find(version, bytesKey, user, throttled.ClientId)
                 ?? QuotaRules.Find(version, QuotaRules.Time, user, throttled.ClientId)) is not null))
         {
             Fail(node, $"{throttled.Api} of {user} was throttled, although no quota applies to it");
         }
     }
+
+    /// <summary>Call before sending a request whose bytes count for the quota with this key.</summary>
+    public void OnRequest(TenantCall call, string key) => _ceiling.OnRequest(call, key);
 
     /// <summary>Call for each response. <paramref name="key"/> names the quota for the bytes.</summary>
     public void OnResponse(TenantCall call, string? key, long bytes, int throttleMs)
@@ -63,6 +72,12 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
         if (key is not null)
         {
             Charge(call, key, bytes, throttleMs);
+            _ceiling.OnResponse(call, key, world.Now, bytes);
+        }
+        if (throttleMs > TimeThrottleMsMax && throttleMs > (key is null ? 0 : EarnedMs(call, key)))
+        {
+            Fail(call.Broker, $"{call.Tenant.User} was throttled for {throttleMs} ms, which is longer than "
+                + "its use explains");
         }
     }
 
@@ -76,6 +91,13 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
                 + $"connection's next request was answered within {passedMs} ms");
         }
     }
+
+    /// <summary>Returns the longest throttle time that the bytes explain; null if it is unknown.</summary>
+    private double? EarnedMs(TenantCall call, string key) =>
+        Unchanged(call, key) is var (quota, since) && since < call.SentAt
+            ? _ceiling.RefillMs(call, key, quota.Value / 1_000 / ClockError) * ClockError + RoundingMs
+                - plan.Security!.BurstSeconds * 1_000
+            : null;
 
     /// <summary>Records a use, and checks each period that begins with a request and ends now.</summary>
     private void Charge(TenantCall call, string key, double amount, int throttleMs)

@@ -29,6 +29,11 @@ internal sealed class AccessAdminProgram(
     {
         client.Expected.Quotas = oracles.Quotas;
         await client.Topics.Create(client.Expected.Topic(plan.Topic).Plan);
+        if (plan.LimitsRates)
+        {
+            var isSet = await SetRates(_random.Between(1, 8) / 4.0, _random.Between(5, 40));
+            MarkIf(isSet, "client.rates-limited");
+        }
         foreach (var tenant in _tenants)
         {
             await SetPassword(tenant);
@@ -42,6 +47,10 @@ internal sealed class AccessAdminProgram(
         }
 
         // Otherwise reading the topics back could take longer than the plan allows.
+        while (plan.LimitsRates && !await SetRates(null, null))
+        {
+            await client.Shard.Delay(RetryMs);
+        }
         foreach (var user in new[] { SimUsers.App, null })
         {
             QuotaChange[] none = [new(QuotaRules.Produced, null), new(QuotaRules.Fetched, null)];
@@ -144,6 +153,14 @@ internal sealed class AccessAdminProgram(
         ];
         MarkIf((await _admin.AlterQuotas(entity, changes, TimeoutMs)).IsOk, "client.quota-set");
     }
+
+    /// <summary>Limits the changes of topics and the new connections of each host, per second.</summary>
+    private async EngineTask<bool> SetRates(double? mutations, double? connections) =>
+        await Set(User(SimUsers.Admin), new(QuotaRules.Mutations, mutations))
+        && await Set(new("ip", null), new(QuotaRules.Connections, connections));
+
+    private async EngineTask<bool> Set(QuotaPart entity, QuotaChange change) =>
+        (await _admin.AlterQuotas([entity], [change], TimeoutMs)).IsOk;
 
     private static QuotaPart User(string? name) => new("user", name);
 

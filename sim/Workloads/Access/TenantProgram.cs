@@ -37,6 +37,10 @@ internal sealed class TenantProgram(
             await client.Shard.Delay(_random.Between(1, plan.PauseMsMax));
             var call = new TenantCall(plan, ChooseBroker(), client.Expected.Now);
             await (_random.Chance(1, 6) ? Intrude(call) : Work(call));
+            if (plan.UsesTokens && _random.Chance(1, 4))
+            {
+                await UseToken(new TokenAdmin(client.Cluster));
+            }
         }
     }
 
@@ -65,6 +69,37 @@ internal sealed class TenantProgram(
         connection.Close();
     }
 
+    private async EngineTask UseToken(TokenAdmin tokens)
+    {
+        if (await tokens.Create(SimUsers.Principal(plan.User), [SimUsers.Admin], -1, TimeoutMs)
+            is not { IsOk: true, Value: var token })
+        {
+            return;
+        }
+        var credentials = SaslCredentials.DelegationToken(ScramMechanism.Sha256, token.Id, token.Hmac);
+        await tokens.Renew(token.Hmac, -1, TimeoutMs);
+        await TryToken(credentials);
+        await tokens.Expire(token.Hmac, -1, TimeoutMs);
+        await TryToken(credentials);
+    }
+
+    private async EngineTask TryToken(SaslCredentials token)
+    {
+        var call = new TenantCall(plan, ChooseBroker(), client.Expected.Now);
+        var connection = Connect(call, new ConnectionSecurity { Sasl = token });
+        var isServed = await IsServed(connection);
+        if (isServed || connection.LoginProblem is not null)
+        {
+            client.Shard.Trace.Mark(isServed ? "client.token-accepted" : "client.token-refused");
+            oracles.Logins.OnTokenLogin(call, token.User, isServed);
+        }
+        connection.Close();
+    }
+
+    private static async EngineTask<bool> IsServed(BrokerConnection connection) =>
+        (await connection.Send<MetadataResponse>(
+            new MetadataRequest { Topics = [] }, new RequestOptions(TimeoutMs))).HasResponse;
+
     /// <summary>Sends a request before a login, in the middle of one, or after the session's end.</summary>
     private async EngineTask Intrude(TenantCall call)
     {
@@ -83,9 +118,7 @@ internal sealed class TenantProgram(
         }
         if (outlasts || next is not null)
         {
-            var outcome = await connection.Send<MetadataResponse>(
-                new MetadataRequest { Topics = [] }, new RequestOptions(TimeoutMs));
-            if (outcome.HasResponse)
+            if (await IsServed(connection))
             {
                 oracles.Logins.OnServed(call, outlasts ? "after its session expired" : "before its login");
             }

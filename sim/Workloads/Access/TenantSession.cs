@@ -98,6 +98,7 @@ internal sealed class TenantSession(
             TimeoutMs = TimeoutMs / 5,
             TopicData = [new() { Name = _plan.Topic, PartitionData = [new() { Records = batch }] }],
         };
+        oracles.Quotas.OnRequest(call, QuotaRules.Produced);
         var response = await Send<ProduceResponse>(request);
         if (response is { Responses: [{ PartitionResponses: [var part] }] })
         {
@@ -114,6 +115,7 @@ internal sealed class TenantSession(
         var none = LeaderEpoch.None;
         _session.Fill(
             request, [new(partition, Uuid.Zero, new Offset(from), none, none, Offset.None, FetchBytesMax)]);
+        oracles.Quotas.OnRequest(call, QuotaRules.Fetched);
         var response = await Send<FetchResponse>(request);
         _session.OnResponse(response);
         if (_throttledFetch is not null && response is not null
@@ -128,6 +130,10 @@ internal sealed class TenantSession(
             Report(call, AclOperation.Read, _plan.Topic, part.ErrorCode);
             var bytes = part.Records.SizeBytes;
             oracles.Quotas.OnResponse(call, QuotaRules.Fetched, bytes, response.ThrottleTimeMs);
+        }
+        else if (response is { ErrorCode: ErrorCode.None })
+        {
+            oracles.Quotas.OnResponse(call, QuotaRules.Fetched, 0, response.ThrottleTimeMs);
         }
         return response;
     }
