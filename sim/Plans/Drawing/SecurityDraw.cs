@@ -48,7 +48,6 @@ internal static class SecurityDraw
             new AccessAdminPlan { Id = Admin, Topic = Topics[0], PauseMsMax = random.Between(30, 300) },
             .. Enumerable.Range(FirstTenant, (int)random.Between(2, 3)).Select(id => Tenant(id, random)),
         ];
-        var faults = plan.Faults.Concat(Faults(plan, random)).OrderBy(static fault => fault.AtMs).ToList();
         clients[0] = (AccessAdminPlan)clients[0] with { LimitsRates = random.Chance(1, 3) };
         clients[1] = (TenantPlan)clients[1] with { UsesTokens = random.Chance(1, 3) };
         return plan with
@@ -56,7 +55,7 @@ internal static class SecurityDraw
             Security = security,
             Topics = [.. plan.Topics, .. topics],
             Clients = [.. plan.Clients, .. clients],
-            Faults = [.. faults],
+            Faults = [.. plan.Faults.Concat(Faults(plan, random)).OrderBy(static fault => fault.AtMs)],
         };
     }
 
