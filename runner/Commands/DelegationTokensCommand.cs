@@ -127,9 +127,7 @@ internal sealed class DelegationTokensCommand(Output output)
                 json.WriteString("tokenId", token.Id);
                 json.WriteString("owner", token.Owner);
                 json.WriteString("requester", token.Requester);
-                json.WriteStartArray("renewers");
-                token.Renewers.ToList().ForEach(json.WriteStringValue);
-                json.WriteEndArray();
+                json.WriteStrings("renewers", token.Renewers);
                 json.WriteNumber("issueTimestamp", token.IssuedAtMs);
                 json.WriteNumber("expiryTimestamp", token.ExpiresAtMs);
                 json.WriteNumber("maxTimestamp", token.RenewableUntilMs);

@@ -7,8 +7,8 @@ using Testbed.Node.Controller;
 namespace Testbed.Runner.Monitoring;
 
 /// <summary>
-/// What the metadata says about the replicas of one broker. Finding it visits every replica, so readings
-/// share it until the metadata changes.
+/// The problems of one broker's replicas, according to the metadata. The monitor keeps this result until the
+/// metadata changes, because the search visits every replica.
 /// </summary>
 /// <param name="AppliedEnd">The offset of the metadata that was read.</param>
 /// <param name="Offline">The replicas that are assigned to no working directory.</param>
