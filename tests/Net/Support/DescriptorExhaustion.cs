@@ -1,17 +1,20 @@
 using System;
 using System.Net;
 using System.Net.Sockets;
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace Testbed.Tests.Net;
 
 /// <summary>
-/// Opens files until the process has no descriptor left, connects, and looks that the shard pauses accepting
-/// without using up the processor, and accepts when there are descriptors again. Exit code 0 when all that
-/// holds.
+/// Leaves the process no descriptor and connects. The shard must pause accepting, and accept when there are
+/// descriptors again. Exit code 0 when that holds.
 /// </summary>
 internal static class DescriptorExhaustion
 {
+    private const int StandardStreams = 3;
+    private const string Paused = "net.accepting-paused";
+
     public static int Run() => RunAsync().GetAwaiter().GetResult();
 
     private static async Task<int> RunAsync()
@@ -24,19 +27,22 @@ internal static class DescriptorExhaustion
             Echo(warm);
         }
         Throw();
-        Descriptors.Limit(250);
         using var late = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         late.ReceiveTimeout = (int)Deadline.Limit.TotalMilliseconds;
-        var hoard = Descriptors.TakeAll();
+
+        // With a higher limit, the connection could take a descriptor that another thread has just closed.
+        Descriptors.Limit(StandardStreams);
         late.Connect(new IPEndPoint(IPAddress.Loopback, port));
-        await Deadline.Of(marks.Reached("net.accepting-paused", 3));
-        var pauses = marks.CountOf("net.accepting-paused");
-        hoard.ForEach(handle => handle.Dispose());
+
+        // An await could start a thread, which needs descriptors.
+        SpinWait.SpinUntil(() => marks.CountOf(Paused) >= 3, Deadline.Limit / 2);
+        var pauses = marks.CountOf(Paused);
+        Descriptors.Limit(250);
         late.Send([7]);
         var answer = new byte[1];
         var count = late.Receive(answer);
         Console.Out.WriteLine($"pauses {pauses}, then {count} byte back: {answer[0]}");
-        return count == 1 && answer[0] == 7 ? 0 : 1;
+        return pauses >= 3 && count == 1 && answer[0] == 7 ? 0 : 1;
     }
 
     private static void Echo(Peer peer)

@@ -8,9 +8,11 @@ namespace Testbed.Tests.Net;
 /// <summary>The descriptors of this process: one that no test but its own runs in.</summary>
 internal static class Descriptors
 {
+    private const ulong HardLimit = 250;
+
     public static void Limit(int descriptorsMax)
     {
-        var limit = new ResourceLimit { Soft = (ulong)descriptorsMax, Hard = (ulong)descriptorsMax };
+        var limit = new ResourceLimit { Soft = (ulong)descriptorsMax, Hard = HardLimit };
         Invariant.Assert(NativeCalls.SetLimit(NativeCalls.DescriptorsLimit, limit) == 0);
     }
 
@@ -31,7 +33,7 @@ internal static class Descriptors
     }
 
     /// <summary>Opens files until no descriptor is left, or so many.</summary>
-    public static List<SafeFileHandle> TakeAll(int countMax = int.MaxValue)
+    public static List<SafeFileHandle> TakeAll(int countMax)
     {
         var handles = new List<SafeFileHandle>();
         try
