@@ -14,7 +14,8 @@ public static class Program
     {
         BundledAssemblies.LoadSoon();
         using var output = Output.Standard();
-        return await CommandLine.Run([.. KafkaNames.OfThisProcess(), .. args], output);
+        return await CommandLine.Run(
+            args is ["--version"] ? args : [.. KafkaNames.OfThisProcess(), .. args], output);
     }
 }
 

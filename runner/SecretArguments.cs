@@ -23,7 +23,7 @@ internal static partial class SecretArguments
     }
 
     [GeneratedRegex(
-        @"(?<=(password|secret|secret\.key|jaas\.config|keystore\.key)[=: ]).+",
+        @"(?<=(password|hmac|secret|secret\.key|jaas\.config|keystore\.key)[=: ]).+",
         RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.ExplicitCapture,
         10_000)]
     private static partial Regex Secret();

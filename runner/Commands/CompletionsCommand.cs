@@ -22,7 +22,8 @@ internal static class CompletionsCommand
             compdef _testbed testbed
             """,
         ["fish"] = """
-            complete -c testbed -a '(testbed completions --line (commandline -cp))'
+            function _testbed; testbed completions --line (commandline -cp) | string match -r '.+'; end
+            complete -c testbed -n '_testbed >/dev/null' -f -a '(_testbed)'
             """,
     };
 

@@ -36,6 +36,7 @@ internal sealed class HealthCommand
         {
             flags._wait, flags._ignore, flags._json,
         };
+        flags._ignore.AcceptOnlyFromAmong(ClusterHealth.Kinds);
         flags._client.AddTo(command);
         command.SetAction((parsed, cancel) => flags.Run(output, parsed, cancel));
         return command;

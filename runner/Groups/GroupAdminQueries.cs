@@ -119,7 +119,7 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
             ? NoSuchGroup(id)
             : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}");
 
-    private static CommandException NoSuchGroup(string id) =>
+    public static CommandException NoSuchGroup(string id) =>
         new($"group '{id}' does not exist. To list the groups: testbed groups --list");
 }
 

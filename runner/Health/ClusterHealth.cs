@@ -26,6 +26,14 @@ public static class ClusterHealth
             "Start their brokers, or wait until those have caught up"),
     ];
 
+    /// <summary>The kinds of problems that `testbed health` reports.</summary>
+    internal static string[] Kinds =>
+    [
+        "broker-down", "controller-behind", "voter-replaced", "directory-offline", "disk-almost-full",
+        .. Troubles.Select(static it => it.Kind),
+        "cluster-unknown", "quorum-unknown", "topics-unknown", "directories-unknown",
+    ];
+
     public static IEnumerable<HealthProblem> OfBrokers(ClusterDescription cluster) => cluster.Brokers
         .Where(static broker => broker.IsFenced)
         .Select(static broker => BrokerDown(broker.Id, broker.Address));

@@ -17,9 +17,16 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
     public async Task List() =>
         await call.Respond(new { groups = await _queries.List(), warning = await _queries.ListWarning() });
 
-    public async Task Describe()
+    public async Task Describe(bool isReadOnly)
     {
-        var group = await _queries.Describe(call.Required("group"));
+        var id = call.Required("group");
+
+        // In a cluster without groups, asking for a coordinator would create __consumer_offsets.
+        if (isReadOnly && await _queries.List() is [] && await _queries.ListWarning() is null)
+        {
+            throw GroupAdminQueries.NoSuchGroup(id);
+        }
+        var group = await _queries.Describe(id);
         var progress = await _queries.Progress(group);
         await call.Respond(new
         {

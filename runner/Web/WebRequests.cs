@@ -71,7 +71,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
             throw WebCall.Refusal(404, "this node serves only /metrics, /health/live and /health/ready"),
         ("POST", _) when !call.Http.Request.Headers.ContainsKey(OwnHeader) =>
             throw WebCall.Refusal(403, $"a POST needs the header {OwnHeader}"),
-        ("POST", _) when settings.IsReadOnly =>
+        ("POST", _) or (_, "/api/reset") when settings.IsReadOnly =>
             throw WebCall.Refusal(403, "this console is read-only (http.console=read-only)"),
         ("GET", "/api/about") => call.Respond(new { readOnly = settings.IsReadOnly }),
         ("GET", "/api/node") => Node(call),
@@ -82,7 +82,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         _ => throw WebCall.Refusal(404, "there is no such page"),
     };
 
-    private static Func<ClientSession, Task>? PageOf(WebCall call) => (call.Method, call.Path) switch
+    private Func<ClientSession, Task>? PageOf(WebCall call) => (call.Method, call.Path) switch
     {
         ("GET", "/api/cluster") => it => new ClusterPages(call, it).Overview(),
         ("GET", "/api/quorum") => it => new ClusterPages(call, it).Quorum(),
@@ -98,7 +98,7 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         ("POST", "/api/messages") => it => new MessagePages(call, it).Import(),
         ("POST", "/api/copy") => it => new MessagePages(call, it).Copy(),
         ("GET", "/api/groups") => it => new GroupPages(call, it).List(),
-        ("GET", "/api/group") => it => new GroupPages(call, it).Describe(),
+        ("GET", "/api/group") => it => new GroupPages(call, it).Describe(settings.IsReadOnly),
         ("GET", "/api/reset") => it => new GroupPages(call, it).Preview(),
         ("POST", "/api/reset") => it => new GroupPages(call, it).Reset(),
         _ => null,

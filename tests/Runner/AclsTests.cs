@@ -78,6 +78,7 @@ public sealed class AclsTests : IAsyncLifetime
         "configs --alter --user a --add-config a=b SCRAM-SHA-256=[password=hunter2]", "password=[hid")]
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[password=a hunter2]", "'[hidden]'")]
     [InlineData("configs --alter --broker 1 --add-config ssl.key.password=a,hunter2", "is not a setting")]
+    [InlineData("delegation-tokens --renew -hmac hunter2", "'[hidden]'")]
     public async Task A_mistake_in_the_flags_is_named_without_quoting_a_password(string line, string expected)
     {
         var run = await Run(line);

@@ -26,7 +26,10 @@ on "$1" topics --list >"$work/topics"
 on "$2" topics --list >"$work/copies"
 code=0
 for topic in $(grep -Ev '^(__(consumer_offsets|transaction_state|share_group_state)|mm2-.*\.internal)$' "$work/topics"); do
-    verdict=missing
+    case $topic in
+    __* | .*) verdict='missing, because MirrorMaker skips this name. Create it, and pipe consume --json into produce --json' ;;
+    *) verdict=missing ;;
+    esac
     if grep -qxF -e "$topic" "$work/copies"; then
         last_records "$1" "$topic" >"$work/kafka"
         last_records "$2" "$topic" >"$work/testbed"

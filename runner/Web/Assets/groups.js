@@ -67,12 +67,14 @@ function Reset({ id, isActive, reload }) {
   const [to, setTo] = useState('earliest');
   const [plan, setPlan] = useState();
   const work = useWork();
+  const previewButton = useRef();
   const preview = ({ topic, value }) => work.start(async signal => {
     setPlan(await get('reset', { group: id, topic, to, value: to === 'time' ? Date.parse(`${value}Z`) : value }, signal));
     return 'Nothing has been changed yet.';
   });
   const apply = () => work.isBusy || work.start(async () => {
     const { changed } = await post('reset', { group: id }, JSON.stringify(plan));
+    previewButton.current?.focus();    // the pressed button disappears
     setPlan();
     reload();
     return `Reset ${plural(changed, 'offset')}.`;
@@ -86,7 +88,7 @@ function Reset({ id, isActive, reload }) {
       ${to === 'time' && html`<${Field} label="Time (UTC)" name="value" type="datetime-local" step="1" required />`}
       ${to === 'offset' && html`<${Field} label="Offset" name="value" type="number" min="0" required />`}
       ${to === 'shift' && html`<${Field} label="Records" name="value" type="number" required />`}
-      <button>Preview</button>
+      <button ref=${previewButton}>Preview</button>
     <//>
     <${Outcome} of=${work} />
     ${plan && html`

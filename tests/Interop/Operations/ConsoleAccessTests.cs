@@ -20,6 +20,8 @@ public sealed class ConsoleAccessTests
             "read-only", (await http.Send("/api/topics?name=t", "", "X-Testbed-Console: 1")).Text);
         Assert.Equal(403, (await http.Send("/api/topics", null, "Host: other.test")).Status);
         Assert.Equal(403, (await http.Send("/metrics", null, "Host: other.test")).Status);
+        Assert.Equal(403, (await http.Send("/api/reset?group=g&to=latest", null)).Status);
+        Assert.Contains("does not exist", (await http.Send("/api/group?group=g", null)).Text);
         Assert.Equal("[]", await http.Get("/api/topics", "Host: a.test"));
     }
 

@@ -155,6 +155,9 @@ await step('exports', async () => {
 });
 await step('copies', async () => {
   await post('topics?name=archive');
+  await type('Copy to topic', 'orders');
+  await press('button', 'Copy');
+  await sees('copy them to another topic');
   await type('Copy to topic', 'archive');
   await press('button', 'Copy');
   await sees('Copied 72 records to archive.');
@@ -182,6 +185,7 @@ await step('resets offsets', async () => {
   await look('preview', true);
   await press('button', 'Apply these offsets');
   await sees('Lag: 0 records');
+  assert.equal(await page.locator(':focus').textContent(), 'Preview');
 });
 await step('opens a run', async () => {
   await press('link', 'Simulations');

@@ -15,6 +15,7 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
     [InlineData("testbed topics --create --repl", "--replica-assignment --replication-factor")]
     [InlineData("testbed produce --compression-codec z", "zstd")]
     [InlineData("testbed health --profile st", "staging")]
+    [InlineData("testbed health --ignore disk", "disk-almost-full")]
     public async Task Bash_completes_commands_flags_and_values(string typed, string expected) =>
         Assert.Equal(expected, await Bash($$"""
             mkdir testbed; touch testbed/staging.properties
@@ -31,6 +32,14 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             mkdir used; echo mine > used/kafka-acls.sh
             testbed links used; cat used/*
             """));
+
+    [Fact]
+    public async Task A_link_prints_the_version() =>
+        Assert.Matches(@"^\d+\.\d+", await Bash("testbed links . > /dev/null; ./kafka-topics.sh --version"));
+
+    [Fact]
+    public async Task Health_lists_the_kinds_after_an_unknown_one() =>
+        Assert.Contains("disk-almost-full", await Bash("testbed health --ignore disk-full"));
 
     [Fact]
     public async Task A_profile_names_the_cluster_unless_a_flag_does() =>
