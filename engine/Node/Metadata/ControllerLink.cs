@@ -12,12 +12,14 @@ namespace Testbed.Node.Metadata;
 
 /// <summary>
 /// Sends requests to the active controller, whether it is local or remote. Requests are retried until the
-/// timeout, so the controller may execute one more than once.
+/// timeout, so the controller may execute one more than once. A repeated CreateTopics fails, so forwarded
+/// requests wait longer. They have their own connection, which a late heartbeat does not close.
 /// </summary>
 public sealed class ControllerLink : IMetadataWatcher
 {
     private const long RetryMs = 20;
     private const long AttemptMaxMs = 2_000;    // a dead controller may not close the connection
+    private const long ForwardedAttemptMaxMs = 10_000;
     private const long CloseDelayMs = 100;      // lets a resigning controller send its last response
 
     private readonly IShard _shard;
@@ -25,6 +27,7 @@ public sealed class ControllerLink : IMetadataWatcher
     private readonly MetadataQuorum _quorum;
     private readonly ActiveController? _own;
     private BrokerConnection? _connection;    // to the remote controller
+    private BrokerConnection? _forwarding;
     private NodeId _connectedTo = NodeId.None;
 
     /// <param name="shard">Provides the network and timers.</param>
@@ -48,25 +51,26 @@ public sealed class ControllerLink : IMetadataWatcher
             : $"{voter.Key.Node}"));
 
     /// <summary>
-    /// Closes the connection soon after the controller changes, so that requests do not wait for a former
+    /// Closes the connections soon after the controller changes, so that requests do not wait for a former
     /// controller that may be dead.
     /// </summary>
     public void OnChanged(IReadOnlyCollection<Uuid> topics)
     {
         if (_connectedTo != _metadata.Controller)
         {
-            if (_connection is { } left)
-            {
-                _ = CloseLater(left);
-            }
-            (_connection, _connectedTo) = (null, NodeId.None);
+            _ = CloseLater(_connection);
+            _ = CloseLater(_forwarding);
+            (_connection, _forwarding, _connectedTo) = (null, null, NodeId.None);
         }
     }
 
-    private async EngineTask CloseLater(BrokerConnection left)
+    private async EngineTask CloseLater(BrokerConnection? left)
     {
-        await _shard.Delay(CloseDelayMs);
-        left.Close();
+        if (left is not null)
+        {
+            await _shard.Delay(CloseDelayMs);
+            left.Close();
+        }
     }
 
     /// <summary>
@@ -98,11 +102,13 @@ public sealed class ControllerLink : IMetadataWatcher
 
     private async EngineTask<IResponse?> AskThere(IRequest request, RequestAccess access, Instant deadline)
     {
-        if (Connection() is not { } connection)
+        var isForwarded = access.Who is not null;
+        if (Renew(ref isForwarded ? ref _forwarding : ref _connection) is not { } connection)
         {
             return null;
         }
-        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, AttemptMaxMs));
+        var attemptMaxMs = isForwarded ? ForwardedAttemptMaxMs : AttemptMaxMs;
+        var terms = new RequestOptions(Math.Clamp(deadline.MsSince(_shard.Now), 1, attemptMaxMs));
         var outcome = await connection.Send<EnvelopeResponse>(
             Envelopes.Wrap(_shard.Buffers, request, access), terms);
         return outcome.TryResponse(out var envelope) && envelope.ErrorCode == ErrorCode.None
@@ -110,20 +116,20 @@ public sealed class ControllerLink : IMetadataWatcher
             : null;
     }
 
-    /// <summary>Returns the connection to the controller; null while its address is unknown.</summary>
-    private BrokerConnection? Connection()
+    /// <summary>Points a connection at the controller. Returns null while its address is unknown.</summary>
+    private BrokerConnection? Renew(ref BrokerConnection? connection)
     {
         if (_quorum.Voters.Find(_metadata.Controller) is not { Endpoints: [var endpoint, ..] })
         {
             return null;
         }
-        if (_connection is null || _connection.Address != endpoint.Address)
+        if (connection is null || connection.Address != endpoint.Address)
         {
-            _connection?.Close();
+            connection?.Close();
             var options = new ConnectionOptions { Security = _quorum.Security };
-            _connection = new BrokerConnection(_shard, endpoint.Address, options);
+            connection = new BrokerConnection(_shard, endpoint.Address, options);
             _connectedTo = _metadata.Controller;
         }
-        return _connection;
+        return connection;
     }
 }
