@@ -20,7 +20,7 @@ namespace Testbed.Tests.Planted;
 /// </remarks>
 internal static class WitnessRuns
 {
-    private const ulong SeedsMax = 150;
+    private const ulong SeedsMax = 400;
 
     private static readonly Lazy<MutatedAssemblies> Switched = new(static () => new MutatedAssemblies(
         MutatedSources.Compile(SwitchedSources.Of(PlantedBugs.All.Where(SwitchedSources.CanSwitch)))));
@@ -53,20 +53,19 @@ internal static class WitnessRuns
     {
         var bug = PlantedBugs.Find(name);
         var plan = PlanText.Read(await File.ReadAllTextAsync(bug.Witness));
-        using var program = MutatedProgram.Build(bug);
+        var replay = With(bug);
         Directory.CreateDirectory(Path.GetDirectoryName(bug.NewWitness)!);
         for (var seed = 1UL; seed <= SeedsMax; seed++)
         {
-            var other = plan with { Seed = seed };
-            await File.WriteAllTextAsync(bug.NewWitness, PlanText.Write(other));
-            var run = await program.Run("sim", "replay", bug.NewWitness);
-            if (bug.Promises.Any(id => Shows(run.Output, id)) && new PlanRun(other).Run().Violation is null)
+            var other = PlanText.Write(plan with { Seed = seed });
+            if (replay(other) is { } broken && bug.Promises.Any(id => Shows(broken, id))
+                && Replay(other, "no bug") is null)
             {
+                await File.WriteAllTextAsync(bug.NewWitness, other);
                 output.WriteLine($"a witness: {bug.NewWitness}");
                 return;
             }
         }
-        File.Delete(bug.NewWitness);
         Assert.Fail($"none of {SeedsMax} seeds shows it");
     }
 

@@ -16,7 +16,7 @@ public sealed class MovedGroupsTests
     private const int BrokerPort = 9092;
     private const int Partitions = 100;
     private const int Commits = 150;
-    private const long MostlyCopiedMs = 850;
+    private const long MostlyCopiedMs = 750;
 
     private static readonly int Index = GroupCoordinator.PartitionOf("g", 50);
     private static readonly string Directory = $"{GroupCoordinator.Topic}-{Index}/";

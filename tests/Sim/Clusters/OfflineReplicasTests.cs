@@ -21,6 +21,7 @@ public sealed class OfflineReplicasTests
     {
         _gone = _bench.Others[^1];
         _bench.Run(() => _bench.Admin.CreateTopics([new NewTopic("t", 2, 3)], 5_000));
+        _bench.Until(() => Told().Count > 0);    // the controller's broker may still be opening the logs
         Assert.Equal([[], []], Told());
     }
 

@@ -17,16 +17,21 @@ public sealed class ReassignerTests
             new ProcessCrash(2, DownMs: 700) { Id = 1, AtMs = 1_500 },
             new Stall(1, 3, ForMs: 900) { Id = 2, AtMs = 2_500 });
         var reassigner = new ReassignerPlan { Id = 403, Topic = plan.Topics[0].Name, PauseMsMax = 100 };
-        var run = new PlanRun(plan with
+        plan = plan with
         {
             DurationMs = 5_000,
             Nodes = [.. Enumerable.Range(1, 3).Select(static id => new NodePlan { Id = id })],
             Topics = [plan.Topics[0] with { Partitions = 3, Replicas = 2 }],
             Clients = [.. plan.Clients, reassigner],
-        });
+        };
 
-        Assert.Null(run.Run().Violation);
-        Assert.True(run.World.Trace.Marks.GetValueOrDefault("client.reassigned") > 0);
-        Assert.True(run.World.Trace.Marks.GetValueOrDefault("client.reassignment-cancelled") > 0);
+        // Most moves end before they can be cancelled, so that needs a few seeds.
+        Assert.Contains(Enumerable.Range(1, 50), seed =>
+        {
+            var run = new PlanRun(plan with { Seed = (ulong)seed });
+            Assert.Null(run.Run().Violation);
+            Assert.True(run.World.Trace.Marks.GetValueOrDefault("client.reassigned") > 0);
+            return run.World.Trace.Marks.GetValueOrDefault("client.reassignment-cancelled") > 0;
+        });
     }
 }
