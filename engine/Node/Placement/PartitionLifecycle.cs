@@ -169,7 +169,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
 
     private void Configure(TopicImage topic)
     {
-        _node.ForgetSettingsOf(topic.Name);
+        _node.ForgetOutdatedSettingsOf(topic.Name);
         foreach (var partition in _node.Partitions.Of(topic.Id))
         {
             partition.Apply(_node.SettingsOf(topic.Name));

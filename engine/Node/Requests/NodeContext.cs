@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Collections.Immutable;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -98,8 +99,7 @@ public sealed class NodeContext
     {
         if (!_topicSettings.TryGetValue(topic, out var settings))
         {
-            var own = Image.Configs(new ConfigResource(ConfigResourceType.Topic, topic));
-            settings = new TopicSettings(own, Values.InForce);
+            settings = new TopicSettings(ConfigsOf(topic), Values.InForce);
             _topicSettings.Add(topic, settings);
         }
         return settings;
@@ -160,6 +160,18 @@ public sealed class NodeContext
         new() { ClientId = $"{purpose}-{Settings.NodeId}", Security = Security.ToBrokers };
 
     internal void ForgetSettingsOf(string topic) => _topicSettings.Remove(topic);
+
+    /// <summary>Most changes of a topic concern leaders and ISRs, and leave its settings valid.</summary>
+    internal void ForgetOutdatedSettingsOf(string topic)
+    {
+        if (_topicSettings.TryGetValue(topic, out var known) && !known.IsOf(ConfigsOf(topic), Values.InForce))
+        {
+            ForgetSettingsOf(topic);
+        }
+    }
+
+    private ImmutableSortedDictionary<string, string> ConfigsOf(string topic) =>
+        Image.Configs(new ConfigResource(ConfigResourceType.Topic, topic));
 }
 
 /// <summary>

@@ -63,6 +63,10 @@ public sealed class TopicSettings
             : definition.Problem(value) ?? TopicSettingRules.Problem(name, value);
     }
 
+    /// <summary>Whether these settings were made from the same immutable objects.</summary>
+    internal bool IsOf(IReadOnlyDictionary<string, string> own, SettingValues node) =>
+        ReferenceEquals(own, _own) && ReferenceEquals(node, _node);
+
     /// <summary>Returns the effective value, which exists for every topic setting.</summary>
     public string Value(string name)
     {
