@@ -17,6 +17,7 @@ internal static partial class SecretArguments
     /// </summary>
     public static string Hide(string message, IEnumerable<string> args)
     {
+        message = Hmac().Replace(message, Hidden);
         var rest = Secret().Match(string.Join(' ', args)).Value;
         return rest.Length == 0 ? message : Quotation().Replace(message, quoted =>
             rest.Contains(quoted.Value) && quoted.Value is not ['-', '-', ..] ? Hidden : Cut(quoted.Value));
@@ -27,6 +28,10 @@ internal static partial class SecretArguments
         RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.ExplicitCapture,
         10_000)]
     private static partial Regex Secret();
+
+    /// <summary>The 64 bytes of a delegation token in base64, which may stand without their flag.</summary>
+    [GeneratedRegex("[A-Za-z0-9+/]{86}==", RegexOptions.None, 10_000)]
+    private static partial Regex Hmac();
 
     [GeneratedRegex("(?<=').+(?=')", RegexOptions.Singleline, 10_000)]
     private static partial Regex Quotation();

@@ -79,6 +79,10 @@ public sealed class AclsTests : IAsyncLifetime
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[password=a hunter2]", "'[hidden]'")]
     [InlineData("configs --alter --broker 1 --add-config ssl.key.password=a,hunter2", "is not a setting")]
     [InlineData("delegation-tokens --renew -hmac hunter2", "'[hidden]'")]
+    [InlineData(
+        "delegation-tokens --renew "
+            + "hunter2+/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==",
+        "'[hidden]'")]
     public async Task A_mistake_in_the_flags_is_named_without_quoting_a_password(string line, string expected)
     {
         var run = await Run(line);

@@ -19,11 +19,10 @@ internal sealed class MockOAuthProvider : IAsyncDisposable
     public const string Issuer = "https://issuer.example";
     public const string Late = "late";
 
-    /// <summary>The start of every token, which no log may contain.</summary>
-
     /// <summary>The token of this user has expired, but by less than the allowed clock skew.</summary>
     public const string JustLate = "just-late";
 
+    /// <summary>The start of every token, which no log may contain.</summary>
     public const string TokenStart = "eyJhbGci";
 
     private readonly HttpListener _listener = new();
