@@ -16,6 +16,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     private const long RetainedBytesMax = 64 * 1024 * 1024;
 
     private readonly ByteBuffer _scratch = new(new BufferPool(RetainedBytesMax, poison: false));
+    private bool _lacksEpochs;
 
     /// <summary>The log end offset, according to the batches read.</summary>
     public Offset EndOffset { get; private set; }
@@ -39,6 +40,11 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
         EndOffset = check.EndOffset;
         BatchCount = check.BatchCount;
+        if (_lacksEpochs && BatchCount > 0)
+        {
+            var shown = folder.Shown(LeaderEpochCheckpoint.FileName);
+            findings.Note(shown, "is missing; it is rebuilt when the log is opened");
+        }
         foreach (var file in folder.Files)
         {
             Guarded(file.Name, () => CheckOther(file, gapsEnd));
@@ -54,7 +60,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
         else
         {
-            findings.Note(shown, "is missing; it is rebuilt when the log is opened");
+            _lacksEpochs = true;
         }
     }
 

@@ -78,7 +78,7 @@ public sealed class AclsTests : IAsyncLifetime
         "configs --alter --user a --add-config a=b SCRAM-SHA-256=[password=hunter2]", "password=[hid")]
     [InlineData("configs --alter --user a --add-config SCRAM-SHA-256=[password=a hunter2]", "'[hidden]'")]
     [InlineData("configs --alter --broker 1 --add-config ssl.key.password=a,hunter2", "is not a setting")]
-    [InlineData("delegation-tokens --renew -hmac hunter2", "'[hidden]'")]
+    [InlineData("delegation-tokens --renew --token-hmac hunter2", "'[hidden]'")]
     [InlineData(
         "delegation-tokens --renew "
             + "hunter2+/AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA==",

@@ -47,11 +47,13 @@ internal static class PartitionDirectory
         {
             await logDir.Forget(partition);
         }
-        if (isThere is not null && await Make(disk, directory, topicId) == IoStatus.Ok)
+        IoStatus? made = isThere is null ? null : await Make(disk, directory, topicId);
+        if (made == IoStatus.Ok)
         {
             return logDir.OfflineReason;
         }
-        var problem = $"{disk.Name}/{directory} cannot be initialized";
+        var problem = $"{disk.Name}/{directory} cannot be initialized"
+            + (made == IoStatus.NoSpace ? ", because the disk is full" : "");
         if (isThere != true)
         {
             logDir.Fail(problem);

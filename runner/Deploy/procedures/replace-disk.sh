@@ -25,7 +25,7 @@ require_cluster_id() {
     [ "${KNOWS_CLUSTER_ID:-}" != yes ] || return 0
     id=$(tb cluster-id | awk '{ print $NF }')
     is_broker "$1" && tb configs --describe --broker "$1" --all | grep -qF " cluster.id=$id " ||
-        fail "node $1 does not show the setting cluster.id=$id, which it needs to return with an empty disk. Add it to the node's settings, and run this again with KNOWS_CLUSTER_ID=yes"
+        fail "node $1 does not show the setting cluster.id=$id, which it needs to return with an empty disk. Add it to the node's settings, and run this again with KNOWS_CLUSTER_ID=yes. A cluster that derives its id from controller.quorum.voters needs only that variable"
 }
 
 require_copies "$1"
