@@ -51,6 +51,13 @@ internal sealed class QuorumLog
     {
         var (status, text) = await AtomicText.Read(_log.Disk, StatePath);
         var state = text is null ? null : QuorumStateText.TryParse(text);
+
+        // A killed process may have renamed the file without a sync, and a power cut would undo its vote.
+        // Recovery has synced the directory only if it has a segment.
+        if (state is not null && Start == End && !Check((await _log.Disk.SyncDirectory(Directory)).Status))
+        {
+            return (IoStatus.Failed, null);
+        }
         return (status == IoStatus.Ok && state is null ? IoStatus.Failed : status, state);
     }
 
