@@ -19,7 +19,7 @@ while IFS= read -r line; do
 done <"$log"
 
 # The log is long, so the failed tests are repeated at its end, each with the start of its message.
-grep -A 4 -E '^  Failed ' "$log" >&2 || true
+grep -A 20 -E '^  Failed ' "$log" >&2 || true
 
 for assembly in "$@"; do
     if [[ $reported != *" $assembly "* ]]; then

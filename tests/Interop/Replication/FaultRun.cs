@@ -30,8 +30,7 @@ internal sealed class FaultRun(ClusterProcesses cluster, FaultyNodes nodes, ITes
     {
         var topic = new ReplicatedTopic(cluster, Topic, PartitionCount);
         await topic.Create("min.insync.replicas=2", "segment.bytes=1048576");
-        var inFlightMax = fault == LeaderFault.Killed ? 5 : 1;    // the others are silent
-        await using var records = new SteadyRecords(cluster, Topic, inFlightMax: inFlightMax);
+        await using var records = new SteadyRecords(cluster, Topic);
         var since = Stopwatch.StartNew();
         var faultCount = await Strike(fault, topic, records);
         var seconds = since.Elapsed.TotalSeconds;

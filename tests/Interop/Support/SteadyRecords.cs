@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -26,6 +27,12 @@ internal sealed class SteadyRecords : IAsyncDisposable
     /// <summary>Limits how long clients wait for a silent broker. The default is one minute.</summary>
     private const string Impatient = "socket.timeout.ms=3000";
 
+    /// <summary>
+    /// With more, librdkafka before 2.3 can fail fatally after any lost connection, if a broker rejects only
+    /// the first of the retried requests (its pull request 4438).
+    /// </summary>
+    private const string OneInFlight = "max.in.flight.requests.per.connection=1";
+
     private static readonly TimeSpan SliceInterval = TimeSpan.FromSeconds(1) / SlicesPerSecond;
     private static readonly TimeSpan ArrivalLimit = TimeSpan.FromSeconds(60);
 
@@ -42,12 +49,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
     /// <param name="cluster">Where they go.</param>
     /// <param name="topic">It exists already.</param>
     /// <param name="perSecond">Records, all partitions together.</param>
-    /// <param name="inFlightMax">
-    /// The maximum number of requests in flight. With more than one, librdkafka before 2.3 fails fatally when
-    /// a silent broker has not stored the first request (its pull request 4438).
-    /// </param>
-    public SteadyRecords(
-        ClusterProcesses cluster, string topic, int perSecond = 5_000, int inFlightMax = 5)
+    public SteadyRecords(ClusterProcesses cluster, string topic, int perSecond = 5_000)
     {
         _cluster = cluster;
         _topic = topic;
@@ -55,8 +57,7 @@ internal sealed class SteadyRecords : IAsyncDisposable
         // With -E they also go on when for a moment no broker can be reached.
         _producer = ChildProcess.Start(cluster.KcatCommand(
             "-E", "-P", "-t", topic, "-K", ":", "-X", "enable.idempotence=true", "-X", "acks=all",
-            "-X", "message.timeout.ms=300000", "-X", Impatient,
-            "-X", $"max.in.flight.requests.per.connection={inFlightMax}"));
+            "-X", "message.timeout.ms=300000", "-X", Impatient, "-X", OneInFlight));
         _consumer = ChildProcess.Start(cluster.KcatCommand(
             "-E", "-C", "-t", topic, "-o", "beginning", "-u", "-q", "-f", NumberedRecord.Format,
             "-X", Impatient));
@@ -105,9 +106,13 @@ internal sealed class SteadyRecords : IAsyncDisposable
         await _enough.CancelAsync();
         await _writing;
         _producer.Input.Close();
-        if (!await _producer.Ends(ArrivalLimit) || _producer.Result().ExitCode != 0)
+        if (!await _producer.Ends(ArrivalLimit))
         {
-            throw Failure("not all records are acknowledged");
+            throw Failure("the producer still waits for acknowledgements");
+        }
+        if (_producer.Result().ExitCode is not 0 and var code)
+        {
+            throw Failure($"the producer has ended with {code}");
         }
         await Arrive(WrittenCount);
         return NumberedRecord.ParseAll(Lines(_consumer.OutputText));
@@ -186,6 +191,11 @@ internal sealed class SteadyRecords : IAsyncDisposable
         }
     }
 
-    private ClientFailedException Failure(string what) => new(
-        string.Join(Environment.NewLine, what, _producer.ErrorText, _consumer.ErrorText, _cluster.Log));
+    /// <summary>The producer's last lines come first, because CI shows only a message's start.</summary>
+    private ClientFailedException Failure(string what) => new(string.Join(
+        Environment.NewLine,
+        [
+            what, .. Lines(_producer.ErrorText).TakeLast(10),
+            "--- all logs:", _producer.ErrorText, _consumer.ErrorText, _cluster.Log,
+        ]));
 }
