@@ -50,11 +50,13 @@ public sealed class ControllerLink : IMetadataWatcher
             ? $"{voter.Key.Node} at {endpoint.Address}"
             : $"{voter.Key.Node}"));
 
+    public void OnChanged(IReadOnlyCollection<Uuid> topics) => LeaveFormerController();
+
     /// <summary>
     /// Closes the connections soon after the controller changes, so that requests do not wait for a former
     /// controller that may be dead.
     /// </summary>
-    public void OnChanged(IReadOnlyCollection<Uuid> topics)
+    private void LeaveFormerController()
     {
         if (_connectedTo != _metadata.Controller)
         {
@@ -123,6 +125,7 @@ public sealed class ControllerLink : IMetadataWatcher
         {
             return null;
         }
+        LeaveFormerController();    // another watcher may send a request before OnChanged runs
         if (connection is null || connection.Address != endpoint.Address)
         {
             connection?.Close();
