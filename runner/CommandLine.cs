@@ -58,6 +58,7 @@ public static class CommandLine
         IReadOnlyList<string> args, Output output)
     {
         var root = RootFor(args, output);
+        root.Options.OfType<VersionOption>().Single().Recursive = true;    // as in each of Kafka's tools
         var checks = new CommandChecks(root);
         var parsed = root.Parse(args, Parsing);
         return (parsed, UnknownCommand(parsed) is { } unknown
@@ -125,6 +126,7 @@ public static class CommandLine
             StartCommand.Build(output),
             FormatCommand.Build(output),
             RandomUuidCommand.Build(output),
+            StorageInfoCommand.Build(output),
             ClusterCommand.Build(output),
             TopicsCommand.Build(output),
             ProduceCommand.Build(output),

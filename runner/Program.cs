@@ -14,8 +14,7 @@ public static class Program
     {
         BundledAssemblies.LoadSoon();
         using var output = Output.Standard();
-        return await CommandLine.Run(
-            args is ["--version"] ? args : [.. KafkaNames.OfThisProcess(), .. args], output);
+        return await CommandLine.Run(KafkaNames.Expand(args), output);
     }
 }
 

@@ -22,8 +22,11 @@ internal static class CompletionsCommand
             compdef _testbed testbed
             """,
         ["fish"] = """
-            function _testbed; testbed completions --line (commandline -cp) | string match -r '.+'; end
-            complete -c testbed -n '_testbed >/dev/null' -f -a '(_testbed)'
+            function _testbed
+                testbed completions --line (commandline -cp) | string match -r '.+'
+                or __fish_complete_path (commandline -ct)
+            end
+            complete -c testbed -f -a '(_testbed)'
             """,
     };
 

@@ -32,13 +32,16 @@ internal static class KafkaNames
     };
 
     /// <summary>
-    /// Returns the arguments for the name under which this process was started. The runtime resolves links,
+    /// Prepends the command for the name under which this process was started. The runtime resolves links,
     /// so only the kernel still knows that name.
     /// </summary>
-    public static string[] OfThisProcess()
+    public static string[] Expand(string[] args)
     {
         const string Arguments = "/proc/self/cmdline";
         var name = File.Exists(Arguments) ? File.ReadAllText(Arguments).Split('\0')[0] : "";
-        return Commands.GetValueOrDefault(Path.GetFileNameWithoutExtension(name), []);
+        var command = Commands.GetValueOrDefault(Path.GetFileNameWithoutExtension(name), []);
+        return command is [.. var start, "--config"] && args is [['-', ..], ..]
+            ? [.. start, .. args]    // a flag such as --help is no settings file
+            : [.. command, .. args];
     }
 }

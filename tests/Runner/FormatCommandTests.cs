@@ -35,6 +35,25 @@ public sealed class FormatCommandTests : System.IDisposable
     }
 
     [Fact]
+    public async Task Info_succeeds_only_for_directories_that_are_formatted_for_the_node()
+    {
+        await Expect(ExitCode.Failed, "is not formatted");
+        await Run($"--cluster-id {ClusterId}");
+        await Expect(ExitCode.Ok, $"cluster.id={ClusterId}, directory.id=");
+        await Expect(ExitCode.Ok, $"\"{ClusterId}\"", "--json");
+        await Expect(ExitCode.Failed, "node.id=1 does not belong to node 2", "--override", "node.id=2");
+        await File.WriteAllTextAsync(Inside("meta.properties"), "version=1");
+        await Expect(ExitCode.Failed, "it has no cluster.id");
+
+        async Task Expect(int exitCode, string words, params string[] flags)
+        {
+            var run = await Invocation.Run(["info", "--override", $"log.dirs={_folder.Path}", .. flags]);
+            Assert.Contains(words, run.Text);
+            Assert.Equal(exitCode, run.ExitCode);
+        }
+    }
+
+    [Fact]
     public async Task Random_ids_differ_and_serve_as_cluster_ids()
     {
         var id = Assert.Single((await Invocation.Run(["random-uuid"])).Lines);

@@ -98,10 +98,13 @@ public sealed class UsageTests
         Assert.Empty(run.Error);
     }
 
-    [Fact]
-    public async Task The_version_is_a_number()
+    [Theory]
+    [InlineData("--version")]
+    [InlineData("acls --version")]
+    [InlineData("perf produce --version")]
+    public async Task The_version_is_a_number(string commandLine)
     {
-        var run = await Invocation.Run("--version");
+        var run = await Invocation.Run(commandLine.Split(' '));
         Assert.Equal(ExitCode.Ok, run.ExitCode);
         Assert.Matches(@"^\d+\.\d+\.\d+", run.Text);
     }

@@ -83,7 +83,7 @@ public sealed class CredentialTests(SecureFixture fixture)
         var accepted = await Task.WhenAll(tokens.Select(async token =>
         {
             using var client = await RawClient.Connect(_node, "SASL_PLAINTEXT");
-            return await client.LogIn(Login.Bearer, $"n,,\u0001auth=Bearer {token}\u0001\u0001");
+            return await client.LogIn(Login.Bearer, Login.BearerMessage(token));
         }));
         Assert.Equal(tokens.Select(static (_, index) => index == 0), accepted);
     }

@@ -46,6 +46,8 @@ internal sealed record Login(string Name, string Bootstrap, string Protocol, str
 
     public static string PasswordOf(string user) => user + Secret;
 
+    public static string BearerMessage(string token) => $"n,,\u0001auth=Bearer {token}\u0001\u0001";
+
     /// <summary>Returns a sasl.jaas.config for the mechanism.</summary>
     public static string Jaas(string mechanism, string options) => Modules + mechanism switch
     {

@@ -22,18 +22,17 @@ public sealed class MutatedTokenTests
     {
         await using var node = await SecureNodes.Start(1, "connection.failed.authentication.delay.ms=0");
         var token = node.Provider.Token("alice");
-        var valid = Message(token);
+        var valid = Login.BearerMessage(token);
+        var mutated = Mutations(token.Split('.')).Select(Login.BearerMessage);
         var cuts = Enumerable.Range(0, valid.Length - 2).Select(length => valid[..length]);
 
-        foreach (var message in Mutations(token.Split('.')).Select(Message).Concat(cuts).Append(valid))
+        foreach (var message in mutated.Concat(cuts).Append(valid))
         {
             using var client = await RawClient.Connect(node, "SASL_PLAINTEXT");
             Assert.True(await client.LogIn(Login.Bearer, message) == (message == valid), message);
         }
         Assert.DoesNotContain(MockOAuthProvider.TokenStart, node.Log);
     }
-
-    private static string Message(string token) => $"n,,\u0001auth=Bearer {token}\u0001\u0001";
 
     private static IEnumerable<string> Mutations(string[] parts) =>
         from field in Fields
