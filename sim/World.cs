@@ -261,7 +261,15 @@ public sealed class World
     {
         try
         {
-            next.Work.Run(next.Token);
+            // Frames have hundreds of types, which would overflow the runtime's cache for an interface call.
+            if (next.Work is EngineFrame frame)
+            {
+                frame.Run(next.Token);
+            }
+            else
+            {
+                next.Work.Run(next.Token);
+            }
         }
         catch (Exception error)
         {

@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Testbed.Compression;
 
@@ -24,6 +25,7 @@ internal ref struct BitReader(ReadOnlySpan<byte> bytes)
     /// <summary>The unread bytes, excluding a partly read byte.</summary>
     public readonly ReadOnlySpan<byte> Rest => _bytes[(_position - (_bitCount >> 3))..];
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Refill()
     {
         if (_bytes.Length - _position >= sizeof(ulong) && _bitCount >= 0)

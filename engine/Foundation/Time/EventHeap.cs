@@ -20,35 +20,55 @@ public sealed class EventHeap<T>
     private const int SlotMask = (1 << SlotBits) - 1;
     private const long PushesMax = 1L << (63 - SlotBits);
 
-    private Key[] _keys = new Key[16];          // _keys[0..Count) is the heap
+    private Key[] _keys = new Key[16];          // _keys[0.._size) is the heap
     private Slot[] _slots = new Slot[16];       // exactly one key refers to each used slot
     private int _slotsUsed;                     // slots ever used; free ones are chained from _freeSlot
     private int _freeSlot = -1;
     private long _pushes;
+    private int _size;
 
-    public int Count { get; private set; }
+    // A pop leaves the root vacant, because the next push is often the earliest item and can simply take it.
+    private bool _isRootVacant;
+
+    public int Count => _isRootVacant ? _size - 1 : _size;
 
     /// <summary>When the first item is due; <see cref="Instant.Never"/> when there is none.</summary>
-    public Instant NextDue => Count == 0 ? Instant.Never : new Instant(_keys[0].Due);
+    public Instant NextDue
+    {
+        get
+        {
+            FillRoot();
+            return _size == 0 ? Instant.Never : new Instant(_keys[0].Due);
+        }
+    }
 
     public HeapHandle Push(Instant due, T item)
     {
         Invariant.Assert(_pushes < PushesMax);
         var slot = TakeSlot();
         _slots[slot].Item = item;
-        if (Count == _keys.Length)
+        var key = new Key(due.Ticks, (_pushes++ << SlotBits) | (long)slot);
+        if (_isRootVacant)
         {
-            Array.Resize(ref _keys, Count * 2);
+            _isRootVacant = false;
+            Sink(0, key);
         }
-        Count++;
-        Rise(Count - 1, new Key(due.Ticks, (_pushes++ << SlotBits) | (long)slot));
+        else
+        {
+            if (_size == _keys.Length)
+            {
+                Array.Resize(ref _keys, _size * 2);
+            }
+            Rise(_size++, key);
+        }
         return new HeapHandle(slot, _slots[slot].Version);
     }
 
     /// <summary>Takes the first item. False when the heap is empty.</summary>
     public bool TryPop(out Instant due, out T item)
     {
-        if (Count == 0)
+        FillRoot();
+        if (_size == 0)
         {
             due = Instant.Never;
             item = default!;
@@ -57,7 +77,9 @@ public sealed class EventHeap<T>
         var first = _keys[0];
         due = new Instant(first.Due);
         item = _slots[first.Slot].Item;
-        RemoveAt(0);
+        FreeSlot(first.Slot);
+        _isRootVacant = true;
+        _pushes = _size == 1 ? 0 : _pushes;
         return true;
     }
 
@@ -68,15 +90,18 @@ public sealed class EventHeap<T>
         {
             return false;
         }
-        RemoveAt(_slots[handle.Slot].Position);
+        FillRoot();
+        FillGap(_slots[handle.Slot].Position);
+        FreeSlot(handle.Slot);
         return true;
     }
 
     /// <summary>Removes all matching items and returns their number. The others keep their order.</summary>
     public int RemoveAll(Predicate<T> matches)
     {
+        FillRoot();
         var kept = 0;
-        for (var position = 0; position < Count; position++)
+        for (var position = 0; position < _size; position++)
         {
             var key = _keys[position];
             if (matches(_slots[key.Slot].Item))
@@ -88,8 +113,8 @@ public sealed class EventHeap<T>
                 Place(kept++, key);
             }
         }
-        var removed = Count - kept;
-        Count = kept;
+        var removed = _size - kept;
+        _size = kept;
         _pushes = kept == 0 ? 0 : _pushes;
         if (removed > 0)
         {
@@ -104,8 +129,9 @@ public sealed class EventHeap<T>
     /// </summary>
     public void Postpone(Predicate<T> matches, Instant until)
     {
+        FillRoot();
         var moved = new List<int>();
-        for (var position = 0; position < Count; position++)
+        for (var position = 0; position < _size; position++)
         {
             if (_keys[position].Due < until.Ticks && matches(_slots[_keys[position].Slot].Item))
             {
@@ -123,7 +149,7 @@ public sealed class EventHeap<T>
 
     private void RestoreOrder()
     {
-        for (var parent = (Count - 2) / Arity; Count > 1 && parent >= 0; parent--)
+        for (var parent = (_size - 2) / Arity; _size > 1 && parent >= 0; parent--)
         {
             Sink(parent, _keys[parent]);
         }
@@ -150,19 +176,28 @@ public sealed class EventHeap<T>
         return slot;
     }
 
-    private void RemoveAt(int position)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void FillRoot()
     {
-        FreeSlot(_keys[position].Slot);
-        Count--;
-        if (Count == 0)
+        if (_isRootVacant)
+        {
+            _isRootVacant = false;
+            FillGap(0);
+        }
+    }
+
+    private void FillGap(int position)
+    {
+        _size--;
+        if (_size == 0)
         {
             _pushes = 0;
         }
-        if (position == Count)
+        if (position == _size)
         {
             return;
         }
-        var moved = _keys[Count];
+        var moved = _keys[_size];
         if (position > 0 && moved.IsBefore(_keys[(position - 1) / Arity]))
         {
             Rise(position, moved);
@@ -202,11 +237,11 @@ public sealed class EventHeap<T>
         while (true)
         {
             var child = position * Arity + 1;
-            if (child >= Count)
+            if (child >= _size)
             {
                 break;
             }
-            var last = Math.Min(child + Arity, Count);
+            var last = Math.Min(child + Arity, _size);
             for (var other = child + 1; other < last; other++)
             {
                 child = _keys[other].IsBefore(_keys[child]) ? other : child;

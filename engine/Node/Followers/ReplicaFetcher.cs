@@ -24,6 +24,11 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     private readonly DoublingPause _pause = NewPause(node);
     private readonly WaitList _wakeups = new(node.Shard);    // woken by a new partition or Close
     private readonly WaitList _ended = new(node.Shard);
+    private readonly int _waitMs = int.Max(0, node.Settings.Values.Int("replica.fetch.wait.max.ms"));
+    private readonly int _bytesMin = node.Settings.Values.Int("replica.fetch.min.bytes");
+    private readonly int _bytesMax = node.Settings.Values.Int("replica.fetch.response.max.bytes");
+    private readonly int _partitionBytesMax = node.Settings.Values.Int("replica.fetch.max.bytes");
+    private readonly long _timeoutMs = node.Settings.Values.Period("replica.socket.timeout.ms");
     private BrokerConnection _connection = Connect(node, leader);
     private List<PartitionFetchSpec>? _specs;    // the partitions to fetch; null forces a rebuild
     private Instant _specsBuiltAt;
@@ -144,11 +149,10 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// </summary>
     private async EngineTask<bool> FetchOnce()
     {
-        var values = node.Settings.Values;
         if (_specs is null || _isPartial || node.Shard.Now.MsSince(_specsBuiltAt) >= SpecsMaxAgeMs)
         {
             await FinishPendingWrites();
-            _specs = BuildSpecs(values.Int("replica.fetch.max.bytes"));
+            _specs = BuildSpecs(_partitionBytesMax);
             _specsBuiltAt = node.Shard.Now;
         }
         if (_specs is not [_, ..] specs)
@@ -156,7 +160,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             _specs = null;
             return false;
         }
-        var waitMs = int.Max(0, values.Int("replica.fetch.wait.max.ms"));
+        var waitMs = _waitMs;
         if (_isPartial)
         {
             waitMs = (int)RetryAt(waitMs).MsSince(node.Shard.Now);
@@ -169,12 +173,11 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                 ReplicaEpoch = node.Image.Broker(node.Settings.NodeId)?.Epoch ?? -1,
             },
             MaxWaitMs = waitMs,
-            MinBytes = values.Int("replica.fetch.min.bytes"),
-            MaxBytes = values.Int("replica.fetch.response.max.bytes"),
+            MinBytes = _bytesMin,
+            MaxBytes = _bytesMax,
         };
         _session.Fill(request, specs);
-        var terms = new RequestOptions(
-            waitMs + values.Period("replica.socket.timeout.ms"), FirstVersionWithTopicIds);
+        var terms = new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds);
         _isWaiting = true;
         var outcome = await _connection.Send<FetchResponse>(request, terms);
         var isInterrupted = !_isWaiting;

@@ -15,11 +15,12 @@ public sealed class MetadataImages
     private const string PromiseId = "K7";
 
     private readonly BufferPool _buffers = new(retainedBytesMax: 1 << 20, poison: false);
-    private readonly Dictionary<long, (uint Digest, NodeId Node)> _seen = [];    // by offset
+    private readonly Dictionary<long, (ulong Digest, NodeId Node)> _seen = [];    // by offset
+    private readonly Dictionary<int, List<(object Source, uint Digest)>> _lastParts = [];    // by node
 
     public void Check(World world, NodeId node, MetadataImage image)
     {
-        var (end, digest) = (image.AppliedEnd, DigestOf(image));
+        var (end, digest) = (image.AppliedEnd, DigestOf(node, image));
         if (!_seen.TryGetValue(end.Value, out var known))
         {
             _seen.Add(end.Value, (digest, node));
@@ -33,10 +34,24 @@ public sealed class MetadataImages
     }
 
     /// <summary>Returns a checksum of the records that would rebuild the image.</summary>
-    private uint DigestOf(MetadataImage image)
+    private ulong DigestOf(NodeId node, MetadataImage image)
+    {
+        var last = _lastParts.GetValueOrDefault(node.Value) ?? [];
+        var parts = _lastParts[node.Value] = new(last.Count);
+        var digest = StableHash.Seed;
+        foreach (var (source, records) in ImageRecords.PartsOf(image))
+        {
+            var isKnown = parts.Count < last.Count && ReferenceEquals(last[parts.Count].Source, source);
+            parts.Add(isKnown ? last[parts.Count] : (source, DigestOf(records())));
+            digest = StableHash.Add(digest, parts[^1].Digest);
+        }
+        return digest;
+    }
+
+    private uint DigestOf(IEnumerable<IMetadataRecord> records)
     {
         var writer = new WireWriter(_buffers);
-        foreach (var record in ImageRecords.Of(image))
+        foreach (var record in records)
         {
             MetadataRecordFrame.Write(writer, record, MetadataVersions.Of(record));
         }

@@ -106,6 +106,8 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Sasl = listener?.LoginMechanism is not { } mechanism ? null
             : mechanism == SaslCredentials.BearerName
                 ? SaslCredentials.Bearer(() => Provider.TokenFor(listener))
-            : listener.JaasOf(mechanism)!.Credentials(mechanism),
+            : Reuse(listener.JaasOf(mechanism)!.Credentials(mechanism)!),
     };
+
+    private SaslCredentials Reuse(SaslCredentials own) => _provider?.Reuse(own) ?? own;
 }
