@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Collections.Immutable;
+using System.IO;
+using System.Linq;
 using System.Text.RegularExpressions;
 
 namespace Testbed.Runner.Serving;
@@ -15,6 +17,10 @@ public static class KafkaVariables
     private const string Prefix = "KAFKA_";
     private const string Listeners = "listeners";
     private const string Advertised = "advertised.listeners";
+    private const string Secrets = "/etc/kafka/secrets";
+
+    /// <summary>Set only in Testbed's image. It names the place for a mounted server.properties.</summary>
+    private const string ImageConfig = "TESTBED_IMAGE_CONFIG";
 
     /// <summary>Variables that configure the images' start scripts and are not broker settings.</summary>
     private static ImmutableArray<string> OfScripts { get; } =
@@ -25,11 +31,42 @@ public static class KafkaVariables
     ];
 
     /// <summary>
-    /// Returns true if KAFKA_PROCESS_ROLES or KAFKA_ZOOKEEPER_CONNECT is set. Otherwise the KAFKA_ variables
-    /// may be meant for other programs and must not configure the broker.
+    /// Returns true in the image, or if KAFKA_PROCESS_ROLES or KAFKA_ZOOKEEPER_CONNECT is set. Otherwise the
+    /// KAFKA_ variables may be meant for other programs and must not configure the broker.
     /// </summary>
     public static bool AreForNode(IReadOnlyDictionary<string, string> environment) =>
-        environment.ContainsKey("KAFKA_PROCESS_ROLES") || environment.ContainsKey("KAFKA_ZOOKEEPER_CONNECT");
+        environment.ContainsKey("KAFKA_PROCESS_ROLES") || environment.ContainsKey("KAFKA_ZOOKEEPER_CONNECT")
+        || environment.ContainsKey(ImageConfig);
+
+    /// <summary>Returns the server.properties that is mounted into the image, or null.</summary>
+    public static string? MountedFile(IReadOnlyDictionary<string, string> environment) =>
+        environment.GetValueOrDefault(ImageConfig) is [_, ..] file && !IsAbsent(file) ? file : null;
+
+    /// <summary>Returns the variables' settings, completed by the mounted file and the defaults.</summary>
+    /// <exception cref="CommandException">A file cannot be read.</exception>
+    public static IReadOnlyList<KeyValuePair<string, string>> ReadForNode(
+        IReadOnlyDictionary<string, string> environment)
+    {
+        var settings = new SortedDictionary<string, string>(
+            Read(environment).ToDictionary(), StringComparer.Ordinal);
+        ReadSecrets(settings);
+        if (MountedFile(environment) is { } file)
+        {
+            foreach (var (name, value) in PropertiesFile.Read("the mounted file", file))
+            {
+                settings.TryAdd(name, value);
+            }
+        }
+        if (environment.ContainsKey(ImageConfig))
+        {
+            AddImageDefaults(settings);
+        }
+        if (!settings.ContainsKey(Listeners) && settings.TryGetValue(Advertised, out var advertised))
+        {
+            settings[Listeners] = OnEveryAddress(advertised);
+        }
+        return [.. settings];
+    }
 
     public static IReadOnlyList<KeyValuePair<string, string>> Read(
         IReadOnlyDictionary<string, string> environment)
@@ -51,11 +88,67 @@ public static class KafkaVariables
         {
             settings["cluster.id"] = cluster;
         }
-        if (!settings.ContainsKey(Listeners) && settings.TryGetValue(Advertised, out var advertised))
-        {
-            settings[Listeners] = OnEveryAddress(advertised);
-        }
         return [.. settings];
+    }
+
+    /// <summary>False in an unreadable folder, because the file may hold security settings.</summary>
+    private static bool IsAbsent(string file)
+    {
+        try
+        {
+            _ = File.GetAttributes(file);
+            return false;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return error is FileNotFoundException or DirectoryNotFoundException;
+        }
+    }
+
+    private static void AddImageDefaults(SortedDictionary<string, string> settings)
+    {
+        settings.TryAdd("process.roles", "broker,controller");
+        if (!settings.ContainsKey("log.dir"))
+        {
+            settings.TryAdd("log.dirs", "/var/lib/kafka/data");
+        }
+        if (!settings.ContainsKey(Listeners))
+        {
+            settings.TryAdd(Advertised, "PLAINTEXT://localhost:9092");
+        }
+    }
+
+    /// <summary>Resolves KAFKA_SSL_*_FILENAME and KAFKA_SSL_*_CREDENTIALS, which name files.</summary>
+    private static void ReadSecrets(SortedDictionary<string, string> settings)
+    {
+        foreach (var store in (string[])["keystore", "truststore"])
+        {
+            if (settings.Remove($"ssl.{store}.filename", out var name))
+            {
+                settings[$"ssl.{store}.location"] = Path.Combine(Secrets, name);
+            }
+        }
+        foreach (var owner in (string[])["keystore", "truststore", "key"])
+        {
+            if (settings.Remove($"ssl.{owner}.credentials", out var name))
+            {
+                settings[$"ssl.{owner}.password"] = ReadPassword(owner, name);
+            }
+        }
+    }
+
+    private static string ReadPassword(string owner, string name)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(Secrets, name)).TrimEnd('\r', '\n');
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The message omits the name, because a user may have given the password in its place.
+            throw new CommandException($"KAFKA_SSL_{owner.ToUpperInvariant()}_CREDENTIALS must name a file "
+                + $"in {Secrets} that contains the password, and that this user may read");
+        }
     }
 
     /// <summary>

@@ -88,8 +88,9 @@ public sealed class StartSettings(
             return protective.Count == 0 ? QuickStart : [.. QuickStart, .. protective];
         }
         Notice = $"{variables.Count} {(variables.Count == 1 ? "setting is" : "settings are")} read from the "
-            + "KAFKA_ variables of the environment, as Kafka's container image does; --config turns that off";
-        return variables;
+            + "KAFKA_ variables of the environment, as Kafka's container image does; --config turns that off"
+            + (KafkaVariables.MountedFile(environment) is { } mounted ? $". {mounted} is read too" : "");
+        return KafkaVariables.ReadForNode(environment);
     }
 
     /// <summary>
@@ -99,7 +100,7 @@ public sealed class StartSettings(
     private IReadOnlyList<KeyValuePair<string, string>> WithFile(string file)
     {
         var ignored = KafkaVariables.Read(environment);
-        Notice = !KafkaVariables.AreForNode(environment) ? null
+        Notice = !KafkaVariables.AreForNode(environment) || ignored.Count == 0 ? null
             : NotRead(ignored.Count, "--config names a file; use --override");
         return PropertiesFile.Read("--config", file);
     }

@@ -66,7 +66,19 @@ public sealed class KafkaVariablesTests
         KAFKA_SSL_CLIENT_AUTH: required
         """;
 
+    private const string Image = "TESTBED_IMAGE_CONFIG: /nowhere/server.properties\n";
+
+    private const string OnlyController = """
+        KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
+        KAFKA_CONTROLLER_QUORUM_VOTERS: 1@c1:9093,2@c2:9093,3@c3:9093
+        KAFKA_LISTENERS: CONTROLLER://:9093
+        KAFKA_PROCESS_ROLES: controller
+        """;
+
     [Theory]
+    [InlineData(Image, "1 PLAINTEXT://localhost:9092 voters 0")]
+    [InlineData(Image + "KAFKA_LISTENERS: PLAINTEXT://b:29092", "1 PLAINTEXT://b:29092 voters 0")]
+    [InlineData(Image + OnlyController, "1  voters 3")]
     [InlineData(Alone, "1 PLAINTEXT_HOST://localhost:9092,PLAINTEXT://broker:19092 voters 1")]
     [InlineData(OfThree, "1 PLAINTEXT://kafka-1:19092,PLAINTEXT_HOST://localhost:29092 voters 3")]
     [InlineData(WithZooKeeper, "1 PLAINTEXT://broker:29092,PLAINTEXT_HOST://localhost:9092 voters 0")]
@@ -89,6 +101,38 @@ public sealed class KafkaVariablesTests
 
         Assert.Equal(
             (SecurityProtocol.Ssl, "required"), (listener.Protocol, listener.Text("ssl.client.auth")));
+    }
+
+    [Fact]
+    public void Variables_override_the_mounted_file_which_overrides_the_defaults()
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "server.properties");
+        File.WriteAllText(file, "node.id=4\nlisteners=PLAINTEXT://b:1");
+
+        var settings = Read($"TESTBED_IMAGE_CONFIG: {file}\nKAFKA_NODE_ID: 5").Settings!;
+
+        Assert.Equal(
+            "5 PLAINTEXT://b:1 /var/lib/kafka/data",
+            $"{settings.NodeId} {settings.AdvertisedListeners.Single()} {settings.LogDirectories.Single()}");
+    }
+
+    [Fact]
+    public void A_keystore_and_its_password_come_from_the_named_files()
+    {
+        using var folder = new TemporaryFolder();
+        var file = Path.Combine(folder.Path, "hunter2");
+        var variables =
+            $"{Encrypted}\nKAFKA_SSL_KEYSTORE_FILENAME: b.p12\nKAFKA_SSL_KEYSTORE_CREDENTIALS: {file}";
+        Assert.False(new StartSettings(null, [], Parse(variables)).TryCollect(out _, out var problem));
+        Assert.StartsWith("KAFKA_SSL_KEYSTORE_CREDENTIALS must name a file", problem);
+        Assert.DoesNotContain("hunter2", problem);
+        File.WriteAllText(file, "\uFEFFa secret\r\n");
+
+        var listener = Read(variables).Settings!.Security.InterBroker!;
+
+        Assert.Equal("/etc/kafka/secrets/b.p12", listener.Text("ssl.keystore.location"));
+        Assert.Equal("a secret", listener.Text("ssl.keystore.password"));
     }
 
     [Fact]
