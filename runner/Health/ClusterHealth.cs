@@ -93,13 +93,13 @@ public static class ClusterHealth
             $"{one.Fix}. testbed topics --describe --{one.Kind} lists them");
 
     public static IEnumerable<HealthProblem> OfDirectories(
-        int broker, AdminResult<IReadOnlyList<LogDirectoryDescription>> result)
+        NodeId broker, NetworkAddress address, AdminResult<IReadOnlyList<LogDirectoryDescription>> result)
     {
         if (!result.IsOk)
         {
             yield return Unknown(
                 result, "directories-unknown", $"broker {broker} does not describe its log directories",
-                "its advertised address is reachable");
+                $"its advertised address {address} is reachable from here, or connect to another listener");
         }
         foreach (var directory in result.Value ?? [])
         {

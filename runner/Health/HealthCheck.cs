@@ -55,8 +55,8 @@ internal sealed record HealthCheck(string Summary, List<HealthProblem> Problems)
             [
                 .. ClusterHealth.OfQuorum(quorum),
                 .. ClusterHealth.OfBrokers(cluster),
-                .. running.Zip(await directories)
-                    .SelectMany(static it => ClusterHealth.OfDirectories(it.First.Id.Value, it.Second)),
+                .. running.Zip(await directories).SelectMany(
+                    static it => ClusterHealth.OfDirectories(it.First.Id, it.First.Address, it.Second)),
                 .. await OfHidden(session, unlisted, cancel),
                 .. ClusterHealth.OfPartitions(troubled, await queries.Configs(troubled)),
             ])

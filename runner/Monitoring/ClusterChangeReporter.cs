@@ -52,7 +52,8 @@ internal sealed class ClusterChangeReporter
         if (role.Leader == NodeId.None)
         {
             (var wasLost, _isLost) = (_isLost, true);
-            return wasLost ? [] : [$"no active controller: controller {before.Leader} is lost"];
+            var cause = before.Role == RaftRole.Leader ? "has stepped down" : "is lost";
+            return wasLost ? [] : [$"no active controller: controller {before.Leader} {cause}"];
         }
         if (role.Epoch == before.Epoch)
         {

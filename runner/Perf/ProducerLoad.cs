@@ -18,11 +18,13 @@ internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecon
     /// <summary>The records after which the event loop gets a turn to read responses.</summary>
     private const int RecordsPerTurn = 256;
     private const int SpareBytes = 1 << 20;
+    private const int StopCheckMs = 1_000;
 
     private readonly byte[] _letters =
         Random.Shared.GetItems("ABCDEFGHIJKLMNOPQRSTUVWXYZ"u8, sizeBytes + SpareBytes);
 
     private long _beganAt;
+    private bool _isAbandoned;    // another thread reads the results
 
     public LatencyHistogram Latencies { get; } = new();
 
@@ -30,7 +32,7 @@ internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecon
 
     public TimeSpan Elapsed { get; private set; }
 
-    /// <summary>Returns once all sent records have a result.</summary>
+    /// <summary>Returns once all sent records have a result, or soon after a cancellation.</summary>
     public async EngineTask<bool> Run(IShard shard, Producer producer, long count, CancellationToken cancel)
     {
         _beganAt = Stopwatch.GetTimestamp();
@@ -44,7 +46,7 @@ internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecon
             }
             else if (!producer.HasRoom)
             {
-                await producer.WaitForRoom(Instant.Never);
+                await producer.WaitForRoom(shard.Now.PlusMs(StopCheckMs));
             }
             else
             {
@@ -56,11 +58,23 @@ internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecon
                 }
             }
         }
-        return await producer.Flush(Instant.Never);
+        while (!await producer.Flush(shard.Now.PlusMs(StopCheckMs)))
+        {
+            if (cancel.IsCancellationRequested)
+            {
+                _isAbandoned = true;
+                return false;
+            }
+        }
+        return true;
     }
 
     public void OnProduced(long token, in ProduceResult result)
     {
+        if (_isAbandoned)
+        {
+            return;
+        }
         Elapsed = Stopwatch.GetElapsedTime(_beganAt);
         Tally.OnProduced(Tally.StoredCount + Tally.FailedCount + 1, result);
         if (result.IsStored)

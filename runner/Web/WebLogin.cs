@@ -88,7 +88,8 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
         problem?.Contains("certificate", StringComparison.Ordinal) == true;
 
     private static CommandException Unreachable(NetworkAddress address, CloseReason? reason) => new(
-        $"the node cannot reach its advertised address {address}: {ClientErrors.Words(reason)}");
+        $"the node cannot reach its advertised address {address}: {ClientErrors.Words(reason)}. If it "
+            + "reaches another listener with the same protocol, put that one first in listeners");
 
     /// <summary>Sends a request that needs Describe on the cluster, and no other node.</summary>
     private async EngineTask<ErrorCode> Probe(ClusterClient client)

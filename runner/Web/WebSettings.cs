@@ -52,8 +52,7 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         {
             return null;
         }
-        var (index, strictest) = listeners.Select(node.Security.Of).Index().MaxBy(
-            static it => (it.Item.Protocol.UsesSasl() ? 2 : 0) + (it.Item.Protocol.UsesTls() ? 1 : 0));
+        var (index, strictest) = listeners.Select(node.Security.Of).Index().MaxBy(it => Rank(node, it.Item));
         var (endpoint, isHttps, host) =
             text is null ? (new(IPAddress.Loopback, port), false, "localhost") : Parse(text);
         var kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address;
@@ -87,6 +86,15 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         IPAddress.TryParse(host, out _)
         || !host.Contains('.')
         || AllowedHosts.Any(it => it == "*" || it.Equals(host, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>
+    /// Orders listeners by strictness. Among PLAINTEXT listeners the one between brokers comes first, because
+    /// a container often cannot reach the others. Secured listeners may differ in their users.
+    /// </summary>
+    private static (bool, bool, bool) Rank(NodeSettings node, ListenerSecurity listener) => (
+        listener.Protocol.UsesSasl(),
+        listener.Protocol.UsesTls(),
+        listener.Protocol == SecurityProtocol.Plaintext && listener.Name == node.Security.InterBroker?.Name);
 
     private static (IPEndPoint Endpoint, bool IsHttps, string Host) Parse(string text)
     {

@@ -118,6 +118,18 @@ public sealed class InterruptionTests(OwnBroker broker) : IClassFixture<OwnBroke
         Assert.Equal((expected, "1 records consumed\n"), (exitCode, error.ToString()));
     }
 
+    [Fact]
+    public async Task A_performance_test_stops_although_its_records_are_stuck()
+    {
+        await Run("configs --alter --client stuck --add-config producer_byte_rate=1");
+        using var stop = new CancellationTokenSource(TimeSpan.FromSeconds(2));
+        var words = "perf produce --topic stuck --command-property client.id=stuck".Split(' ');
+
+        var running = Invocation.RunWith(Stream.Null, stop.Token, [.. words, .. Address]);
+
+        Assert.Equal(ExitCode.Interrupted, (await running.WaitAsync(TimeSpan.FromSeconds(60))).ExitCode);
+    }
+
     private static async Task StopBroker(PosixSignal signal)
     {
         var directory = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/common.sh"
 [ $# -eq 2 ] || [ $# -eq 3 ] || usage 'KAFKA-BROKERS TESTBED-BROKERS [MORE.properties]'
 program=${MIRROR_MAKER:-${KAFKA_HOME:-}/bin/connect-mirror-maker.sh}
-[ -x "$program" ] || fail "set KAFKA_HOME to an installation of Kafka, or MIRROR_MAKER to its script" 2
+[ -x "$program" ] || fail "$program cannot be run; set KAFKA_HOME to an installation of Kafka, or MIRROR_MAKER to its script" 2
 
 BOOTSTRAP_SERVER=$2
 replicas=$(brokers | head -n 3 | wc -l)

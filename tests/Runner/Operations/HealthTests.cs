@@ -54,7 +54,7 @@ public sealed class HealthTests(OwnCluster cluster) : IClassFixture<OwnCluster>
         LogDirectoryDescription directory =
             new("d", error, []) { TotalBytes = 1_000, UsableBytes = usableBytes };
 
-        var problems = ClusterHealth.OfDirectories(1, new(ErrorCode.None, null, [directory]));
+        var problems = ClusterHealth.OfDirectories(new(1), default, new(ErrorCode.None, null, [directory]));
 
         Assert.Equal(kind, problems.SingleOrDefault()?.Kind);
     }

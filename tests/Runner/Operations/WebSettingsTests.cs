@@ -26,6 +26,19 @@ public sealed class WebSettingsTests
     public void The_strictest_listener_applies() => Assert.Equal("SSL", Read(Secure)!.Security.Name);
 
     [Theory]
+    [InlineData("PLAINTEXT", "INNER")]
+    [InlineData("SSL", "OUTER")]
+    public void Only_among_open_listeners_the_one_between_brokers_applies(string protocol, string expected)
+    {
+        var settings = Read(
+            "listeners=OUTER://h:1,INNER://h:2",
+            "inter.broker.listener.name=INNER",
+            $"listener.security.protocol.map=OUTER:{protocol},INNER:{protocol}");
+
+        Assert.Equal(expected, settings!.Security.Name);
+    }
+
+    [Theory]
     [InlineData("give http://HOST:PORT", "http.listener=11092")]
     [InlineData("needs a listener with SSL", "http.listener=https://0.0.0.0:1")]
     [InlineData("use https outside loopback", "http.listener=http://0.0.0.0:1", Secure)]
