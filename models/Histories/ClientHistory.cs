@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 
 namespace Testbed.Models.Histories;
 
@@ -10,7 +11,7 @@ namespace Testbed.Models.Histories;
 public sealed class ClientHistory
 {
     // Never enumerated, so hash order cannot affect results.
-    private readonly Dictionary<RecordIdentity, HistoryRecord> _byIdentity = [];
+    private readonly Dictionary<RecordIdentity, HistoryEntry> _byIdentity = [];
 
     internal List<HistoryPartition> Partitions { get; } = [];
 
@@ -34,17 +35,24 @@ public sealed class ClientHistory
     /// </summary>
     public HistoryClient AddClient(string name) => new(this, name);
 
-    internal HistoryRecord Find(RecordIdentity identity)
+    /// <summary>The reference is valid until the next call.</summary>
+    internal ref HistoryEntry Find(RecordIdentity identity)
     {
-        if (!_byIdentity.TryGetValue(identity, out var record))
+        ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_byIdentity, identity, out var exists);
+        if (!exists)
         {
-            record = new HistoryRecord(identity, Records.Count);
-            Records.Add(record);
-            _byIdentity.Add(identity, record);
+            entry.Record = new HistoryRecord(identity, Records.Count);
+            Records.Add(entry.Record);
         }
-        return record;
+        return ref entry;
     }
 }
+
+/// <summary>
+/// A record and the location of its last poll. A repeated poll then need not load the record, which has
+/// usually left the processor's cache.
+/// </summary>
+internal record struct HistoryEntry(HistoryRecord Record, HistoryPartition? PolledIn, long PolledAt);
 
 /// <summary>
 /// The send or poll of one record. <see cref="Previous"/> is the index of the client's previous event of the

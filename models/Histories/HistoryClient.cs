@@ -42,7 +42,7 @@ public sealed class HistoryClient
         Add(null, partition, null, offset - 1, isPoll: true);
     }
 
-    internal HistoryRecord Find(RecordIdentity identity) => _history.Find(identity);
+    internal ref HistoryEntry Find(RecordIdentity identity) => ref _history.Find(identity);
 
     /// <summary>Appends an event to the history and returns its index.</summary>
     internal int Add(

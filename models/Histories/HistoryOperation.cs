@@ -46,7 +46,9 @@ public sealed class HistoryOperation
     /// <summary>Call before the record is sent. From then on a consumer may poll it.</summary>
     public void OnSent(HistoryPartition partition, RecordIdentity identity)
     {
-        var record = Client.Find(identity);
+        ref var entry = ref Client.Find(identity);
+        entry.PolledIn = null;    // the next poll must reach this sender
+        var record = entry.Record;
         Invariant.Assert(record.Sender is null);
         record.OnSent(this, partition);
         LastEvent = Client.Add(this, partition, record, offset: 0, isPoll: false);
@@ -55,7 +57,7 @@ public sealed class HistoryOperation
     /// <summary>Call when a produce response gives the record's offset.</summary>
     public void OnStored(RecordIdentity identity, long offset)
     {
-        var record = Client.Find(identity);
+        var record = Client.Find(identity).Record;
         Invariant.Assert(record.Sender == this);
         record.SentTo!.Positions.Add(new HistoryPosition(offset, record, IsPolled: false));
     }
@@ -63,11 +65,13 @@ public sealed class HistoryOperation
     /// <summary>Call for each record that a poll returned, in order.</summary>
     public void OnPolled(HistoryPartition partition, long offset, RecordIdentity identity)
     {
-        var record = Client.Find(identity);
-        record.OnPolled(this, partition, offset);
-        if (record.Sender is { } sender)
+        ref var entry = ref Client.Find(identity);
+        var record = entry.Record;
+        if (entry.PolledIn != partition || entry.PolledAt != offset)
         {
-            sender._isSeen = true;
+            entry = new HistoryEntry(record, partition, offset);
+            record.OnPolled(this, partition, offset);
+            record.Sender?._isSeen = true;
         }
         LastEvent = Client.Add(this, partition, record, offset, isPoll: true);
     }

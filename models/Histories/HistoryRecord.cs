@@ -3,10 +3,6 @@ namespace Testbed.Models.Histories;
 /// <summary>Everything that the client history knows about one record.</summary>
 internal sealed class HistoryRecord(RecordIdentity identity, int number)
 {
-    // The location of the last poll, kept so that repeated polls of the record are not stored again.
-    private HistoryPartition? _polledIn;
-    private long _polledAt;
-
     public RecordIdentity Identity { get; } = identity;
 
     /// <summary>The record's index, in the order in which clients first sent or polled the records.</summary>
@@ -41,12 +37,7 @@ internal sealed class HistoryRecord(RecordIdentity identity, int number)
     public void OnPolled(HistoryOperation poll, HistoryPartition partition, long offset)
     {
         FirstPoll ??= poll;
-        if (_polledIn != partition || _polledAt != offset)
-        {
-            _polledIn = partition;
-            _polledAt = offset;
-            partition.OnPolled(offset, this);
-        }
+        partition.OnPolled(offset, this);
     }
 
     public override string ToString() => Identity.ToString();

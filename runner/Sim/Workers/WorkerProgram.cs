@@ -30,7 +30,8 @@ public sealed record WorkerProgram(
         "DOTNET_GCSegmentSize=40000000",    // young objects get at most half of this
         "DOTNET_GCgen1MaxSize=10000000",
         "DOTNET_GCRetainVM=1",
-        "DOTNET_GCLOHThreshold=200000",     // buffers up to 2 MiB count as young objects too
+        "DOTNET_GCLOHThreshold=F00000",     // arrays up to 15 MiB count as young objects too
+        "DOTNET_GCRegionSize=1000000",      // such an array must fit into a region
     ];
 
     /// <summary>Returns a worker that is another instance of this program.</summary>

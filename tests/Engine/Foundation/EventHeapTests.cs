@@ -64,7 +64,10 @@ public sealed class EventHeapTests
                 Step(heap, model, spent, chance, step);
                 Assert.Equal(model.Count, heap.Count);
                 var next = model.Count == 0 ? Instant.Never : new Instant(model[FirstOf(model)].Due);
-                Assert.Equal(next, heap.NextDue);
+                if (chance.Chance(1, 2))    // NextDue fills a vacant root, which other calls must meet too
+                {
+                    Assert.Equal(next, heap.NextDue);
+                }
             }
             while (model.Count > 0)
             {

@@ -49,6 +49,20 @@ public sealed class MetadataOracleTests
         _node.AssertBroken("K7");
     }
 
+    [Fact]
+    public void A_part_that_was_equal_is_compared_again_after_it_changes()
+    {
+        var oracle = new MetadataImages();
+        var topic = new TopicRecord { Name = "t", TopicId = Topic };
+        for (var id = 1; id <= 2; id++)
+        {
+            oracle.Check(_node.Bench.World, new NodeId(id), ImageOf(topic));
+            _node.AssertInnocent();
+            oracle.Check(_node.Bench.World, new NodeId(id), ImageOf(topic, Partition(id, 1, 1)));
+        }
+        _node.AssertBroken("K7");
+    }
+
     [Theory]
     [InlineData(1, 1, 1, false, null)]
     [InlineData(1, 1, 1, true, "C5")]
