@@ -42,7 +42,7 @@ internal sealed class ConnectAttempt(
         }
         else
         {
-            _lookup = SocketAddresses.LookUpAsync(to.Host);
+            _lookup = network.Lookups.Find(to.Host);
             _lookup.GetAwaiter().UnsafeOnCompleted(() => shard.Post(this, LookedUpToken));
         }
     }

@@ -1,3 +1,4 @@
+using System;
 using System.Buffers;
 using System.Collections.Generic;
 using System.Net;
@@ -23,6 +24,8 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
     public HashSet<TlsConnection> Encrypted { get; } = [];
 
     public HandshakeQueue Handshakes { get; } = new(shard);
+
+    public HostLookups Lookups { get; } = new(SocketAddresses.LookUpAsync, () => Environment.TickCount64);
 
     /// <summary>The buffer in which TLS connections gather the bytes to encrypt.</summary>
     public ArrayBufferWriter<byte> Plaintext { get; } = new();
