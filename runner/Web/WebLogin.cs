@@ -39,12 +39,20 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
 
     private bool NamesUsersByCertificate => settings.NeedsCertificate && !Listener.Protocol.UsesSasl();
 
+    /// <summary>
+    /// True if the node's certificate would give a user more than their own. It gives nothing more if HTTPS
+    /// has checked theirs, and no authorizer tells users apart.
+    /// </summary>
+    private bool WouldLendPermissions =>
+        NamesUsersByCertificate && (settings.HasAuthorizer || !settings.IsHttps);
+
     private ITlsLayer? Tls => !Listener.Protocol.UsesTls() ? null : field ??= LoadTls();
 
     /// <summary>Runs a page of the console as the user of the request.</summary>
-    public Task AsUser(WebCall call, Func<ClientSession, Task> page) => NamesUsersByCertificate
-        ? throw WebCall.Refusal(
-            403, "the console cannot act with the certificate of a user; add a listener with SASL_SSL")
+    public Task AsUser(WebCall call, Func<ClientSession, Task> page) => WouldLendPermissions
+        ? throw WebCall.Refusal(403, settings.HasAuthorizer
+            ? "the console cannot act with the certificate of a user; add a listener with SASL_SSL"
+            : "the console must check your certificate; set http.listener to an https address")
         : Try(call, async session =>
         {
             var isKnown = await session.Run(
@@ -190,10 +198,7 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
         };
     }
 
-    /// <summary>
-    /// Trusts what the listener trusts. The node's own certificate is sent only if SASL names the user,
-    /// because it would otherwise lend the node's permissions.
-    /// </summary>
+    /// <summary>Trusts what the listener trusts.</summary>
     private ITlsLayer LoadTls()
     {
         string[] trust =
@@ -201,7 +206,7 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
             "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates",
             "ssl.endpoint.identification.algorithm", "ssl.enabled.protocols", "ssl.cipher.suites",
         ];
-        string[] identity = !settings.NeedsCertificate || NamesUsersByCertificate ? [] :
+        string[] identity = !settings.NeedsCertificate || WouldLendPermissions ? [] :
         [
             "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.key", "ssl.key.password",
             "ssl.keystore.certificate.chain",

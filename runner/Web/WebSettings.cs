@@ -34,7 +34,9 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
     public IReadOnlyList<string> AllowedHosts { get; private init; } = [];
 
     /// <summary>True if the listener lets any client do anything.</summary>
-    public bool IsOpen { get; private init; }
+    public bool IsOpen => Security.Protocol == SecurityProtocol.Plaintext && !HasAuthorizer;
+
+    public bool HasAuthorizer { get; private init; }
 
     public bool IsLoopback => IPAddress.IsLoopback(Endpoint.Address);
 
@@ -58,7 +60,7 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         var kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address;
         var settings = new WebSettings(endpoint, isHttps, strictest)
         {
-            IsOpen = strictest.Protocol == SecurityProtocol.Plaintext && !node.Security.HasAuthorizer,
+            HasAuthorizer = node.Security.HasAuthorizer,
             IsDefault = text is null,
             HasConsole = node.IsBroker && node.Values.Text(BrokerSettingTable.HttpConsole) != "off",
             IsReadOnly = node.Values.Text(BrokerSettingTable.HttpConsole) == "read-only",

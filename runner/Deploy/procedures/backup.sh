@@ -2,7 +2,7 @@
 # Packs one log directory of a stopped node.
 . "$(dirname "$0")/common.sh"
 [ $# -eq 2 ] || usage 'LOG-DIRECTORY FILE.tar.gz'
-[ -f "$1/meta.properties" ] || fail "$1 is not a log directory"
+[ -f "$1/meta.properties" ] || fail "$1 is not a log directory, or this user may not read it"
 [ ! -e "$2" ] || fail "$2 exists"
 
 # A running node holds this lock. Holding it also keeps the node from starting.

@@ -112,7 +112,7 @@ export function Messages({ topic, readOnly }) {
       </div>
     <//>
     <${Outcome} of=${search} />
-    ${unavailable.length > 0 && html`<${Problem} words=${`Partitions without a leader are left out: ${unavailable.join(', ')}`} />`}
+    ${unavailable.length > 0 && html`<${Problem} words=${`Left out for lack of a leader: partition ${unavailable.join(', ')}`} />`}
     ${records && html`
       <${Table} label="Records" rows=${records} id=${it => `${it.partition} ${it.offset} ${it.timestamp}`}
         empty=${search.isBusy ? '' : 'There are no such records.'} columns=${[

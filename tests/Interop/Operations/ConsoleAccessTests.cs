@@ -1,6 +1,9 @@
+using System.IO;
 using System.Net.Http;
+using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Tasks;
+using Testbed.Node.Settings;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -29,13 +32,7 @@ public sealed class ConsoleAccessTests
     public async Task Outside_loopback_users_log_in_as_at_the_broker_and_keep_their_permissions()
     {
         await using var nodes = await SecureNodes.Start(1, "http.listener=https://0.0.0.0:0");
-        var handler = new SocketsHttpHandler { UseProxy = false };
-        handler.SslOptions.CertificateChainPolicy = new()
-        {
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-            RevocationMode = X509RevocationMode.NoCheck,
-            CustomTrustStore = { X509Certificate2.CreateFromPem(nodes.Authority.Pem) },
-        };
+        var handler = HandlerFor(nodes.Authority, ownPem: null);
         using var http = new NodeHttp(nodes.Nodes[0].HttpUrl.Replace("0.0.0.0", nodes.Hosts[0]), handler);
         var (admin, alice, bob) = (As("admin"), As("alice"), As("bob"));
 
@@ -60,5 +57,54 @@ public sealed class ConsoleAccessTests
         SecureFixture.AssertNoSecret(nodes.Log);
 
         static string As(string user) => NodeHttp.Basic(user, Login.PasswordOf(user));
+    }
+
+    [Theory]
+    [InlineData("https", "", 200)]
+    [InlineData("https", SecuritySettings.StandardAuthorizer, 403)]
+    [InlineData("http", "", 403)]
+    public async Task A_certificate_opens_the_console_only_if_it_is_checked_and_all_users_are_equal(
+        string scheme, string authorizer, int expected)
+    {
+        var authority = new TestAuthority("Root");
+        var node = authority.Issue("CN=node", ["127.0.0.1"]);
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.Inside("node.pem"), node);
+        await File.WriteAllTextAsync(folder.Inside("ca.pem"), authority.Pem);
+        await using var broker = await BrokerProcess.Start(
+            "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT", "ssl.client.auth=required",
+            $"ssl.keystore.location={folder.Inside("node.pem")}", "ssl.keystore.type=PEM",
+            $"ssl.truststore.location={folder.Inside("ca.pem")}", "ssl.truststore.type=PEM",
+            $"authorizer.class.name={authorizer}", "super.users=User:CN=node;User:ANONYMOUS",
+            $"http.listener={scheme}://127.0.0.1:0");
+        string?[] invalid =
+            [null, new TestAuthority("Root").Issue("CN=eve"), authority.Issue("CN=bob", isExpired: true)];
+
+        Assert.Equal(expected, await StatusFor(authority.Issue("CN=alice")));
+        foreach (var pem in scheme == "https" ? invalid : [])
+        {
+            await Assert.ThrowsAsync<HttpRequestException>(() => StatusFor(pem));
+        }
+
+        async Task<int> StatusFor(string? pem)
+        {
+            using var http = new NodeHttp(broker.HttpUrl, HandlerFor(authority, pem));
+            return (await http.Send("/api/topics", null)).Status;
+        }
+    }
+
+    private static SocketsHttpHandler HandlerFor(TestAuthority authority, string? ownPem)
+    {
+        var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.CertificateChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            CustomTrustStore = { X509Certificate2.CreateFromPem(authority.Pem) },
+        };
+        handler.SslOptions.ClientCertificateContext = ownPem is null ? null
+            : SslStreamCertificateContext.Create(
+                X509Certificate2.CreateFromPem(ownPem, ownPem), null, offline: true);
+        return handler;
     }
 }
