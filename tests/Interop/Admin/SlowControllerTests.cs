@@ -27,6 +27,8 @@ public sealed class SlowControllerTests
         cluster.Node(leader).Release();
 
         await creation;
-        Assert.Contains("second", await http.Get("/api/topics"));
+
+        // The list may come from a broker that has not opened the topic yet.
+        await NodeHttp.Until(() => http.Get("/api/topics"), static it => it.Contains("second"));
     }
 }
