@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Xunit;
@@ -73,6 +74,9 @@ public sealed class EchoTests
         Assert.Equal(sent[..1_001], peer.Receive(1_001));
         Assert.All(peer.Receive(20_000), value => Assert.Equal(9, value));
         Assert.Equal(sent[1_001..], peer.Receive(1_999));
+
+        // With pipelines, the peer can have the bytes before the shard learns that they are sent.
+        Assert.True(SpinWait.SpinUntil(() => host.Drains > 0, Deadline.Limit));
         Assert.Equal(0, await shard.Run(s => s.Buffers.OutstandingCount));
         Assert.Equal(1, host.Drains);
     }
