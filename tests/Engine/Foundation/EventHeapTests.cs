@@ -50,8 +50,10 @@ public sealed class EventHeapTests
         Assert.Equal(1, heap.Count);
     }
 
-    [Fact]
-    public void Random_pushes_pops_and_removals_agree_with_a_list()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]    // NextDue fills a vacant root, which other calls must meet too
+    public void Random_pushes_pops_and_removals_agree_with_a_list(int stepsPerPeek)
     {
         for (ulong seed = 1; seed <= 200; seed++)
         {
@@ -64,7 +66,7 @@ public sealed class EventHeapTests
                 Step(heap, model, spent, chance, step);
                 Assert.Equal(model.Count, heap.Count);
                 var next = model.Count == 0 ? Instant.Never : new Instant(model[FirstOf(model)].Due);
-                if (chance.Chance(1, 2))    // NextDue fills a vacant root, which other calls must meet too
+                if (step % stepsPerPeek == 0)
                 {
                     Assert.Equal(next, heap.NextDue);
                 }

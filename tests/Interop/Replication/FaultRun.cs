@@ -37,7 +37,7 @@ internal sealed class FaultRun(ClusterProcesses cluster, FaultyNodes nodes, ITes
 
         var read = Delivery.Of(await records.Finish(), records.WrittenCount);
         await topic.IsInSync();
-        var readAgain = Delivery.Of(await records.ReadAgain(), records.WrittenCount);
+        var readAgain = Delivery.Of(await topic.Read(), records.WrittenCount);
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{fault}: {faultCount} faults in {seconds:F1} s, {records.WrittenCount} written; {readAgain}"));

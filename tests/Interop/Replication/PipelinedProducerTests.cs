@@ -41,9 +41,6 @@ public sealed class PipelinedProducerTests
             await topic.IsInSync();
         }
 
-        var read = await ClientProgram.Run(cluster.KcatCommand(
-            "-C", "-t", Topic, "-o", "beginning", "-e", "-q", "-f", NumberedRecord.Format));
-        var records = NumberedRecord.ParseAll(read.Succeeded().Lines);
-        Assert.Equal(Delivery.Perfect(count), Delivery.Of(records, count));
+        Assert.Equal(Delivery.Perfect(count), Delivery.Of(await topic.Read(), count));
     }
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
 using System.Linq;
@@ -54,6 +55,14 @@ internal sealed class ReplicatedTopic(ClusterProcesses cluster, string name, int
             await Becomes(node, "is in sync", static partitions => partitions.EnumerateArray()
                 .All(static one => one.GetProperty("isrs").GetArrayLength() == ClusterProcesses.NodeCount));
         }
+    }
+
+    /// <summary>Reads the whole topic with a new consumer.</summary>
+    public async Task<IReadOnlyList<NumberedRecord>> Read()
+    {
+        var run = await ClientProgram.Run(cluster.KcatCommand(
+            "-C", "-t", name, "-o", "beginning", "-e", "-q", "-f", NumberedRecord.Format));
+        return NumberedRecord.ParseAll(run.Succeeded().Lines);
     }
 
     private async Task Becomes(int witness, string what, Func<JsonElement, bool> isSo)

@@ -37,7 +37,6 @@ internal sealed class SteadyRecords : IAsyncDisposable
     private static readonly TimeSpan ArrivalLimit = TimeSpan.FromSeconds(60);
 
     private readonly ClusterProcesses _cluster;
-    private readonly string _topic;
     private readonly int _perSlice;
     private readonly ChildProcess _producer;
     private readonly ChildProcess _consumer;
@@ -52,7 +51,6 @@ internal sealed class SteadyRecords : IAsyncDisposable
     public SteadyRecords(ClusterProcesses cluster, string topic, int perSecond = 5_000)
     {
         _cluster = cluster;
-        _topic = topic;
         _perSlice = perSecond / SlicesPerSecond;
         // With -E they also go on when for a moment no broker can be reached.
         _producer = ChildProcess.Start(cluster.KcatCommand(
@@ -116,14 +114,6 @@ internal sealed class SteadyRecords : IAsyncDisposable
         }
         await Arrive(WrittenCount);
         return NumberedRecord.ParseAll(Lines(_consumer.OutputText));
-    }
-
-    /// <summary>Reads the whole topic with a new consumer.</summary>
-    public async Task<IReadOnlyList<NumberedRecord>> ReadAgain()
-    {
-        var run = await ClientProgram.Run(_cluster.KcatCommand(
-            "-C", "-t", _topic, "-o", "beginning", "-e", "-q", "-f", NumberedRecord.Format));
-        return NumberedRecord.ParseAll(run.Succeeded().Lines);
     }
 
     public async ValueTask DisposeAsync()
