@@ -11,6 +11,9 @@ internal static class NetLimits
     /// </summary>
     public const int UnitsPerTurn = 512;
 
+    /// <summary>The further units of a turn that may run between sockets, for other shards.</summary>
+    public const int UnitsBetweenSockets = 2048;
+
     /// <summary>
     /// The maximum number of ready sockets per turn. The rest are handled in the next turn.
     /// </summary>
@@ -117,6 +120,9 @@ internal static class NetLimits
 
     /// <summary>The largest write that may run inline on the shard thread.</summary>
     public const int InlineWriteMaxBytes = 1024 * 1024;
+
+    /// <summary>A smaller write costs less than passing it to the shard that has received it.</summary>
+    public const int LenderWriteMinBytes = 4 * 1024;
 
     /// <summary>The largest read that may run inline on the shard thread.</summary>
     public const int InlineReadMaxBytes = 64 * 1024;

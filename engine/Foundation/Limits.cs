@@ -42,6 +42,9 @@ public static class Limits
     /// </summary>
     public const int RequestsPerTurn = 64;
 
+    /// <summary>The most shards of a node, with its main shard.</summary>
+    public const int ShardsMax = 16;
+
     /// <summary>A connection stops reading requests while more response bytes than this are unsent.</summary>
     public const long UnsentMaxBytes = 4 * 1024 * 1024;
 

@@ -21,6 +21,13 @@ internal sealed class DiskJob<T>(ShardHost shard, EngineOp<T> op, Func<T> execut
         shard.Post(this, 0);
     }
 
+    /// <summary>Executes and completes the job on the shard.</summary>
+    public void RunInline()
+    {
+        _result = execute();
+        Run(0);
+    }
+
     public void Run(long token)
     {
         finish?.Invoke(_result);

@@ -100,6 +100,19 @@ public sealed class FileDisk : IDisk, IWork
         return CompleteInline(log, result, beganMs);
     }
 
+    public EngineOp<IoResult> WriteOn(
+        IShard lender, IFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces)
+    {
+        var log = Own(file);
+        var size = LogFile.DiskFile.SizeOf(pieces);
+        if (size < NetLimits.LenderWriteMinBytes || offset != log.Length || !MayRunInline(log))
+        {
+            return Write(file, offset, pieces);
+        }
+        log.ExpectLength(offset + size);
+        return new ShardWrite(_shard, this, log, offset, pieces).Begin((ShardHost)lender);
+    }
+
     public EngineOp<IoResult> Read(IFile file, long offset, Memory<byte> into)
     {
         var log = Own(file);
@@ -206,6 +219,18 @@ public sealed class FileDisk : IDisk, IWork
         return Failed(what, error);
     }
 
+    /// <summary>Called with the duration of each operation that has run on a shard.</summary>
+    internal void OnShardBlocked(long ms)
+    {
+        if (ms >= NetLimits.InlineSlowMs)
+        {
+            _busyUntilMs = Environment.TickCount64 + NetLimits.InlineRestMs;
+            _shard.Trace.Mark("net.disk-busy");
+        }
+    }
+
+    internal void Submit(IDiskJob job) => _thread.Add(job);
+
     internal void Note(string failure)
     {
         Volatile.Write(ref _lastFailure, failure);
@@ -249,12 +274,7 @@ public sealed class FileDisk : IDisk, IWork
 
     private EngineOp<IoResult> CompleteInline(LogFile file, IoResult result, long beganMs)
     {
-        var nowMs = Environment.TickCount64;
-        if (nowMs - beganMs >= NetLimits.InlineSlowMs)
-        {
-            _busyUntilMs = nowMs + NetLimits.InlineRestMs;
-            _shard.Trace.Mark("net.disk-busy");
-        }
+        OnShardBlocked(Environment.TickCount64 - beganMs);
         file.CompleteInline();
         var op = new EngineOp<IoResult>(_shard);
         op.Complete(result);
@@ -267,15 +287,15 @@ public sealed class FileDisk : IDisk, IWork
         Enqueue(file, () => file.Contents.Write(offset, pieces));
 
     private EngineOp<IoResult> EnqueueRead(LogFile file, long offset, Memory<byte> into) =>
-        Enqueue(file, () => file.Contents.Read(offset, into));
+        Enqueue(file, () => file.Contents.Read(offset, into), into.Length <= NetLimits.InlineReadMaxBytes);
 
-    private EngineOp<IoResult> Enqueue(LogFile file, Func<IoResult> execute)
+    private EngineOp<IoResult> Enqueue(LogFile file, Func<IoResult> execute, bool isSmall = false)
     {
         Invariant.Assert(_shard.IsOnShard);
         file.BeginQueued();
         var lengthAfter = 0L;
         var op = new EngineOp<IoResult>(_shard);
-        _thread.Add(new DiskJob<IoResult>(
+        var job = new DiskJob<IoResult>(
             _shard,
             op,
             () =>
@@ -284,7 +304,15 @@ public sealed class FileDisk : IDisk, IWork
                 lengthAfter = file.Contents.Length;
                 return result;
             },
-            _ => file.EndQueued(lengthAfter)));
+            _ => file.EndQueued(lengthAfter));
+        if (file.WriteElsewhere is { } earlier)
+        {
+            earlier.HoldBack(job, isSmall);
+        }
+        else
+        {
+            Submit(job);
+        }
         return op;
     }
 

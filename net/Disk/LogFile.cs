@@ -29,6 +29,9 @@ internal sealed class LogFile(FileDisk disk, string path, LogFile.DiskFile conte
     /// <summary>The number of operations submitted to the disk thread and not completed yet.</summary>
     public int QueuedCount { get; private set; }
 
+    /// <summary>Set while a network shard writes to the file.</summary>
+    public ShardWrite? WriteElsewhere { get; set; }
+
     public DiskFile Contents => contents;
 
     public SafeFileHandle Handle => contents.Handle;

@@ -1,4 +1,7 @@
+using System;
 using System.Collections.Generic;
+using System.ComponentModel;
+using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 
@@ -8,30 +11,53 @@ namespace Testbed.Net;
 internal sealed class NetworkShards(ShardHost main, ShardOptions options)
 {
     private readonly List<ShardHost> _shards = [];
+    private bool _isRefused;
 
-    public ShardHost Start()
+    public bool AreStarted => _shards.Count > 0;
+
+    /// <summary>Returns null if the system refuses a descriptor or a thread.</summary>
+    public ShardHost? Start()
     {
         Invariant.Assert(main.IsOnShard);
+        try
+        {
+            return !_isRefused && main.Descriptors.HasOneForFile() ? StartThread() : null;
+        }
+        catch (Exception error) when (error is Win32Exception or OutOfMemoryException)
+        {
+            _isRefused = true;
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Waits until no network shard uses a file, and closes the sockets that were between two shards.
+    /// </summary>
+    public void Stop()
+    {
+        _shards.ForEach(static shard => shard.Post(shard.Stop));    // after the writes that they were given
+        _shards.ForEach(static shard => shard.Completion.Wait());
+        foreach (var shard in _shards.Count == 0 ? [] : _shards.Append(main))
+        {
+            foreach (var departed in ((SocketNetwork)shard.Network).Departed.Keys)
+            {
+                departed.Dispose();
+            }
+        }
+    }
+
+    private ShardHost StartThread()
+    {
         var shard = new ShardHost(options with
         {
             Id = main.Id with { Index = _shards.Count + 1 },
             LogDirectories = [],
             Trace = new ForwardedTrace(main),
         });
-        _shards.Add(shard);
         shard.Start(static _ => { });
+        _shards.Add(shard);
         _ = Watch(shard);
         return shard;
-    }
-
-    /// <summary>
-    /// Waits until no network shard uses a file. Each stops after its earlier messages, so that it closes the
-    /// sockets that they carry.
-    /// </summary>
-    public void Stop()
-    {
-        _shards.ForEach(static shard => shard.Post(shard.Stop));
-        _shards.ForEach(static shard => shard.Completion.Wait());
     }
 
     private async Task Watch(ShardHost shard)

@@ -41,6 +41,8 @@ public sealed class ShardHost : IShard
     private Instant? _givesUpAt;           // at shutdown, the deadline for waiting for file descriptors
     private bool _isNowRead;               // _now is valid for the current unit of work
     private Instant _now;
+    private long _waitedTicks;
+    private int _unitsBetweenSockets;      // what is left of this turn's budget
 
     /// <summary>Creates the shard without starting its thread or opening its log directories.</summary>
     public ShardHost(ShardOptions options)
@@ -79,6 +81,10 @@ public sealed class ShardHost : IShard
     public long WallMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     public string BootId => MachineBoot.Id;
+
+    public int CoreCount => Environment.ProcessorCount;
+
+    public long BusyTicks => Now.Ticks - _waitedTicks;
 
     public INetwork Network => _network;
 
@@ -158,7 +164,7 @@ public sealed class ShardHost : IShard
         return _timers.Remove(new HeapHandle(timer.Slot, timer.Version));
     }
 
-    public IShard StartNetworkShard() => _networkShards.Start();
+    public IShard? StartNetworkShard() => _networkShards.Start();
 
     public void SendTo(IShard other, Action message)
     {
@@ -175,6 +181,17 @@ public sealed class ShardHost : IShard
 
     /// <summary>Clears the cached <see cref="Now"/>. Call this before every call into the engine.</summary>
     internal void BeginUnit() => _isNowRead = false;
+
+    /// <summary>
+    /// Runs the queued work between two sockets, so that another shard need not wait for the end of the turn.
+    /// </summary>
+    internal void ServeOtherShards()
+    {
+        if (Id.Index > 0 || (_networkShards.AreStarted && !_inbox.IsEmpty))
+        {
+            _unitsBetweenSockets = RunQueue(_unitsBetweenSockets);
+        }
+    }
 
     /// <summary>Writes the <see cref="KeptNumbers"/> that have grown. Call this before every send.</summary>
     internal void StoreNumbers()
@@ -261,36 +278,39 @@ public sealed class ShardHost : IShard
 
     private void Turn()
     {
-        RunQueue();
+        RunQueue(NetLimits.UnitsPerTurn);
+        _unitsBetweenSockets = NetLimits.UnitsBetweenSockets;
         FireTimers();
         _network.FlushDirty();
         StoreNumbers();
-        var ready = _poller.Wait(WaitMs());
+        var waitMs = WaitMs();
+        var beganTicks = waitMs == 0 ? 0 : ReadWorkClock();
+        var ready = _poller.Wait(waitMs);
+        _waitedTicks += waitMs == 0 ? 0 : ReadWorkClock() - beganTicks;
         _inbox.BeAwake();
         for (var i = 0; i < ready && !_isStopping; i++)
         {
             if (_poller.TryReady(i, out var target, out var events))
             {
                 target.OnReady(events);
+                ServeOtherShards();
             }
         }
     }
 
-    private void RunQueue()
+    /// <summary>Runs at most this many units of work, and returns the rest of that budget.</summary>
+    private int RunQueue(int budget)
     {
-        for (var budget = NetLimits.UnitsPerTurn; budget > 0 && _inbox.TryTake(out var arrived); budget--)
+        for (var i = 0; i < budget && _inbox.TryTake(out var arrived); i++)
         {
             _queue.Enqueue(arrived);
         }
-        for (var budget = NetLimits.UnitsPerTurn; budget > 0 && _queue.TryDequeue(out var item); budget--)
+        for (; budget > 0 && !_isStopping && _queue.TryDequeue(out var item); budget--)
         {
             BeginUnit();
             item.Work.Run(item.Token);
-            if (_isStopping)
-            {
-                return;
-            }
         }
+        return budget;
     }
 
     /// <summary>

@@ -17,18 +17,19 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     private const byte FirstRecordType = 20;
     private const byte LastRecordType = 23;
 
-    private readonly ShardHost _shard;
-    private readonly SocketNetwork _network;
     private readonly IConnection _socket;
     private readonly Func<SslStream, TlsPeer, Task> _beginHandshake;
     private readonly TlsTransport _transport;
     private readonly SslStream _stream;
-    private readonly SendQueue _unsent;
     private readonly TlsPeer _peer = new();
+    private ShardHost _shard;
+    private SocketNetwork _network;
+    private SendQueue _unsent;
     private IConnectionSink? _sink;
     private Task? _handshake;
     private Task<int>? _probe;    // a read of zero bytes, which ends when a record is decrypted
     private long _handshakeBytes;    // received
+    private int _decryptsPosted;
     private bool _hasSent;
     private bool _hasDecrypted;
     private bool _isPaused;
@@ -81,6 +82,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     public void ResumeReading()
     {
         _isPaused = false;
+        _decryptsPosted++;
         _shard.Post(this, DecryptToken);
     }
 
@@ -92,6 +94,29 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
             _ = _isClosed || Try(() => _stream.ShutdownAsync().GetAwaiter().GetResult());
         }
         End(reason);
+    }
+
+    public bool TryDetach()
+    {
+        if (!IsEstablished || _isEncryptPosted || _decryptsPosted > 0 || !_unsent.IsEmpty || !_socket.TryDetach())
+        {
+            return false;
+        }
+        _isPaused = true;
+        _transport.Detach();
+        _network.Encrypted.Remove(this);
+        _network.Departed[_stream] = true;
+        return true;
+    }
+
+    public void Attach(IShard shard, IConnectionSink sink)
+    {
+        _network.Departed.TryRemove(_stream, out _);
+        (_shard, _network, _sink) = ((ShardHost)shard, (SocketNetwork)shard.Network, sink);
+        _unsent = new SendQueue(_network.Writer);
+        _network.Encrypted.Add(this);
+        _transport.Attach(shard.Buffers);
+        _socket.Attach(shard, this);
     }
 
     public Memory<byte> ReceiveBuffer() => _transport.ReceiveBuffer();
@@ -161,6 +186,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         }
         else
         {
+            _decryptsPosted--;
             Decrypt();
         }
     }

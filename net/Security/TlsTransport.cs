@@ -16,6 +16,8 @@ internal sealed class TlsTransport(IBuffers buffers, IConnection socket) : Strea
 {
     private const int HandshakeBufferBytes = 4096;
 
+    private IBuffers _buffers = buffers;
+    private byte[] _carried = [];       // the unread bytes, on the way to another shard
     private ManualResetValueTaskSourceCore<int> _read;
     private Memory<byte>? _readInto;    // set while a read is pending
     private Lease? _received;           // its bytes from _start to _end are unread
@@ -45,7 +47,7 @@ internal sealed class TlsTransport(IBuffers buffers, IConnection socket) : Strea
     public Memory<byte> ReceiveBuffer()
     {
         Invariant.Assert(_start == _end);
-        _received ??= buffers.Rent(HeldBack is null ? NetLimits.TlsChunkBytes : HandshakeBufferBytes);
+        _received ??= _buffers.Rent(HeldBack is null ? NetLimits.TlsChunkBytes : HandshakeBufferBytes);
         return _received.Memory;
     }
 
@@ -110,9 +112,27 @@ internal sealed class TlsTransport(IBuffers buffers, IConnection socket) : Strea
     {
         if (!bytes.IsEmpty)
         {
-            var lease = buffers.Rent(bytes.Length);
+            var lease = _buffers.Rent(bytes.Length);
             bytes.CopyTo(lease.Span);
             socket.Send(lease, 0, bytes.Length);
+        }
+    }
+
+    /// <summary>Stops using the buffers of the current shard.</summary>
+    public void Detach()
+    {
+        _carried = Unread.ToArray();
+        ReleaseInput();
+    }
+
+    public void Attach(IBuffers ofShard)
+    {
+        _buffers = ofShard;
+        if (_carried.Length > 0)
+        {
+            _carried.CopyTo(ReceiveBuffer());
+            OnReceived(_carried.Length);
+            _carried = [];
         }
     }
 

@@ -25,10 +25,10 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
     private const long PeerEndedToken = 1;
     private const long LingerToken = 2;
 
-    private readonly ShardHost _shard;
-    private readonly SocketNetwork _network;
     private readonly Socket _socket;
-    private readonly SendQueue _unsent;
+    private ShardHost _shard;
+    private SocketNetwork _network;
+    private SendQueue _unsent;
     private IConnectionSink? _sink;        // the engine's receiver; set by Start
     private int _slot = -1;                // the poller slot; -1 while the socket is not polled
     private PollEvents _interest;          // the events registered with the poller
@@ -97,6 +97,26 @@ internal sealed class SocketConnection : IConnection, IPollable, IWork
             _ = SendQueued();
         }
         End(reason);
+    }
+
+    public bool TryDetach()
+    {
+        if (_isClosed || _isBroken || _hasPeerEnded || _isDirty || !_unsent.IsEmpty)
+        {
+            return false;
+        }
+        _isPaused = true;
+        StopPolling();
+        _network.Departed[_socket] = true;
+        return true;
+    }
+
+    public void Attach(IShard shard, IConnectionSink sink)
+    {
+        _network.Departed.TryRemove(_socket, out _);
+        (_shard, _network) = ((ShardHost)shard, (SocketNetwork)shard.Network);
+        _unsent = new SendQueue(_network.Writer);
+        Start(sink);
     }
 
     public void OnReady(PollEvents events)

@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using System.Net;
 using System.Net.Sockets;
 using Testbed.Foundation;
@@ -15,27 +14,23 @@ internal sealed class SocketListener : IPollable, IWork
     private readonly ShardHost _shard;
     private readonly SocketNetwork _network;
     private readonly Socket _socket;
-    private readonly Queue<(IShard, IConnectionHost)> _hosts;    // they take turns
+    private readonly IConnectionHost _host;
     private readonly int _port;
     private readonly int _slot;
     private readonly Reminder _reminder = new();
 
-    private SocketListener(
-        ShardHost shard, SocketNetwork network, Socket socket, IEnumerable<(IShard, IConnectionHost)> hosts)
+    private SocketListener(ShardHost shard, SocketNetwork network, Socket socket, IConnectionHost host)
     {
         _shard = shard;
         _network = network;
         _socket = socket;
-        _hosts = new(hosts);
+        _host = host;
         _port = ((IPEndPoint)socket.LocalEndPoint!).Port;
         _slot = network.Poller.Add(this, socket, PollEvents.Readable);
     }
 
     public static ListenResult Open(
-        ShardHost shard,
-        SocketNetwork network,
-        NetworkAddress at,
-        IEnumerable<(IShard, IConnectionHost)> hosts)
+        ShardHost shard, SocketNetwork network, NetworkAddress at, IConnectionHost host)
     {
         Socket? socket = null;
         try
@@ -55,7 +50,7 @@ internal sealed class SocketListener : IPollable, IWork
             socket?.Dispose();
             return new ListenResult(SocketErrors.ListenStatusOf(error.SocketErrorCode), 0);
         }
-        var listener = new SocketListener(shard, network, socket, hosts);
+        var listener = new SocketListener(shard, network, socket, host);
         return new ListenResult(ListenStatus.Listening, listener._port);
     }
 
@@ -105,23 +100,9 @@ internal sealed class SocketListener : IPollable, IWork
         }
         if (SocketNetwork.TryConfigure(accepted))
         {
-            HandOver(accepted, SocketNetwork.AddressOf(accepted.RemoteEndPoint));
+            _network.Open(accepted, SocketNetwork.AddressOf(accepted.RemoteEndPoint), _host, 0);
         }
         return true;
-    }
-
-    private void HandOver(Socket accepted, NetworkAddress remote)
-    {
-        var (shard, host) = _hosts.Dequeue();
-        _hosts.Enqueue((shard, host));
-        if (shard == _shard)
-        {
-            _network.Open(accepted, remote, host, 0);
-        }
-        else
-        {
-            _shard.SendTo(shard, () => ((SocketNetwork)shard.Network).Open(accepted, remote, host, 0));
-        }
     }
 
     private void Pause(string reason)

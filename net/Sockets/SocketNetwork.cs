@@ -1,5 +1,6 @@
 using System;
 using System.Buffers;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Net;
 using System.Net.Sockets;
@@ -23,6 +24,12 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
 
     public HashSet<TlsConnection> Encrypted { get; } = [];
 
+    /// <summary>
+    /// The sockets and TLS streams that have left this shard and not arrived yet. The receiving shard removes
+    /// them. The values have no meaning.
+    /// </summary>
+    public ConcurrentDictionary<IDisposable, bool> Departed { get; } = new();
+
     public HandshakeQueue Handshakes { get; } = new(shard);
 
     public HostLookups Lookups { get; } = new(SocketAddresses.LookUpAsync, () => Environment.TickCount64);
@@ -32,17 +39,14 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
 
     public bool HasDirty => _dirty.Count > 0;
 
-    public ListenResult Listen(NetworkAddress at, IConnectionHost host) => ListenFor(at, [(shard, host)]);
-
     /// <summary>
     /// Opens a listener. The DNS lookup blocks, which is acceptable because listeners are opened at startup,
     /// before other work runs.
     /// </summary>
-    public ListenResult ListenFor(
-        NetworkAddress at, IReadOnlyList<(IShard Shard, IConnectionHost Host)> hosts)
+    public ListenResult Listen(NetworkAddress at, IConnectionHost host)
     {
         Invariant.Assert(shard.IsOnShard);
-        return SocketListener.Open(shard, this, at, hosts);
+        return SocketListener.Open(shard, this, at, host);
     }
 
     public void Connect(NetworkAddress to, IConnectionHost host, long token, Instant deadline)
@@ -100,6 +104,7 @@ internal sealed class SocketNetwork(ShardHost shard, IPoller poller, ShardOption
         for (var i = 0; i < count && !shard.IsStopping; i++)
         {
             _dirty[i].Flush();
+            shard.ServeOtherShards();
         }
         _dirty.RemoveRange(0, count);
     }

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;
@@ -10,16 +9,13 @@ namespace Testbed.Sim;
 /// </summary>
 internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard shard) : INetwork
 {
-    private readonly SortedDictionary<int, Queue<IConnectionHost>> _listeners = [];    // hosts take turns
+    private readonly SortedDictionary<int, IConnectionHost> _listeners = [];
     private readonly List<SimConnection> _connections = [];
     private readonly List<Handshake> _handshakes = [];
 
     public SimShard Shard => shard;
 
-    public ListenResult Listen(NetworkAddress at, IConnectionHost host) => ListenFor(at, [(shard, host)]);
-
-    public ListenResult ListenFor(
-        NetworkAddress at, IReadOnlyList<(IShard Shard, IConnectionHost Host)> hosts)
+    public ListenResult Listen(NetworkAddress at, IConnectionHost host)
     {
         Invariant.Assert(at.Port is >= 0 and <= ushort.MaxValue);
         if (!shard.MayAct() || !IsOwn(at.Host))
@@ -31,7 +27,7 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
         {
             port = node.TakeEphemeralPort();
         }
-        if (!_listeners.TryAdd(port, new(hosts.Select(static it => it.Host))))
+        if (!_listeners.TryAdd(port, host))
         {
             return new ListenResult(ListenStatus.AddressInUse, 0);
         }
@@ -62,14 +58,13 @@ internal sealed class ShardNetwork(SimNetwork network, SimNode node, SimShard sh
     public bool TryAccept(Pipe incoming, int port, NetworkAddress client, NodeId clientNode)
     {
         network.World.Touch((ulong)node.Id.Value);
-        if (!_listeners.TryGetValue(port, out var hosts))
+        if (!_listeners.TryGetValue(port, out var host))
         {
             return false;
         }
         var connection = new SimConnection(this, incoming.Reverse, incoming, client, clientNode);
         _connections.Add(connection);
-        connection.AcceptBy(hosts.Peek());
-        hosts.Enqueue(hosts.Dequeue());
+        connection.AcceptBy(host);
         return true;
     }
 

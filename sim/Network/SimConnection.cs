@@ -25,6 +25,8 @@ internal sealed class SimConnection : IConnection, IWork
     private CloseReason _reason;         // valid from Closing on
     private bool _isPaused;
     private bool _isDelivering;          // a Deliver event is scheduled
+    private bool _isDetached;            // on its way to another shard
+    private bool _isCloseMissed;         // it has ended on that way
 
     public SimConnection(
         ShardNetwork home, Pipe outgoing, Pipe incoming, NetworkAddress remote, NodeId remoteNode)
@@ -55,7 +57,7 @@ internal sealed class SimConnection : IConnection, IWork
 
     public void Send(Lease lease, int start, int count)
     {
-        _outgoing.Touch();
+        BeginUse();
         Invariant.Assert(start >= 0 && count >= 0 && start <= lease.Capacity - count);
         if (!Shard.MayAct())
         {
@@ -72,7 +74,7 @@ internal sealed class SimConnection : IConnection, IWork
 
     public void SendFile(FileRange range)
     {
-        _outgoing.Touch();
+        BeginUse();
         var file = (SimFile)range.File;
         Invariant.Assert(range.Offset >= 0 && range.Count >= 0 && range.Offset <= file.Length - range.Count);
         Invariant.Assert(file.IsOpen);
@@ -86,7 +88,7 @@ internal sealed class SimConnection : IConnection, IWork
 
     public void PauseReading()
     {
-        _outgoing.Touch();
+        BeginUse();
         if (Shard.MayAct())
         {
             _isPaused = true;
@@ -95,7 +97,7 @@ internal sealed class SimConnection : IConnection, IWork
 
     public void ResumeReading()
     {
-        _outgoing.Touch();
+        BeginUse();
         if (Shard.MayAct())
         {
             _isPaused = false;
@@ -105,7 +107,7 @@ internal sealed class SimConnection : IConnection, IWork
 
     public void Close(CloseReason reason)
     {
-        _outgoing.Touch();
+        BeginUse();
         if (!Shard.MayAct() || _state == ConnectionState.Closed)
         {
             return;
@@ -133,6 +135,28 @@ internal sealed class SimConnection : IConnection, IWork
         BecomeClosing(reason);
     }
 
+    public bool TryDetach()
+    {
+        Invariant.Assert(!_isDetached);
+        if (UnsentBytes > 0 || _state != ConnectionState.Open)
+        {
+            return false;
+        }
+        (_isDetached, _isPaused) = (true, true);
+        return true;
+    }
+
+    public void Attach(IShard shard, IConnectionSink sink)
+    {
+        _outgoing.Touch();
+        Invariant.Assert(_isDetached);
+        (_isDetached, _sink) = (false, sink);
+        if (_isCloseMissed)
+        {
+            Schedule(ConnectionStep.Closed);
+        }
+    }
+
     public void Run(long token)
     {
         _outgoing.Touch();
@@ -146,10 +170,13 @@ internal sealed class SimConnection : IConnection, IWork
                 Deliver();
                 break;
             case ConnectionStep.Drained:
-                if (_state == ConnectionState.Open && UnsentBytes == 0)
+                if (_state == ConnectionState.Open && UnsentBytes == 0 && !_isDetached)
                 {
                     _sink!.OnDrained();
                 }
+                break;
+            case ConnectionStep.Closed when _isDetached:
+                _isCloseMissed = true;
                 break;
             default:
                 Invariant.Assert(token == ConnectionStep.Closed);
@@ -264,6 +291,13 @@ internal sealed class SimConnection : IConnection, IWork
     }
 
     public void CollectLeases(HashSet<Lease> into) => _outgoing.Unsent.CollectLeases(into);
+
+    /// <summary>Begins a call of the engine. No shard may use a connection that is between shards.</summary>
+    private void BeginUse()
+    {
+        _outgoing.Touch();
+        Invariant.Assert(!_isDetached);
+    }
 
     private void Deliver()
     {

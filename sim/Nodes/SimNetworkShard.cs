@@ -23,6 +23,10 @@ internal sealed class SimNetworkShard(SimShard main, int index) : IShard
 
     public string BootId => main.BootId;
 
+    public int CoreCount => main.CoreCount;
+
+    public long BusyTicks => main.BusyTicksOf(index);
+
     public INetwork Network => main.Network;
 
     public IReadOnlyList<IDisk> Disks => [];

@@ -17,6 +17,7 @@ namespace Testbed.Sim;
 public sealed class SimShard : IShard
 {
     private const long WorkTicks = Instant.TicksPerMs / 10;
+    private const long BusySpellTicks = 700 * Instant.TicksPerMs;
 
     private readonly Dictionary<string, Prng> _streams = new(StringComparer.Ordinal);
     private readonly List<IDisk> _disks = [];
@@ -60,6 +61,10 @@ public sealed class SimShard : IShard
     public long WallMs => _node.WallMs;
 
     public string BootId => $"{_node.PowerCuts} power cuts";
+
+    public int CoreCount => 1;
+
+    public long BusyTicks => BusyTicksOf(0);
 
     public INetwork Network => _network;
 
@@ -126,6 +131,17 @@ public sealed class SimShard : IShard
     }
 
     public void SendTo(IShard other, Action message) => ((SimNetworkShard)other).Receive(message);
+
+    /// <summary>
+    /// Simulated work takes no time. Each shard therefore pretends to be busy and idle in turn, in a rhythm
+    /// of its own.
+    /// </summary>
+    internal long BusyTicksOf(int shardIndex)
+    {
+        var spellTicks = BusySpellTicks / (shardIndex + 1);
+        var (periods, rest) = Math.DivRem(World.Now.Ticks, 2 * spellTicks);
+        return (periods * spellTicks) + Math.Min(rest, spellTicks);
+    }
 
     /// <summary>Converts a time of this shard's clock to simulation time.</summary>
     internal Instant WorldTimeOf(Instant local) => _clock.WorldAt(local);

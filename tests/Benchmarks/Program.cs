@@ -14,6 +14,7 @@ namespace Testbed.Tests.Benchmarks;
 /// `-- transactions HOST:PORT [COUNT] [PRODUCERS] [PID...]` measures the latency of transactions, and the
 /// processor time of the brokers with these process ids.
 /// `-- growth PARTITIONS_PER_TOPIC BROKERS...` measures the metadata of large simulated clusters.
+/// `-- throughput HOST:PORT PID...` saturates single nodes in turn, and compares them with the first.
 /// `-- requests|idle|failover HOST:PORT PID...` measures the brokers 1, 2 and so on. `failover` kills one.
 /// `-- compare HOST:PORT PID HOST:PORT PID` compares the cost of requests on two single nodes.
 /// For these four, the variable CLIENT_CONFIG may name a file with the client's security settings.
@@ -57,6 +58,12 @@ public static class Program
         {
             var nodes = Processes([firstId, secondId]);
             await BrokerMeasurement.Compare([Address(first), Address(second)], nodes);
+            return;
+        }
+        if (args is ["throughput", _, _, ..] && args.Length % 2 == 1)
+        {
+            ThroughputMeasurement.Run(
+                [.. args[1..].Chunk(2).Select(static it => (Address(it[0]), Processes([it[1]])[0]))]);
             return;
         }
         BenchmarkSwitcher.FromAssembly(typeof(Program).Assembly).Run(args);

@@ -61,7 +61,7 @@ public sealed class KeptNumbersTests : IDisposable
         Assert.Equal(9, await shard.Run(s =>
         {
             s.Disks[0].Keep("orders-0").Set(9);
-            s.SendTo(s.StartNetworkShard(), static () => { });
+            s.SendTo(s.StartNetworkShard()!, static () => { });
             return Stored()[0];
         }));
     }

@@ -56,8 +56,8 @@ public sealed class ShardEndTests
         ShardHost? healthy = null;
         host.Start(s =>
         {
-            healthy = (ShardHost)s.StartNetworkShard();
-            s.SendTo(s.StartNetworkShard(), static () => new Bomb().Run(0));
+            healthy = (ShardHost)s.StartNetworkShard()!;
+            s.SendTo(s.StartNetworkShard()!, static () => new Bomb().Run(0));
         });
         Assert.IsType<InvalidTimeZoneException>(await Deadline.Of(host.Completion));
         Assert.True(healthy!.Completion.IsCompleted);

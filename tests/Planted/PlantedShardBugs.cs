@@ -6,6 +6,8 @@ namespace Testbed.Tests.Planted;
 /// <summary>The races between a node's shards that the simulator must find.</summary>
 internal static class PlantedShardBugs
 {
+    private const string Lease = "engine/Foundation/Buffers/Lease.cs";
+    private const string Exchange = "engine/Node/Requests/Exchange.cs";
     private const string MainEnd = "engine/Node/Requests/Relaying/MainEnd.cs";
     private const string SocketEnd = "engine/Node/Requests/Relaying/SocketEnd.cs";
 
@@ -13,9 +15,15 @@ internal static class PlantedShardBugs
 
     private static IReadOnlyList<PlantedBug> Bugs { get; } =
     [
-        // The network shard releases its buffer, although more bytes have arrived since the main shard read.
-        new("shard-input-released-early", ["no-exception"], [
-            new(SocketEnd, "ReadBytes == _receivedBytes", "ReadBytes > _receivedBytes - int.Max(_filled, 1)"),
+        // A late report reaches a network shard that has already given the socket back.
+        new("shard-socket-used-after-leaving", ["assertion"], [
+            new(SocketEnd, "_closed is not null || _hasLeft", "_closed is not null"),
+        ]),
+
+        // The buffer of a request goes back to its network shard while the log still has to write from it.
+        new("shard-request-returned-early", ["L9"], [
+            new(Lease, "Loan?.OnReleased();", ""),
+            new(Exchange, "_frame.Buffer.Release();", "_frame.Buffer.Release(); Relayed?.OnReleased();"),
         ]),
 
         // The main shard takes a drained socket for proof that its latest output was sent too.
@@ -26,7 +34,7 @@ internal static class PlantedShardBugs
 
         // The network shard reads output that has crossed its report of the close.
         new("shard-output-after-close", ["assertion"], [
-            new(SocketEnd, "if (_closed is null)", "if (report.Output.Length > 0)"),
+            new(SocketEnd, "_closed is not null || _hasLeft", "_hasLeft"),
         ]),
     ];
 }

@@ -9,7 +9,7 @@ namespace Testbed.Foundation;
 /// </summary>
 public sealed class Lease
 {
-    private readonly BufferPool _pool;
+    private readonly BufferPool? _pool;    // null for a borrowed buffer
     private readonly byte[] _bytes;
     private int _holders;    // the reference count
 
@@ -18,6 +18,11 @@ public sealed class Lease
         _pool = pool;
         _bytes = bytes;
     }
+
+    private Lease(ILeaseLoan loan, byte[] bytes) => (Loan, _bytes, _holders) = (loan, bytes, 1);
+
+    /// <summary>Set if the bytes are borrowed from another shard.</summary>
+    public ILeaseLoan? Loan { get; }
 
     /// <summary>The buffer's size in bytes, which is at least the requested size.</summary>
     public int Capacity => _bytes.Length;
@@ -43,9 +48,16 @@ public sealed class Lease
         _holders--;
         if (_holders == 0)
         {
-            _pool.Return(this, _bytes);
+            _pool?.Return(this, _bytes);
+            Loan?.OnReleased();
         }
     }
+
+    /// <summary>
+    /// Returns a lease of the same bytes for another shard, with its own reference count. Keep a reference to
+    /// this lease until that shard reports the end of the loan.
+    /// </summary>
+    public Lease Lend(ILeaseLoan loan) => new(loan, Bytes());
 
     internal Lease Handed()
     {
@@ -59,4 +71,13 @@ public sealed class Lease
         Invariant.Assert(_holders > 0);
         return _bytes;
     }
+}
+
+/// <summary>The loan of a buffer from one shard to another.</summary>
+public interface ILeaseLoan
+{
+    IShard Lender { get; }
+
+    /// <summary>Called on the borrowing shard when it has released its last reference.</summary>
+    void OnReleased();
 }

@@ -47,6 +47,17 @@ public interface IConnection
     /// this reason, never within this call.
     /// </summary>
     void Close(CloseReason reason);
+
+    /// <summary>
+    /// Pauses the connection and takes it from its shard. Returns false, without any effect, if it is closing
+    /// or has unfinished work. Do not call this from a callback of the sink.
+    /// </summary>
+    bool TryDetach() => false;
+
+    /// <summary>
+    /// Continues a detached connection on a shard of the same node. Call it there. Reading stays paused.
+    /// </summary>
+    void Attach(IShard shard, IConnectionSink sink) => throw new InvariantException("it is not detached");
 }
 
 /// <summary>

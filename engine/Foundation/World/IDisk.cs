@@ -76,6 +76,13 @@ public interface IDisk
     /// </summary>
     EngineOp<IoResult> Write(IFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces);
 
+    /// <summary>
+    /// Like <see cref="Write"/>, for bytes that another shard has received. That shard may do the copying.
+    /// </summary>
+    EngineOp<IoResult> WriteOn(
+        IShard lender, IFile file, long offset, IReadOnlyList<ReadOnlyMemory<byte>> pieces) =>
+        Write(file, offset, pieces);
+
     EngineOp<IoResult> Read(IFile file, long offset, Memory<byte> into);
 
     /// <summary>

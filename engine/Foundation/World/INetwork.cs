@@ -1,5 +1,3 @@
-using System.Collections.Generic;
-
 namespace Testbed.Foundation;
 
 /// <summary>
@@ -12,12 +10,6 @@ public interface INetwork
     /// Accepts connections at <paramref name="at"/> for the lifetime of the shard. Port 0 picks a free port.
     /// </summary>
     ListenResult Listen(NetworkAddress at, IConnectionHost host);
-
-    /// <summary>
-    /// Like <see cref="Listen"/>, but gives the connections to several shards of this node in turn. Each host
-    /// is called on its own shard.
-    /// </summary>
-    ListenResult ListenFor(NetworkAddress at, IReadOnlyList<(IShard Shard, IConnectionHost Host)> hosts);
 
     /// <summary>
     /// Starts connecting. The callback object <paramref name="host"/> receives the outcome with

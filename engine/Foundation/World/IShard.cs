@@ -28,6 +28,12 @@ public interface IShard
     /// </summary>
     string BootId { get; }
 
+    /// <summary>The number of processor cores that the node may use.</summary>
+    int CoreCount { get; }
+
+    /// <summary>The time since its start in which the shard has not waited for work.</summary>
+    long BusyTicks { get; }
+
     INetwork Network { get; }
 
     /// <summary>One disk per log directory, in the configured order.</summary>
@@ -64,9 +70,10 @@ public interface IShard
     bool Cancel(TimerId timer);
 
     /// <summary>
-    /// Starts another shard of this node, for connections. It has no disks, and ends with this shard.
+    /// Starts another shard of this node, for connections. It has no disks, and ends with this shard. Returns
+    /// null if the process is short of file descriptors or threads.
     /// </summary>
-    IShard StartNetworkShard();
+    IShard? StartNetworkShard();
 
     /// <summary>
     /// Runs <paramref name="message"/> on another shard of this node. The messages from one shard to another

@@ -245,7 +245,9 @@ internal sealed class LogWriter(IShard shard, PartitionLog log, LogStore store, 
     private async EngineTask<IoStatus> WriteGroup()
     {
         var file = store.Active.File!;
-        var written = await store.Disk.Write(file, store.Active.SizeBytes, _pieces);
+        var written = await (_group[0].Owner?.Loan is { } loan
+            ? store.Disk.WriteOn(loan.Lender, file, store.Active.SizeBytes, _pieces)
+            : store.Disk.Write(file, store.Active.SizeBytes, _pieces));
         _isGroupSynced = store.Settings.SyncBeforeAcknowledge
             || _group[^1].Span.EndOffset - log.SyncedEnd >= store.Settings.FlushMessages;
         if (!written.IsOk || !_isGroupSynced)

@@ -31,11 +31,8 @@ internal static class ListenerBinding
             Authorizer = node.Security.Authorizer,
             Quotas = quotas,
             Limits = quotas is null ? null : new ConnectionLimits(node, quotas.BurstMs),
+            Balancer = quotas is null ? null : ShardBalancer.Of(node.Shard, node.Settings),
         };
-
-        // The controller's messages are few and small, so its connections stay on the main shard.
-        var count = shared.IsOfController ? 0 : node.Settings.Values.Int(BrokerSettingTable.NetworkShards);
-        var shards = Enumerable.Range(0, count).Select(_ => node.Shard.StartNetworkShard()).ToList();
         for (var i = 0; i < listeners.Count; i++)
         {
             var security = node.Settings.Security.Of(listeners[i]);
@@ -48,12 +45,8 @@ internal static class ListenerBinding
                     : null,
             });
             var tls = security.Protocol.UsesTls() ? node.Security.Provider.TlsOf(security) : null;
-            var hosts = shards.DefaultIfEmpty(node.Shard).Select(shard =>
-            {
-                var near = shard == node.Shard ? host : new ConnectionRelay(shard, node.Shard, host);
-                return (shard, tls?.Accepting(shard, near) ?? near);
-            });
-            var result = node.Shard.Network.ListenFor(AddressOf(listeners[i], listeners), [.. hosts]);
+            var result = node.Shard.Network.Listen(
+                AddressOf(listeners[i], listeners), tls?.Accepting(node.Shard, host) ?? host);
             if (result.Status != ListenStatus.Listening)
             {
                 return Problem(listeners[i], listeners.Take(i), result.Status);

@@ -2,6 +2,7 @@ using System;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 
@@ -71,6 +72,9 @@ public sealed class Exchange
     internal IShard Shard => _connection.Shard;
 
     internal RequestScheduler Scheduler => _connection.Scheduler;
+
+    /// <summary>Set if a network shard has received the request.</summary>
+    internal RelayedRequest? Relayed => _frame.Buffer.Loan as RelayedRequest;
 
     internal WireWriter Writer => _writer;
 

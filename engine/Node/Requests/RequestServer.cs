@@ -128,6 +128,10 @@ public sealed class RequestServer : IDeadlineSink<long>
             return connection;
         }
         connection.Login.Begin(_logins);
+        if (policy.Balancer is { } balancer)
+        {
+            connection.AllowMoves(balancer);
+        }
         if (delayMs > 0)
         {
             connection.Mute(delayMs);

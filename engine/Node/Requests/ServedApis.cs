@@ -124,7 +124,9 @@ public abstract class RequestHandler<TRequest> : IRequestHandler
         var reader = new WireReader(exchange.Body);
         var request = TRequest.Read(ref reader, exchange.Version);
         var time = exchange.Policy.Quotas is { AreSet: true } quotas ? quotas.Begin(exchange, request) : null;
-        var beganTicks = time is null ? 0 : exchange.Shard.ReadWorkClock();
+        var beganTicks = time is null
+            ? 0
+            : exchange.Shard.ReadWorkClock() - (exchange.Relayed?.ValidationTicks ?? 0);
         if (RequestGate.Admit(exchange, request))
         {
             Handle(exchange, request);

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -25,17 +26,17 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     private readonly IShard _shard;
     private readonly ServedApis _served;
     private readonly RequestScheduler.Ticket _ticket;
-    private readonly IConnection _connection;
     private readonly FrameAssembler _frames;
     private readonly Queue<Frame> _waiting = new();         // requests received but not started
     private readonly Queue<Exchange> _started = new();      // response not sent yet; in request order
+    private IConnection _connection;    // the socket, or its stand-in while a network shard has it
+    private ConnectionMover? _mover;
     private TimerId _unmute;        // set while a quota mutes the connection
     private Instant _mutedUntil;
     private long _waitingBytes;
     private bool _isReadingPaused;
     private bool _waitsForDrain;    // the next request waits until the send buffer has drained
     private bool _isEnding;         // closes once the send buffer has drained
-    private bool _isClosed;
     private bool _isStarting;
 
     public ServerConnection(
@@ -85,14 +86,23 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public RequestScheduler Scheduler { get; }
 
+    public bool IsClosed { get; private set; }
+
     private PartialRequests.Share Share => field ??= new(this);
 
     private bool IsMuted => _unmute != default;
 
+    private bool IsMoving => _mover is { IsMoving: true };
+
+    public void AllowMoves(ShardBalancer balancer) => _mover = new(this, _connection, _frames, balancer);
+
+    /// <summary>Continues on a paused connection, after the socket has changed its shard.</summary>
+    public void Use(IConnection connection) => (_connection, _isReadingPaused) = (connection, true);
+
     /// <summary>Neither reads nor starts requests for this time. Running requests continue.</summary>
     public void Mute(int ms)
     {
-        if (!_isClosed && (!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil))
+        if (!IsClosed && (!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil))
         {
             _shard.Cancel(_unmute);
             _mutedUntil = _shard.Now.PlusMs(ms);
@@ -108,6 +118,17 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         LastActive = _shard.Now;
         _frames.OnReceived(count);
         Login.OnReceived(_connection, count);
+        Serve();
+    }
+
+    /// <summary>Called instead of <see cref="OnReceived"/> while a network shard has the socket.</summary>
+    public void OnRelayed(RelayedRequest[] requests)
+    {
+        LastActive = _shard.Now;
+        foreach (var request in requests)
+        {
+            Enqueue(request.Borrowed);
+        }
         Serve();
     }
 
@@ -143,7 +164,19 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         {
             (_unmute, LastActive) = (default, _shard.Now);
         }
+        if (IsMoving && _started.Count == 0 && !IsClosed && !_isEnding)
+        {
+            _waitsForDrain = !_mover!.TryContinue();
+        }
         Serve();
+    }
+
+    private void Enqueue(in Frame frame)
+    {
+        _waiting.Enqueue(frame);
+        _waitingBytes += frame.SizeBytes;
+        Partials?.OnEnded(Share);
+        Login.OnFrame();
     }
 
     private void Serve()
@@ -152,19 +185,16 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         {
             while (_frames.TryTake(out var frame))
             {
-                _waiting.Enqueue(frame);
-                _waitingBytes += frame.SizeBytes;
-                Partials?.OnEnded(Share);
-                Login.OnFrame();
+                Enqueue(frame);
             }
-            Partials?.OnGrown(Share, _frames.PartialBytes);
+            Partials?.OnGrown(Share, _connection is MainEnd end ? end.PartialBytes : _frames.PartialBytes);
             _frames.ReleaseIfIdle();
             RefuseIfNotStarting();
             StartWaiting();
         }
         catch (MalformedMessageException malformed)
         {
-            CloseMalformed(malformed);
+            CloseMalformed(malformed.Reason);
         }
         Throttle();
     }
@@ -175,7 +205,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     /// </summary>
     private void RefuseIfNotStarting()
     {
-        if (!Scheduler.IsRefusing || _isClosed || _isEnding || !_waiting.TryPeek(out var frame))
+        if (!Scheduler.IsRefusing || IsClosed || _isEnding || !_waiting.TryPeek(out var frame))
         {
             return;
         }
@@ -208,7 +238,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         var left = Limits.RequestsPerTurn;
         try
         {
-            while (!_isClosed && !_isEnding && !IsMuted && Scheduler.IsReady
+            while (!IsClosed && !_isEnding && !IsMuted && !IsMoving && Scheduler.IsReady
                 && _waiting.TryPeek(out var frame))
             {
                 if (left-- == 0)
@@ -242,13 +272,14 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         while (_started.TryPeek(out var exchange) && exchange.IsCompleted)
         {
             _started.Dequeue();
-            if (!_isClosed)
+            if (!IsClosed)
             {
+                _mover?.OnServed(exchange.RequestBytes + exchange.Writer.SizeBytes);
                 exchange.Writer.SendTo(_connection);
             }
             Scheduler.Return(exchange.Writer);
         }
-        if (!_isStarting && (_waiting.Count > 0 || _isReadingPaused))
+        if (!_isStarting && (_waiting.Count > 0 || _isReadingPaused || IsMoving))
         {
             ResumeLater();
         }
@@ -259,27 +290,27 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public void Close(CloseReason reason)
     {
-        if (!_isClosed)
+        if (!IsClosed)
         {
             _connection.Close(reason);
             Drop();
         }
     }
 
-    private void CloseMalformed(MalformedMessageException malformed)
+    public void CloseMalformed(MalformedReason reason)
     {
-        _shard.Trace.EmitIfListening(new MalformedRequestReceived(Remote, malformed.Reason));
+        _shard.Trace.EmitIfListening(new MalformedRequestReceived(Remote, reason));
         Close(CloseReason.Malformed);
     }
 
     /// <summary>Pauses reading while the connection exceeds a limit, and resumes it afterwards.</summary>
     private void Throttle()
     {
-        if (_isClosed)
+        if (IsClosed)
         {
             return;
         }
-        var isTooMuch = IsMuted
+        var isTooMuch = IsMuted || (IsMoving && _waiting.Count > 0)
             || _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
             || _waitingBytes > Limits.ReadAheadMaxBytes
             || _connection.UnsentBytes > Limits.UnsentMaxBytes;
@@ -334,11 +365,11 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     /// <summary>Cleans up after a close: discards queued requests and notifies the running ones.</summary>
     private void Drop()
     {
-        if (_isClosed)
+        if (IsClosed)
         {
             return;
         }
-        _isClosed = true;
+        IsClosed = true;
         Closed();
         Login.End();
         Partials?.OnEnded(Share);

@@ -20,8 +20,11 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the implementation of a real node's connections.</summary>
     public const string SocketTransport = "socket.transport";
 
-    /// <summary>Testbed only: the number of further shards for a broker's sockets and TLS.</summary>
+    /// <summary>Testbed only: the most shards beside a broker's main shard; -1 for one per core.</summary>
     public const string NetworkShards = "num.network.shards";
+
+    /// <summary>Testbed only: whether connections change their shard by load or, for tests, at random.</summary>
+    public const string ShardPlacement = "shard.placement";
 
     /// <summary>Testbed only: the file that lists the operations that the authorizer has denied.</summary>
     public const string AuthorizerLog = "authorizer.log.file";
@@ -65,7 +68,8 @@ public static class BrokerSettingTable
         log.durability      string static replicated replicated|fsync
         logging.format      string static text       text|json
         logging.level       string static INFO       TRACE|DEBUG|INFO|WARN|ERROR|FATAL
-        num.network.shards  int    static 0          0..15
+        num.network.shards  int    static -1         -1..15
+        shard.placement     string static load       load|random
         socket.transport    string static polling    polling|pipelines
         """;
 

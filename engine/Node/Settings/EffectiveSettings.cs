@@ -24,7 +24,7 @@ internal static class EffectiveSettings
         "leader.imbalance.check.interval.seconds",
         "metadata.log.max.record.bytes.between.snapshots", "metadata.log.max.snapshot.interval.ms",
         BrokerSettingTable.ClusterId, BrokerSettingTable.LogDurability, BrokerSettingTable.SocketTransport,
-        BrokerSettingTable.NetworkShards,
+        BrokerSettingTable.NetworkShards, BrokerSettingTable.ShardPlacement,
         BrokerSettingTable.HttpListener, BrokerSettingTable.HttpHosts, BrokerSettingTable.HttpConsole,
         BrokerSettingTable.LoggingLevel, BrokerSettingTable.LoggingFormat, "telemetry.max.bytes",
         "compression.type", "compression.gzip.level", "compression.lz4.level", "compression.zstd.level",

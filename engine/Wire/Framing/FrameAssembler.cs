@@ -117,6 +117,24 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         _filled = 0;
     }
 
+    /// <summary>Removes the partial frame, so that another assembler can <see cref="Restore"/> it.</summary>
+    public byte[] TakePartial()
+    {
+        var partial = _buffer?.Span[_start.._filled].ToArray() ?? [];
+        Release();
+        return partial;
+    }
+
+    public void Restore(ReadOnlySpan<byte> partial)
+    {
+        Invariant.Assert(_buffer is null);
+        if (!partial.IsEmpty)
+        {
+            (_buffer, _filled) = (buffers.Rent(Math.Max(partial.Length, _usualBytes)), partial.Length);
+            partial.CopyTo(_buffer.Span);
+        }
+    }
+
     private bool TryLength(out int size)
     {
         size = 0;
@@ -175,4 +193,7 @@ public readonly struct Frame(Lease buffer, int start, int sizeBytes)
 
     /// <summary>The frame's bytes, writable: the broker patches batches in place.</summary>
     public Memory<byte> Memory => Buffer.Memory.Slice(start, SizeBytes);
+
+    /// <summary>Returns this frame for another shard; see <see cref="Lease.Lend"/>.</summary>
+    public Frame Lend(ILeaseLoan loan) => new(Buffer.Lend(loan), start, SizeBytes);
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
@@ -78,10 +79,16 @@ public static class PlanDraw
         [
             .. plan.Nodes.Select(node =>
                 node.IsBroker && Stream(plan.Seed, "shards", node.Id).Below(shardsMax) is > 0 and var more
-                    ? node with { Settings = node.Settings.Add(BrokerSettingTable.NetworkShards, $"{more}") }
+                    ? node with { Settings = node.Settings.SetItems(ShardSettings(plan.Seed, more)) }
                     : node),
         ],
     };
+
+    private static KeyValuePair<string, string>[] ShardSettings(ulong seed, int networkShards) =>
+    [
+        new(BrokerSettingTable.NetworkShards, $"{networkShards}"),
+        new(BrokerSettingTable.ShardPlacement, Stream(seed, "placement").Chance(1, 8) ? "load" : "random"),
+    ];
 
     /// <summary>
     /// Returns an independent random stream for one purpose and entity, such as "client" and the client's id.

@@ -25,6 +25,8 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
 
     public bool IsOpen => _connection is not null && Closed is null;
 
+    public long UnsentBytes => _connection!.UnsentBytes;
+
     public CloseReason? Closed { get; private set; }
 
     /// <summary>When false, nothing that comes is read.</summary>
@@ -67,7 +69,11 @@ internal sealed class RawClient : IConnectionHost, IConnectionSink
     {
     }
 
-    public void OnClosed(CloseReason reason) => Closed = reason;
+    public void OnClosed(CloseReason reason)
+    {
+        Closed = reason;
+        _frames.Release();
+    }
 
     public void Close() => _connection?.Close(CloseReason.Local);
 

@@ -36,7 +36,7 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
 
     [Fact]
     public Task Slow_reader_gets_large_fetches_intact_with_network_shards() =>
-        ReadSlowlyAndLogIn("num.network.shards=2");
+        ReadSlowlyAndLogIn("num.network.shards=2", "shard.placement=random");
 
     [Theory]
     [InlineData("SASL_PLAINTEXT", "00100000")]                // a frame above sasl.server.max.receive.size
@@ -109,9 +109,9 @@ public sealed class PressureTests(SecureFixture fixture, ITestOutputHelper outpu
         Assert.InRange(node.Log.Count(static letter => letter == '\n'), 0, 100);
     }
 
-    private async Task ReadSlowlyAndLogIn(string setting)
+    private async Task ReadSlowlyAndLogIn(params string[] settings)
     {
-        await using var node = await SecureNodes.Start(1, setting);
+        await using var node = await SecureNodes.Start(1, settings);
         await ReadSlowly(node);
         foreach (var login in SecureFixture.Accepted(node))
         {

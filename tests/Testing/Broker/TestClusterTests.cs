@@ -20,7 +20,7 @@ public sealed class TestClusterTests(ITestOutputHelper output)
     [Theory]
     [InlineData("socket.transport", "polling")]
     [InlineData("socket.transport", "pipelines")]
-    [InlineData("num.network.shards", "2")]
+    [InlineData("shard.placement", "random")]
     public async Task Records_survive_the_kill_of_each_leader(string setting, string choice)
     {
         await using var kafka =

@@ -193,6 +193,10 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     private ProduceOutcome AppendBatch(in Attempt attempt, Partition partition, Memory<byte> records)
     {
         var (rules, version) = (partition.Settings.Produce, attempt.Exchange.Version);
+        if (attempt.Exchange.Relayed?.FactsOf(records, rules) is { } facts)
+        {
+            return AppendChecked(attempt, partition, records, facts);
+        }
         var verdict = BatchValidator.Validate(records.Span, rules, version, _node.Shard.WallMs, _unpacked);
         var outcome = verdict.IsOk ? AppendChecked(attempt, partition, records, verdict.Facts)
             : IsStored(partition, records, verdict, out var stored) ? stored

@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
 
@@ -8,123 +7,137 @@ namespace Testbed.Node.Requests.Relaying;
 /// The half of a relayed connection that runs on the main shard, where it stands in for the socket. It lends
 /// its output to the <see cref="SocketEnd"/>, and releases it when that end reports it as sent.
 /// </summary>
-internal sealed class MainEnd(IShard shard, NetworkAddress remote, IShard socketShard, SocketEnd socket)
-    : IConnection, IWork
+internal sealed class MainEnd : IConnection, IWork
 {
     private const long ReportToken = 0;
-    private const long DeliverToken = 1;
-    private const long ClosedToken = 2;
+    private const long ClosedToken = 1;
+    private const int ServeAfterResetMs = 1_000;
 
+    private readonly IShard _shard;
+    private readonly ServerConnection _server;
+    private readonly ConnectionMover _mover;
+    private readonly NetworkShard _network;
+    private readonly SocketEnd _other;    // use it only inside messages
     private readonly Queue<LentPiece> _lent = new();
     private readonly List<LentPiece> _unreported = [];    // the last pieces of _lent
-    private IConnectionSink? _sink;
-    private SocketReport _latest;
-    private long _readBytes;
+    private readonly List<RelayedRequest> _finished = [];
     private long _queuedBytes;
     private long _releasedBytes;
-    private CloseReason? _close;    // once set, this end neither reads nor sends
-    private bool _isPaused;
+    private CloseReason? _close;     // the server has closed the connection
+    private CloseReason? _closed;    // the socket has closed
+    private bool _isPaused = true;
     private bool _isReportPosted;
 
-    public NetworkAddress Remote => remote;
+    /// <summary>Sends a detached socket to a network shard, with the start of its next request.</summary>
+    public MainEnd(ConnectionMover mover, NetworkShard network, IConnection socket, byte[] partial)
+    {
+        (_mover, _server, _shard, _network) = (mover, mover.Server, mover.Server.Shard, network);
+        (Remote, PartialBytes) = (socket.Remote, partial.Length);
+        _other = new SocketEnd(network.Shard, socket, _shard, this, mover.FrameMaxBytes)
+        {
+            ReportsEachReceive = _server.Partials is not null,
+        };
+        _shard.SendTo(network.Shard, () => _other.Open(partial));
+    }
 
-    public string? PeerName => _latest.PeerName;
-
-    public string? TlsProblem => _latest.TlsProblem;
+    public NetworkAddress Remote { get; }
 
     public long UnsentBytes => _queuedBytes - _releasedBytes;
 
-    private int UnreadBytes => (int)(_latest.ReceivedBytes - _readBytes);
-
-    public void Open(IConnectionHost host)
-    {
-        shard.Trace.Mark("connection-relayed");
-        _sink = host.OnOpened(this, 0);
-        ReportLater();
-    }
+    /// <summary>The size of the unfinished request, as last reported.</summary>
+    public int PartialBytes { get => _close is null ? field : 0; private set; }
 
     public void Send(Lease lease, int start, int count) => Add(new(lease, null, start, count));
 
     public void SendFile(FileRange range) => Add(new(null, range.File.Lend(), range.Offset, range.Count));
 
-    public void PauseReading() => _isPaused = true;
+    public void PauseReading()
+    {
+        _isPaused = true;
+        ReportLater();
+    }
 
     public void ResumeReading()
     {
-        if (_isPaused && _close is null)
-        {
-            _isPaused = false;
-            shard.Post(this, DeliverToken);
-            ReportLater();
-        }
+        _isPaused = false;
+        ReportLater();
+        PassCloseOn();
     }
 
     public void Close(CloseReason reason)
     {
-        if (_close is null)
-        {
-            _close = reason;
-            ReportLater();
+        _close ??= reason;
+        ReportLater();
+        _shard.Post(this, ClosedToken);
+    }
 
-            // A timer lets the posted work run first, such as the last requests of a producer with acks=0.
-            shard.SetTimer(shard.Now, this, ClosedToken);
-        }
+    /// <summary>Asks for the socket. The mover gets the answer, after the last report with requests.</summary>
+    public void Recall() => _shard.SendTo(_network.Shard, _other.Leave);
+
+    /// <param name="partial">The start of the next request; null if the socket cannot leave.</param>
+    public void OnRecallAnswered(byte[]? partial) => _mover.OnRecallAnswered(partial, _close);
+
+    public void OnFinished(RelayedRequest request)
+    {
+        _finished.Add(request);
+        ReportLater();
     }
 
     public void OnReport(SocketReport report)
     {
-        _latest = report;
+        (_closed, PartialBytes, _network.BusyTicks) = (report.Closed, report.PartialBytes, report.BusyTicks);
         var hadOutput = UnsentBytes > 0;
         ReleaseUpTo(report.Closed is null ? report.SentBytes : _queuedBytes);
         if (hadOutput && UnsentBytes == 0 && _close is null)
         {
-            _sink!.OnDrained();
+            _server.OnDrained();
         }
-        Deliver();
+        if (report.Malformed is { } malformed && _close is null)
+        {
+            _server.CloseMalformed(malformed);
+        }
+        if (_close is not null)
+        {
+            _finished.AddRange(report.Requests);
+            ReportLater();
+        }
+        else if (report.HasReceived)
+        {
+            _server.OnRelayed(report.Requests);
+        }
+        PassCloseOn();
     }
 
     void IWork.Run(long token)
     {
-        switch (token)
+        if (token == ClosedToken)
         {
-            case ReportToken:
-                Report();
-                break;
-            case DeliverToken:
-                Deliver();
-                break;
-            default:
-                _sink!.OnClosed(_close!.Value);
-                break;
+            _close ??= _closed;
+            _server.OnClosed(_close!.Value);
+            return;
         }
+        _isReportPosted = false;
+        var report = new MainReport([.. _unreported], [.. _finished], _isPaused, _close);
+        _unreported.Clear();
+        _finished.Clear();
+        _shard.SendTo(_network.Shard, () => _other.OnReport(report));
     }
 
-    private void Deliver()
+    /// <summary>
+    /// As on a socket, a paused server learns of an orderly end only when it reads again. The timer lets the
+    /// posted work run first, such as the last requests of a producer with acks=0.
+    /// </summary>
+    private void PassCloseOn()
     {
-        while (UnreadBytes > 0 && !_isPaused && _close is null)
+        if (_close is null && _closed is { } reason && (reason != CloseReason.Remote || !_isPaused))
         {
-            var into = _sink!.ReceiveBuffer().Span;
-            var count = Math.Min(into.Length, UnreadBytes);
-            _latest.Input.Span[^UnreadBytes..][..count].CopyTo(into);
-            _readBytes += count;
-            _sink.OnReceived(count);
-            ReportLater();
-        }
-        if (UnreadBytes == 0)
-        {
-            _latest = _latest with { Input = default };    // an idle connection must not keep a buffer alive
-        }
-
-        // As on a socket, the end comes after the last byte, and an orderly end only while reading.
-        if (_latest.Closed is { } reason && UnreadBytes == 0 && (reason != CloseReason.Remote || !_isPaused))
-        {
-            Close(reason);
+            _shard.SetTimer(_shard.Now.PlusMs(_isPaused ? ServeAfterResetMs : 0), this, ClosedToken);
         }
     }
 
     private void Add(LentPiece piece)
     {
-        if (_close is not null || _latest.Closed is not null || piece.Count == 0)
+        if (_close is not null || _closed is not null || piece.Count == 0)
         {
             piece.Release();
             return;
@@ -150,22 +163,16 @@ internal sealed class MainEnd(IShard shard, NetworkAddress remote, IShard socket
         if (!_isReportPosted)
         {
             _isReportPosted = true;
-            shard.Post(this, ReportToken);
+            _shard.Post(this, ReportToken);
         }
-    }
-
-    private void Report()
-    {
-        _isReportPosted = false;
-        var report = new MainReport([.. _unreported], _readBytes, _isPaused, _close);
-        _unreported.Clear();
-        shard.SendTo(socketShard, () => socket.OnReport(report));
     }
 }
 
-/// <summary>The state of a <see cref="MainEnd"/>, with its new output.</summary>
+/// <summary>
+/// The state of a <see cref="MainEnd"/>, with its new output and the requests that it no longer reads.
+/// </summary>
 internal readonly record struct MainReport(
-    LentPiece[] Output, long ReadBytes, bool IsPaused, CloseReason? Close);
+    LentPiece[] Output, RelayedRequest[] Finished, bool IsPaused, CloseReason? Close);
 
 /// <summary>Output from either a buffer or a file. Only the main shard may release it.</summary>
 internal readonly record struct LentPiece(Lease? Lease, IFileLoan? Loan, long Start, int Count)

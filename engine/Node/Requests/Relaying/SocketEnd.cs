@@ -1,54 +1,80 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Relaying;
 
 /// <summary>
-/// The half of a relayed connection that runs on a network shard. It receives into one buffer, which the
-/// <see cref="MainEnd"/> reads, and pauses the socket while that buffer is full.
+/// The half of a relayed connection that runs on a network shard. It splits the input into requests, and
+/// lends them to the <see cref="MainEnd"/>. It uses that end only inside messages.
 /// </summary>
-internal sealed class SocketEnd : IConnectionSink, IWork
+internal sealed class SocketEnd(
+    IShard shard, IConnection socket, IShard mainShard, MainEnd main, int frameMaxBytes)
+    : IConnectionSink, IWork
 {
-    // The buffer grows with the bytes received, so a peer that has not logged in gets little memory.
-    private const int BufferMinBytes = 4 * 1024;
-    private const int BufferMaxBytes = 256 * 1024;
+    private const int QuietMaxMs = 100;    // a slow request must not look like an idle connection
 
-    private readonly IShard _shard;
-    private readonly IShard _mainShard;
-    private readonly IConnection _socket;
-    private readonly MainEnd _main;    // use it only inside messages
-    private Lease? _buffer;
-    private int _filled;
-    private long _receivedBytes;
+    private readonly FrameAssembler _frames = new(shard.Buffers, frameMaxBytes);
+    private readonly EarlyValidator _validator = new(shard, mainShard);
+    private readonly List<RelayedRequest> _unreported = [];
+    private int _lentCount;
+    private long _lentBytes;
     private long _queuedBytes;
     private long _sentBytes;
+    private Instant _quietUntil;
     private CloseReason? _closed;
-    private bool _isPaused;
-    private bool _isReportPosted;
+    private MalformedReason? _malformed;
+    private bool _hasReceived;    // since the last report
+    private bool _isMainPaused = true;
+    private bool _isPaused = true;
+    private bool _isReportDue;
+    private bool _hasLeft;
 
-    public SocketEnd(IShard shard, IConnection socket, IShard mainShard, IConnectionHost host)
+    /// <summary>True if the main shard limits the bytes of unfinished requests.</summary>
+    public required bool ReportsEachReceive { get; init; }
+
+    public void Open(byte[] partial)
     {
-        (_shard, _socket, _mainShard) = (shard, socket, mainShard);
-        _main = new MainEnd(mainShard, socket.Remote, shard, this);
-        Pause();    // the server may refuse or mute the connection before its TLS handshake
-        shard.SendTo(mainShard, () => _main.Open(host));
+        _frames.Restore(partial);
+        socket.Attach(shard, this);
     }
 
-    public Memory<byte> ReceiveBuffer()
+    /// <summary>Gives the socket back to the main shard, unless it is closing.</summary>
+    public void Leave()
     {
-        _buffer ??= _shard.Buffers.Rent((int)Math.Clamp(_receivedBytes, BufferMinBytes, BufferMaxBytes));
-        return _buffer.Memory[_filled..];
+        Report();
+        _hasLeft = _malformed is null && socket.TryDetach();
+        var partial = _hasLeft ? _frames.TakePartial() : null;
+        shard.SendTo(mainShard, () => main.OnRecallAnswered(partial));
     }
+
+    public Memory<byte> ReceiveBuffer() => _frames.FreeSpace();
 
     public void OnReceived(int count)
     {
-        _filled += count;
-        _receivedBytes += count;
-        if (_filled == _buffer!.Capacity)
+        _frames.OnReceived(count);
+        _hasReceived = true;
+        try
         {
-            Pause();
+            while (_frames.TryTake(out var frame))
+            {
+                _unreported.Add(new RelayedRequest(frame, shard, main, _validator));
+                _lentCount++;
+                _lentBytes += frame.SizeBytes;
+            }
+            _frames.ReleaseIfIdle();
         }
-        ReportLater();
+        catch (MalformedMessageException malformed)
+        {
+            _malformed = malformed.Reason;
+        }
+        if (_unreported.Count > 0 || _malformed is not null || ReportsEachReceive || shard.Now >= _quietUntil)
+        {
+            _quietUntil = shard.Now.PlusMs(QuietMaxMs);
+            ReportLater();
+        }
+        Throttle();
     }
 
     public void OnDrained()
@@ -60,39 +86,54 @@ internal sealed class SocketEnd : IConnectionSink, IWork
     public void OnClosed(CloseReason reason)
     {
         _closed = reason;
-        ReportLater();
+        Report(isForced: true);
+        _frames.Release();
     }
 
     public void OnReport(MainReport report)
     {
-        // The main shard releases all output when it learns of the close, also output that is on its way.
-        if (_closed is null)
+        foreach (var request in report.Finished)
         {
-            Array.ForEach(report.Output, Send);
+            _lentCount--;
+            _lentBytes -= request.Own.SizeBytes;
+            request.Own.Buffer.Release();
         }
+
+        // The main shard releases all output when it learns of the close, also output that is on its way.
+        if (_closed is not null || _hasLeft)
+        {
+            return;
+        }
+        foreach (var piece in report.Output)
+        {
+            Send(piece);
+        }
+        _isMainPaused = report.IsPaused;
+        Throttle();
         if (report.Close is { } reason)
         {
-            _socket.Close(reason);
-            ReleaseBuffer();
-        }
-        else if (report.ReadBytes == _receivedBytes)
-        {
-            ReleaseBuffer();
-            if (_isPaused && !report.IsPaused)
-            {
-                _isPaused = false;
-                _socket.ResumeReading();
-            }
+            socket.Close(reason);
         }
     }
 
-    void IWork.Run(long token)
+    void IWork.Run(long token) => Report();
+
+    private void Report(bool isForced = false)
     {
-        _isReportPosted = false;
-        var input = _buffer is null ? default : _buffer.Memory[.._filled];
-        var report = new SocketReport(
-            input, _receivedBytes, _sentBytes, _closed, _socket.PeerName, _socket.TlsProblem);
-        _shard.SendTo(_mainShard, () => _main.OnReport(report));
+        if (!_isReportDue && !isForced)
+        {
+            return;
+        }
+        var report = new SocketReport([.. _unreported], _sentBytes, _closed)
+        {
+            HasReceived = _hasReceived,
+            PartialBytes = _frames.PartialBytes,
+            Malformed = _malformed,
+            BusyTicks = shard.BusyTicks,
+        };
+        (_isReportDue, _hasReceived) = (false, false);
+        _unreported.Clear();
+        shard.SendTo(mainShard, () => main.OnReport(report));
     }
 
     private void Send(LentPiece piece)
@@ -100,47 +141,54 @@ internal sealed class SocketEnd : IConnectionSink, IWork
         _queuedBytes += piece.Count;
         if (piece.Loan is { } loan)
         {
-            _socket.SendFile(new FileRange(loan.File, piece.Start, piece.Count));
+            socket.SendFile(new FileRange(loan.File, piece.Start, piece.Count));
             return;
         }
-        var copy = _shard.Buffers.Rent(piece.Count);    // only the main shard may release its lease
+        var copy = shard.Buffers.Rent(piece.Count);    // only the main shard may release its lease
         piece.Lease!.Span.Slice((int)piece.Start, piece.Count).CopyTo(copy.Span);
-        _socket.Send(copy, 0, piece.Count);
+        socket.Send(copy, 0, piece.Count);
     }
 
-    private void Pause()
+    /// <summary>The limits on lent requests also hold while the main shard is stalled.</summary>
+    private void Throttle()
     {
-        _isPaused = true;
-        _socket.PauseReading();
-    }
-
-    private void ReleaseBuffer()
-    {
-        _buffer?.Release();
-        (_buffer, _filled) = (null, 0);
+        var isTooMuch = _isMainPaused
+            || _malformed is not null
+            || _lentCount >= Limits.RequestsInFlightPerConnection
+            || _lentBytes > Limits.ReadAheadMaxBytes;
+        if (isTooMuch && !_isPaused)
+        {
+            socket.PauseReading();
+        }
+        else if (!isTooMuch && _isPaused)
+        {
+            socket.ResumeReading();
+        }
+        _isPaused = isTooMuch;
     }
 
     private void ReportLater()
     {
-        if (!_isReportPosted)
+        if (!_isReportDue)
         {
-            _isReportPosted = true;
-            _shard.Post(this, 0);
+            _isReportDue = true;
+            shard.Post(this, 0);
         }
     }
 }
 
-/// <summary>The state of a <see cref="SocketEnd"/>. Counts start when the connection opens.</summary>
-/// <param name="Input">The latest received bytes, with all that the main shard has not read.</param>
-/// <param name="ReceivedBytes">The count at the end of <paramref name="Input"/>.</param>
-/// <param name="SentBytes">The output that the network shard no longer needs.</param>
+/// <summary>The state of a <see cref="SocketEnd"/>.</summary>
+/// <param name="Requests">The requests that have arrived since the last report.</param>
+/// <param name="SentBytes">All output that the network shard no longer needs.</param>
 /// <param name="Closed">Set in the last report.</param>
-/// <param name="PeerName">See <see cref="IConnection.PeerName"/>.</param>
-/// <param name="TlsProblem">See <see cref="IConnection.TlsProblem"/>.</param>
-internal readonly record struct SocketReport(
-    ReadOnlyMemory<byte> Input,
-    long ReceivedBytes,
-    long SentBytes,
-    CloseReason? Closed,
-    string? PeerName,
-    string? TlsProblem);
+internal readonly record struct SocketReport(RelayedRequest[] Requests, long SentBytes, CloseReason? Closed)
+{
+    /// <summary>True if any bytes have arrived since the last report.</summary>
+    public bool HasReceived { get; init; }
+
+    public int PartialBytes { get; init; }
+
+    public MalformedReason? Malformed { get; init; }
+
+    public long BusyTicks { get; init; }
+}

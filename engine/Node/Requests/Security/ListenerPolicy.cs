@@ -1,5 +1,6 @@
 using Testbed.Node.Authorization;
 using Testbed.Node.Requests.Quotas;
+using Testbed.Node.Requests.Relaying;
 
 namespace Testbed.Node.Requests.Security;
 
@@ -23,4 +24,7 @@ internal sealed record ListenerPolicy
 
     /// <summary>Null on a controller listener.</summary>
     public ConnectionLimits? Limits { get; init; }
+
+    /// <summary>Null if the connections stay on the main shard.</summary>
+    public ShardBalancer? Balancer { get; init; }
 }

@@ -1,0 +1,89 @@
+using System;
+using System.Collections.Generic;
+using Testbed.Compression;
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
+
+namespace Testbed.Node.Requests.Relaying;
+
+/// <summary>
+/// Validates the batches of one connection on its network shard, so that the main shard need not read them.
+/// It knows only the topics to which this connection has written, and their rules may be outdated. The main
+/// shard therefore compares the rules, and makes all refusals itself.
+/// </summary>
+internal sealed class EarlyValidator(IShard shard, IShard mainShard)
+{
+    private const int TopicsMax = 1_024;
+
+    private readonly Dictionary<(string Name, Uuid Id), ProduceRules> _rules = [];
+    private readonly ByteBuffer _unpacked = new(shard.Buffers);
+
+    /// <summary>Sends a topic's rules to this validator. Call it on the main shard.</summary>
+    public void Teach((string Name, Uuid Id) topic, ProduceRules rules) => mainShard.SendTo(shard, () =>
+    {
+        if (_rules.Count == TopicsMax)
+        {
+            _rules.Clear();
+        }
+        _rules[topic] = rules;
+    });
+
+    /// <summary>Returns a verdict for each batch, or null if the frame is no Produce request.</summary>
+    public List<EarlyVerdict>? Validate(ReadOnlyMemory<byte> frame)
+    {
+        if (ReadProduce(frame) is not var (request, version))
+        {
+            return null;
+        }
+        var verdicts = new List<EarlyVerdict>(request.TopicData.Count);
+        foreach (var topic in request.TopicData)
+        {
+            var key = (topic.Name, topic.TopicId);
+            _rules.TryGetValue(key, out var rules);
+            foreach (var part in topic.PartitionData)
+            {
+                var records = part.Records.Memory;
+                verdicts.Add(new EarlyVerdict(key, records, rules, FactsOf(records.Span, rules, version)));
+            }
+        }
+        return verdicts;
+    }
+
+    private static (ProduceRequest, short)? ReadProduce(ReadOnlyMemory<byte> frame)
+    {
+        if (frame.Span is not [0, (byte)ApiKey.Produce, ..])
+        {
+            return null;
+        }
+        try
+        {
+            var reader = new WireReader(frame);
+            var version = RequestFrame.ReadHeader(ref reader).RequestApiVersion;
+            return ApiCatalogue.Of(ApiKey.Produce).Has(version)
+                ? (ProduceRequest.Read(ref reader, version), version)
+                : null;
+        }
+        catch (MalformedMessageException)
+        {
+            return null;    // the main shard reports it
+        }
+    }
+
+    private BatchFacts? FactsOf(ReadOnlySpan<byte> records, ProduceRules? rules, short version)
+    {
+        // The main shard rewrites the batches of other topics, with its clock or the decompressed records.
+        if (rules is not { TimestampType: TimestampType.CreateTime, Codec: null })
+        {
+            return null;
+        }
+        var verdict = BatchValidator.Validate(records, rules, version, shard.WallMs, _unpacked);
+        _unpacked.Release();
+        return verdict.IsOk ? verdict.Facts : null;
+    }
+}
+
+/// <summary>What a network shard knows of a batch. The facts are set if it has passed the rules.</summary>
+internal readonly record struct EarlyVerdict(
+    (string Name, Uuid Id) Topic, ReadOnlyMemory<byte> Records, ProduceRules? Rules, BatchFacts? Facts);

@@ -1,0 +1,128 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Node.Settings;
+
+namespace Testbed.Node.Requests.Relaying;
+
+/// <summary>
+/// Measures the load of a broker's shards and connections, and moves connections as
+/// <see cref="ShardPlacement"/> decides. Without large requests it sets no timer and starts no shard.
+/// </summary>
+internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isRandom) : IWork
+{
+    private const int RoundMs = 100;
+    private const int RandomMoveOneIn = 3;
+
+    private readonly NetworkShard?[] _networks = new NetworkShard?[networkShardCount];
+    private readonly List<ConnectionMover> _listed = [];    // relayed, or with a large request in this round
+    private long[] _busyTicks = [];                         // of each shard, at the start of the round
+    private Instant _roundBegan;
+    private int _otherRequestCount;                         // of the connections that are not listed
+
+    /// <summary>Returns null if the broker has only its main shard.</summary>
+    public static ShardBalancer? Of(IShard main, NodeSettings settings)
+    {
+        var count = settings.Values.Int(BrokerSettingTable.NetworkShards);
+        count = count >= 0 ? count : Math.Min(main.CoreCount, Limits.ShardsMax) - 1;
+        var isRandom = settings.Values.Text(BrokerSettingTable.ShardPlacement) == "random";
+        var canMove = settings.Values.Text(BrokerSettingTable.SocketTransport) == "polling";
+        return count > 0 && canMove ? new ShardBalancer(main, count, isRandom) : null;
+    }
+
+    /// <summary>Returns a network shard, and starts it if needed. Returns null if it cannot start.</summary>
+    public NetworkShard? Start(int index) =>
+        _networks[index - 1] ??= main.StartNetworkShard() is { } shard ? new NetworkShard(shard) : null;
+
+    public void OnServed(ConnectionMover connection, long bytes)
+    {
+        if (!connection.IsListed && (isRandom || bytes >= ShardPlacement.RequestCostBytes))
+        {
+            List(connection);
+        }
+        if (connection.IsListed)
+        {
+            connection.RequestCount++;
+            connection.Bytes += bytes;
+        }
+        else if (_listed.Count > 0)
+        {
+            _otherRequestCount++;
+        }
+    }
+
+    /// <summary>Ends a round.</summary>
+    void IWork.Run(long token)
+    {
+        _listed.RemoveAll(static it => it.Server.IsClosed);
+        foreach (var (connection, shard) in _listed.Zip(isRandom ? PlaceAtRandom() : PlaceByLoad()))
+        {
+            if (shard != connection.Destination)
+            {
+                connection.MoveTo(shard);
+            }
+            connection.IsListed = shard != 0 || connection.IsMoving
+                || connection.Bytes > (long)connection.RequestCount * ShardPlacement.RequestCostBytes;
+            (connection.RequestCount, connection.Bytes) = (0, 0);
+        }
+        _listed.RemoveAll(static it => !it.IsListed);
+        if (_listed.Count > 0)
+        {
+            BeginRound();
+        }
+    }
+
+    private void List(ConnectionMover connection)
+    {
+        // The limits of a login are kept on the main shard.
+        if (connection.Server.Login.Peer is null)
+        {
+            return;
+        }
+        if (_listed.Count == 0)
+        {
+            BeginRound();
+        }
+        connection.IsListed = true;
+        _listed.Add(connection);
+        if (isRandom)
+        {
+            connection.MoveTo(RandomShard());
+        }
+    }
+
+    private void BeginRound()
+    {
+        (_roundBegan, _busyTicks, _otherRequestCount) = (main.Now, ReadBusyTicks(), 0);
+        main.SetTimer(main.Now.PlusMs(RoundMs), this, 0);
+    }
+
+    private long[] ReadBusyTicks() => [main.BusyTicks, .. _networks.Select(static it => it?.BusyTicks ?? 0)];
+
+    private int[] PlaceByLoad()
+    {
+        var ticks = Math.Max(1, main.Now.Ticks - _roundBegan.Ticks);
+        return ShardPlacement.Decide(
+            [.. ReadBusyTicks().Zip(_busyTicks, (now, then) => (int)Math.Min((now - then) * 100 / ticks, 100))],
+            [.. _listed.Select(static it => new ConnectionLoad(it.Destination, it.RequestCount, it.Bytes))],
+            _otherRequestCount);
+    }
+
+    private int[] PlaceAtRandom() =>
+    [
+        .. _listed.Select(it =>
+            main.Random("shard moves").Chance(1, RandomMoveOneIn) ? RandomShard() : it.Destination),
+    ];
+
+    private int RandomShard() => main.Random("shard choices").Below(_networks.Length + 1);
+}
+
+/// <summary>What the main shard knows of a network shard.</summary>
+internal sealed class NetworkShard(IShard shard)
+{
+    public IShard Shard => shard;
+
+    /// <summary>The shard's <see cref="IShard.BusyTicks"/> in its latest report.</summary>
+    public long BusyTicks { get; set; }
+}

@@ -1,0 +1,201 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Runtime.InteropServices;
+using System.Threading;
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+using Testbed.Wire.Records;
+
+namespace Testbed.Tests.Benchmarks;
+
+/// <summary>
+/// Measures how much single nodes serve to many connections, each of which has a partition of its own. The
+/// nodes take turns. The first round of each load only warms up.
+/// </summary>
+internal sealed class ThroughputMeasurement(NetworkAddress address, Process node) : IDisposable
+{
+    private static readonly int Connections = int.Parse(Environment.GetEnvironmentVariable("C") ?? "16");
+    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("R") ?? "7");
+    private const int SettleMs = 400;
+    private const int TurnMs = 700;
+    private const int DeleteMs = 600;
+    private const int PatienceMs = 60_000;
+    private const int HugePages = 14;
+    private const int KiB = 1024;
+    private const int StoredBatchKiB = 16;
+    private const int StoredFetches = 16;    // the size of a partition that is fetched
+
+    private static readonly long TouchedBytes = 3L << 30;
+
+    private readonly string _topic = $"measured-{Guid.NewGuid():N}";
+    private readonly LoadConnection _admin = new(address);
+    private readonly List<LoadConnection> _connections = [];
+
+    public static void Run(IReadOnlyList<(NetworkAddress Address, Process Process)> nodes)
+    {
+        Compare(nodes, "produce 16 KiB", static it => it.Produce(16, inFlight: 5, partitions: 5));
+        Compare(nodes, "the same to one partition", static it => it.Produce(16, inFlight: 5, partitions: 1));
+        Compare(nodes, "produce 900 KiB", static it => it.Produce(900, inFlight: 2, partitions: 2));
+        Compare(nodes, "the same to one partition", static it => it.Produce(900, inFlight: 2, partitions: 1));
+        Compare(nodes, "fetch 1 MiB", static it => it.Fetch(KiB));
+    }
+
+    public void Dispose()
+    {
+        _connections.ForEach(static connection => connection.Dispose());
+        _admin.Call<DeleteTopicsResponse>(
+            new DeleteTopicsRequest { Topics = [new() { Name = _topic }], TimeoutMs = PatienceMs });
+        _admin.Dispose();
+        Thread.Sleep(DeleteMs);
+    }
+
+    private static void Compare(
+        IReadOnlyList<(NetworkAddress Address, Process Process)> nodes,
+        string name,
+        Func<ThroughputMeasurement, Turn> load)
+    {
+        if (!name.Contains(Environment.GetEnvironmentVariable("L") ?? "")) return;
+        List<Turn[]> rounds = [.. Enumerable.Range(0, Rounds + 1).Select(_ => nodes.Select(Take).ToArray())];
+        for (var i = 0; i < nodes.Count; i++)
+        {
+            var gains = Sorted(round => round[i].MBPerSecond / round[0].MBPerSecond);
+            Console.WriteLine(
+                $"{name}, port {nodes[i].Address.Port}: {Median(round => round[i].MBPerSecond):F0} MB/s, "
+                + $"{Median(round => round[i].EachUs):F1} us each, {Median(round => round[i].Cores):F2} cores, "
+                + $"client {Median(round => round[i].ClientCores):F2} cores"
+                + (i == 0 ? "" : $"; throughput {gains[Rounds / 2]:F2} ({gains[0]:F2} to {gains[^1]:F2}) and "
+                    + $"time {Median(round => round[i].EachUs / round[0].EachUs):F2} of the first node's"));
+        }
+
+        List<double> Sorted(Func<Turn[], double> figure) => [.. rounds.Skip(1).Select(figure).Order()];
+
+        double Median(Func<Turn[], double> figure) => Sorted(figure)[Rounds / 2];
+
+        Turn Take((NetworkAddress Address, Process Process) node)
+        {
+            using var measurement = new ThroughputMeasurement(node.Address, node.Process);
+            return load(measurement);
+        }
+    }
+
+    private static long Store(LoadConnection connection, ProduceRequest request)
+    {
+        var offset = -1L;
+        Invariant.Assert(SpinWait.SpinUntil(
+            () => (offset = connection.Call<ProduceResponse>(request).Responses[0].PartitionResponses[0]
+                .BaseOffset) >= 0,
+            PatienceMs));
+        return offset;
+    }
+
+    /// <summary>
+    /// A virtual machine may give its free memory back to the host. Writes to the page cache then cost a
+    /// multiple, at random.
+    /// </summary>
+    private static void TouchFreeMemory()
+    {
+        var block = Marshal.AllocHGlobal((nint)TouchedBytes);
+        _ = Advise(block & ~(nint)(Environment.SystemPageSize - 1), (nint)TouchedBytes, HugePages);
+        for (nint at = 0; at < TouchedBytes; at += Environment.SystemPageSize)
+        {
+            Marshal.WriteByte(block + at, 1);
+        }
+        Marshal.FreeHGlobal(block);
+    }
+
+    [DllImport("libc", EntryPoint = "madvise")]
+    private static extern int Advise(nint start, nint bytes, int advice);
+
+    private void CreateTopic(int partitions)
+    {
+        var created = _admin.Call<CreateTopicsResponse>(new CreateTopicsRequest
+        {
+            Topics = [new() { Name = _topic, NumPartitions = partitions, ReplicationFactor = 1 }],
+        });
+        Invariant.Assert(created.Topics[0].ErrorCode == ErrorCode.None);
+        _connections.AddRange(Enumerable.Range(0, Connections).Select(_ => new LoadConnection(address)));
+    }
+
+    /// <summary>Each connection writes to its own partitions in turn.</summary>
+    private Turn Produce(int kiB, int inFlight, int partitions)
+    {
+        CreateTopic(Connections * partitions);
+        foreach (var (index, connection) in _connections.Index())
+        {
+            var requests = Enumerable.Range(index * partitions, partitions).Select(i => ProduceOf(i, kiB)).ToList();
+            requests.ForEach(request => Store(connection, request));
+            connection.Prepare(Enumerable.Range(0, inFlight).Select(i => requests[i % partitions]), inFlight);
+        }
+        TouchFreeMemory();
+        var turn = Measure(kiB);
+
+        // The responses were not read, so the logs must prove that they were acknowledgements.
+        var stored = Enumerable.Range(0, Connections * partitions).Sum(i => Store(_admin, ProduceOf(i, 1)));
+        Invariant.Assert(stored > _connections.Sum(static it => it.ResponseCount) * kiB);
+        return turn;
+    }
+
+    private Turn Fetch(int kiB)
+    {
+        CreateTopic(Connections);
+        foreach (var (partition, connection) in _connections.Index())
+        {
+            var batch = ProduceOf(partition, StoredBatchKiB);
+            for (var stored = 0; stored < StoredFetches * kiB; stored += StoredBatchKiB)
+            {
+                Store(connection, batch);
+            }
+            var bytes = batch.TopicData[0].PartitionData[0].Records.Memory.Length * (kiB / StoredBatchKiB);
+            var fetches = Enumerable.Range(0, StoredFetches).Select(i => FetchOf(partition, i * kiB, bytes));
+            var first = connection.Call<FetchResponse>(fetches.First()).Responses[0].Partitions[0];
+            Invariant.Assert(first.Records.Memory.Length == bytes);
+            connection.Prepare(fetches, inFlight: 1);
+        }
+        return Measure(kiB);
+    }
+
+    private Turn Measure(int kiB)
+    {
+        LoadConnection.Run(_connections, SettleMs);
+        var before = _connections.Sum(static it => it.ResponseCount);
+        var (used, own, watch) = (node.TotalProcessorTime, Environment.CpuUsage.TotalTime, Stopwatch.StartNew());
+        LoadConnection.Run(_connections, TurnMs);
+        var took = watch.Elapsed;
+        (used, own) = (node.TotalProcessorTime - used, Environment.CpuUsage.TotalTime - own);
+        var count = _connections.Sum(static it => it.ResponseCount) - before;
+        return new Turn(
+            count * kiB * KiB / took.TotalMicroseconds, used.TotalMicroseconds / count, used / took, own / took);
+    }
+
+    /// <summary>Each record has 1 KiB.</summary>
+    private ProduceRequest ProduceOf(int partition, int records) => new()
+    {
+        Acks = -1,
+        TimeoutMs = PatienceMs,
+        TopicData =
+            [new() { Name = _topic, PartitionData = [new() { Index = partition, Records = BatchOf(records) }] }],
+    };
+
+    private static RecordData BatchOf(int records)
+    {
+        var builder = new RecordBatchBuilder(new BufferPool(retainedBytesMax: 0, poison: false));
+        builder.Begin(RecordBatchOptions.Default);
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        for (var i = 0; i < records; i++)
+        {
+            builder.Append(nowMs, OptionalBytes.Null, new byte[KiB]);
+        }
+        return RecordData.Copied(builder.Build().Memory);
+    }
+
+    private FetchRequest FetchOf(int partition, long offset, int bytes)
+    {
+        FetchRequestPartition part = new() { Partition = partition, FetchOffset = offset, PartitionMaxBytes = bytes };
+        return new FetchRequest { Topics = [new() { Topic = _topic, Partitions = [part] }] };
+    }
+
+    private sealed record Turn(double MBPerSecond, double EachUs, double Cores, double ClientCores);
+}
