@@ -262,7 +262,7 @@ public sealed class World
         try
         {
             // Frames have hundreds of types, which would overflow the runtime's cache for an interface call.
-            if (next.Work is EngineFrame frame)
+            if (next is { Kind: SimEventKind.Post, Work: EngineFrame frame })
             {
                 frame.Run(next.Token);
             }

@@ -1,4 +1,5 @@
 using System;
+using Testbed.Client;
 
 namespace Testbed.Sim;
 
@@ -36,7 +37,16 @@ public sealed record WorldOptions
     public int EventsPerInstantMax { get; init; } = 1_000_000;
 
     /// <summary>The bytes of released buffers that each shard keeps for reuse.</summary>
-    public long RetainedBufferBytes { get; init; } = 1024 * 1024;
+    public long RetainedBufferBytes { get; init; } = 4 * 1024 * 1024;
+
+    /// <summary>
+    /// True to derive SCRAM keys in microseconds. Such keys are of no use outside the simulation.
+    /// </summary>
+    internal bool HasCheapKeys { get; init; }
+
+    /// <summary>Different iteration counts still give different keys.</summary>
+    internal int KeyRounds(int iterations) =>
+        HasCheapKeys ? Math.Max(1, iterations - ScramMechanism.IterationsMin + 2) : iterations;
 
     public NetworkOptions Network { get; init; } = new();
 

@@ -8,7 +8,7 @@ namespace Testbed.Models.Replication;
 /// updated batch by batch, so whole logs never need to be compared.
 /// </summary>
 /// <param name="replicas">The partition's replicas. The caller may add more later.</param>
-internal sealed class CommittedRecords(SortedDictionary<int, TracedReplica> replicas)
+internal sealed class CommittedRecords(SortedList<int, TracedReplica> replicas)
 {
     private readonly TracedLog _log = new();
     private LeaderEpoch _committedIn = LeaderEpoch.None;

@@ -34,7 +34,7 @@ namespace Testbed.Models.Replication;
 /// </remarks>
 public sealed class ReplicationTrace
 {
-    private readonly SortedDictionary<int, TracedReplica> _replicas = [];
+    private readonly SortedList<int, TracedReplica> _replicas = [];
 
     // Never enumerated, so hash order cannot affect results.
     private readonly Dictionary<LeaderEpoch, TracedTerm> _terms = [];

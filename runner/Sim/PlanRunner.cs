@@ -17,6 +17,7 @@ namespace Testbed.Runner.Sim;
 internal sealed class PlanRunner(Output output, bool isTraced = false)
 {
     private readonly SimulationGuard _guard = new(output.OwnsProcess);
+    private readonly object _serializer = PlanText.RetainSerializer();
     private readonly TracePrinter? _trace = isTraced ? new TracePrinter(output) : null;
 
     /// <summary>The tests for plans with a scenario; null for other plans.</summary>
@@ -35,6 +36,7 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
             run.World.Trace.ReadLines(_trace.Print, TraceDetail.Events);
         }
         _guard.Run(run, until ?? Instant.Never);
+        GC.KeepAlive(_serializer);
         _trace?.ThrowIfFailed();
         return new SimRunResult(run.World, replay, run.AcknowledgedCount, watch.Elapsed)
         {

@@ -15,9 +15,9 @@ internal sealed class DirectoryNode(long id, bool ignoresCase) : DiskNode(id)
 
     public Instant MadeAt { get; init; }
 
-    public SortedDictionary<string, DiskNode> Live => field ??= new(_names);
+    public OrderedMap<string, DiskNode> Live => field ??= new(_names, _names);
 
-    public SortedDictionary<string, DiskNode> Durable => field ??= new(_names);
+    public OrderedMap<string, DiskNode> Durable => field ??= new(_names, _names);
 
     /// <summary>Normalizes a name, so that all spellings of one entry have the same key.</summary>
     public string KeyOf(string name) => ignoresCase ? name.ToUpperInvariant() : name;

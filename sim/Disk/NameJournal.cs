@@ -116,7 +116,7 @@ internal readonly record struct NameSlot(DirectoryNode Directory, string Name, D
 {
     public (long DirectoryId, string Name) Key => (Directory.Id, Directory.KeyOf(Name));
 
-    public void PutInto(SortedDictionary<string, DiskNode> names)
+    public void PutInto(OrderedMap<string, DiskNode> names)
     {
         if (Node is null)
         {

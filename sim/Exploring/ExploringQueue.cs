@@ -1,4 +1,7 @@
+using System;
+using System.Collections;
 using System.Collections.Generic;
+using System.Linq;
 using System.Runtime.CompilerServices;
 using Testbed.Foundation;
 
@@ -19,11 +22,12 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
     private readonly IOrderSearch? _search = choice as IOrderSearch;
     private readonly OwnTimes? _times = bounds.HasOwnTimes ? new OwnTimes() : null;
     private readonly WaitingEvents _waiting = new();
-    private readonly List<ReadyEvent> _ready = [];
-    private readonly List<int> _readyAt = [];            // for each event in _ready, its index in _waiting
+    private readonly List<int> _readyAt = [];            // for each candidate, its index in _waiting
     private readonly List<OrderPick> _picks = [];
+    private ReadyEvents? _ready;
+    private Instant _chosenAt;
     private long _choices;                               // choices so far that had several candidates
-    private int _pick;    // index of the next event in _ready; 0 is the earliest
+    private int _pick;    // index of the next event in _readyAt; 0 is the earliest
     private int _chosen = Undecided;                     // index of the next event in _waiting
     private Instant _latest;                             // time of the last popped event
     private bool _isWithin;    // the last event was popped while reordering was allowed
@@ -38,12 +42,16 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
     {
         get
         {
-            if (_waiting.Count == 0 || _waiting[0].Due == Instant.Never || _isOver)
+            if (_chosen != Undecided)
+            {
+                return _chosenAt;
+            }
+            if (_waiting.FirstDue == Instant.Never || _isOver)
             {
                 return Instant.Never;
             }
             Decide();
-            return _isOver ? Instant.Never : TimeOf(_waiting[_chosen]);
+            return _chosenAt = _isOver ? Instant.Never : TimeOf(_waiting[_chosen]);
         }
     }
 
@@ -75,8 +83,8 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
         next = taken.Event;
         _latest = due;
         _times?.OnTaken(in taken, due);
-        _isWithin = IsWithin(_waiting[0].Due);
-        if (_isWithin && _ready.Count > 1)
+        _isWithin = IsWithin(_waiting.FirstDue);
+        if (_isWithin && _readyAt.Count > 1)
         {
             if (_pick > 0)
             {
@@ -137,44 +145,32 @@ public sealed class ExploringQueue(IEventChoice choice, OrderBounds bounds) : IE
 
     private void Decide()
     {
-        if (_chosen != Undecided)
-        {
-            return;
-        }
         (_chosen, _pick) = (0, 0);
-        if (!IsWithin(_waiting[0].Due))
+        if (!IsWithin(_waiting.FirstDue))
         {
             return;
         }
-        FindReady();
-        if (_ready.Count > 1 || _search is not null)
+        var lastTicks = Math.Min(_waiting.FirstDue.Ticks + bounds.LateTicksMax, bounds.End.Ticks - 1);
+        _waiting.FindReady(lastTicks, bounds.HasOwnTimes ? _waiting.Count : ReadyMax, _readyAt);
+        if (_readyAt.Count > 1 || _search is not null)
         {
-            _pick = choice.Choose(_ready, _choices);
+            _pick = choice.Choose(_ready ??= new(_waiting, _readyAt), _choices);
             _isOver = _search is not null && _pick == IOrderSearch.Nothing;
-            Invariant.Assert(_isOver || (_pick >= 0 && _pick < _ready.Count));
+            Invariant.Assert(_isOver || (_pick >= 0 && _pick < _readyAt.Count));
         }
         _chosen = _isOver ? Undecided : _readyAt[_pick];
     }
 
-    private void FindReady()
+    /// <summary>The candidates of the current choice, without copies of them.</summary>
+    private sealed class ReadyEvents(WaitingEvents waiting, List<int> indexes) : IReadOnlyList<ReadyEvent>
     {
-        _ready.Clear();
-        _readyAt.Clear();
-        var end = _waiting[0].Due.Ticks + bounds.LateTicksMax;
-        var max = bounds.HasOwnTimes ? _waiting.Count : ReadyMax;
-        for (var index = 0; index < _waiting.Count && index < max; index++)
-        {
-            ref readonly var next = ref _waiting[index];
-            if (index > 0 && (next.Due.Ticks > end || next.Due >= bounds.End))
-            {
-                return;
-            }
-            if (!_waiting.FollowsAnother(index))
-            {
-                _ready.Add(next);
-                _readyAt.Add(index);
-            }
-        }
+        public int Count => indexes.Count;
+
+        public ReadyEvent this[int index] => waiting[indexes[index]];
+
+        public IEnumerator<ReadyEvent> GetEnumerator() => indexes.Select(at => waiting[at]).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }
 

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Testbed.Foundation;
 
@@ -16,6 +18,8 @@ internal sealed class WaitingEvents
     private readonly Stack<int> _freeSlots = [];
 
     public int Count => _keys.Count;
+
+    public Instant FirstDue => _keys.Count == 0 ? Instant.Never : _keys[^1].Due;
 
     /// <summary>The sequence number that the next event gets.</summary>
     public long NextNumber { get; private set; }
@@ -43,20 +47,24 @@ internal sealed class WaitingEvents
             ? -1
             : Count - 1 - PositionOf(handle.Slot);
 
-    /// <summary>Whether an earlier event must run before the event at this index.</summary>
-    public bool FollowsAnother(int index)
+    /// <summary>
+    /// Lists the indexes of the events that no earlier event must precede. It looks at the earliest event,
+    /// and at further ones that are due by <paramref name="lastTicks"/>.
+    /// </summary>
+    public void FindReady(long lastTicks, int countMax, List<int> into)
     {
         var slots = CollectionsMarshal.AsSpan(_slots);
-        var keys = CollectionsMarshal.AsSpan(_keys)[^(index + 1)..];
-        var next = slots[keys[0].Slot].Event.Event;
-        foreach (var earlier in keys[1..])
+        var keys = CollectionsMarshal.AsSpan(_keys);
+        keys = keys[Math.Max(0, keys.Length - countMax)..];
+        into.Clear();
+        into.Add(0);
+        for (var position = keys.Length - 2; position >= 0 && keys[position].Due.Ticks <= lastTicks; position--)
         {
-            if (EventOrder.IsKept(slots[earlier.Slot].Event.Event, next))
+            if (!FollowsAny(keys[position], keys[(position + 1)..], slots))
             {
-                return true;
+                into.Add(keys.Length - 1 - position);
             }
         }
-        return false;
     }
 
     public void RemoveAt(int index)
@@ -87,6 +95,21 @@ internal sealed class WaitingEvents
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static bool FollowsAny(Key key, ReadOnlySpan<Key> earlier, ReadOnlySpan<Slot> slots)
+    {
+        var next = slots[key.Slot].Event.Event;
+        foreach (ref readonly var other in earlier)
+        {
+            if (EventOrder.IsKept(slots[other.Slot].Event.Event, next))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref Slot SlotAt(int number) => ref CollectionsMarshal.AsSpan(_slots)[number];
 
     private void Insert(int slot)
@@ -126,7 +149,7 @@ internal sealed class WaitingEvents
 /// </summary>
 internal sealed class ActorTable
 {
-    private readonly Dictionary<(int Node, SimEventKind Kind), int> _kinds = [];
+    private readonly Dictionary<long, int> _kinds = [];    // by node and kind
     private readonly Dictionary<IWork, int> _works = [];
 
     public int ActorOf(in SimEvent happening)
@@ -136,7 +159,7 @@ internal sealed class ActorTable
         {
             return _works.TryGetValue(happening.Work, out var known) ? known : _works[happening.Work] = count;
         }
-        var kind = (happening.Shard?.Id.Node.Value ?? -1, happening.Kind);
+        var kind = ((long)(happening.Shard?.Id.Node.Value ?? -1) << 8) + (long)happening.Kind;
         return _kinds.TryGetValue(kind, out var actor) ? actor : _kinds[kind] = count;
     }
 }

@@ -93,6 +93,8 @@ public sealed class SimShard : IShard
 
     public void FillSecret(Span<byte> bytes) => Random("secrets").Fill(bytes);
 
+    public int KeyRounds(int iterations) => World.Options.KeyRounds(iterations);
+
     /// <summary>Simulated work takes no time, so each reading adds a fixed cost.</summary>
     public long ReadWorkClock() => _workTicks += WorkTicks;
 

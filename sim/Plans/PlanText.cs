@@ -20,13 +20,14 @@ public static class PlanText
     public static Plan Read(string text) => Read(text, Options());
 
     /// <summary>
-    /// Reads one plan from each text, as it is needed. The serializer keeps its compiled code meanwhile,
-    /// which a garbage collection between two calls of <see cref="Read(string)"/> would discard.
+    /// Returns an object to keep while many plans are read or run. Without it, each garbage collection
+    /// discards the serializer's compiled code.
     /// </summary>
-    public static IEnumerable<Plan> ReadEach(IEnumerable<string> texts)
+    public static object RetainSerializer()
     {
         var options = Options();
-        return texts.Select(text => Read(text, options));
+        _ = JsonSerializer.Serialize(0, options);
+        return options;
     }
 
     /// <summary>Returns null if the text is not a valid plan.</summary>

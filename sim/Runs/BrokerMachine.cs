@@ -74,7 +74,7 @@ internal sealed class BrokerMachine : IWork
 
     private async EngineTask Run(IShard shard)
     {
-        var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard, _cluster.NodeCredentials);
+        var tokens = _cluster.Plan.Security is null ? null : new SimTokens(shard);
         var node = new Testbed.Node.Node(shard, Settings(), tokens);
         node.Metadata.Watch(new MetadataWatcher(node.Metadata, Node.Id, _cluster.Oracles));
         var problem = node.Listen();

@@ -1,11 +1,9 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Sim.Oracles;
 using Testbed.Sim.Plans;
-
 using Files = System.Collections.Generic.SortedDictionary<string, byte[]>;
 
 namespace Testbed.Sim.Runs;
@@ -41,9 +39,6 @@ internal sealed class Cluster
     public Plan Plan { get; }
 
     public OracleSet Oracles { get; }
-
-    /// <summary>Shared by all nodes and their restarts, so that each SCRAM key is derived once.</summary>
-    public List<SaslCredentials> NodeCredentials { get; } = [];
 
     /// <summary>Called when the data on a disk can no longer be trusted.</summary>
     public Action<SimDisk, DamageKind>? Damaged { get; set; }

@@ -39,6 +39,7 @@ public sealed class PlanRun : IPlanRun
         {
             Seed = plan.Seed,
             WallOffsetMsMax = 0,
+            HasCheapKeys = true,
             PostDelayTicksMax = plan.PostDelayTicksMax,
             Network = plan.Network,
             Disk = plan.Disk,

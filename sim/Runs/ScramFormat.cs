@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using System.Linq;
 using System.Text;
 using Testbed.Client;
@@ -20,12 +19,10 @@ internal sealed class ScramFormat(ScramMechanism scram)
 {
     private const long FormatMsMax = 60_000;
 
-    private readonly IReadOnlyList<IMetadataRecord> _credentials =
-        [.. SimUsers.SuperUsers.Select(user => CredentialOf(scram, user))];
-
     /// <summary>Call before the node's first unit of work.</summary>
     public void Apply(World world, SimNode node, NodeSettings settings)
     {
+        var credentials = SimUsers.SuperUsers.Select(user => CredentialOf(world, user)).ToList();
         var scratch = new World(~world.Seed);
         var options = new NodeOptions { DiskNames = [.. node.Disks.Select(static disk => disk.Name)] };
         string? problem = "the format has not finished";
@@ -48,14 +45,14 @@ internal sealed class ScramFormat(ScramMechanism scram)
         }
 
         async EngineTask Format(IShard shard) =>
-            problem = await NodeFormat.Run(shard, settings, new() { FirstRecords = _credentials });
+            problem = await NodeFormat.Run(shard, settings, new() { FirstRecords = credentials });
     }
 
-    private static IMetadataRecord CredentialOf(ScramMechanism scram, string user)
+    private IMetadataRecord CredentialOf(World world, string user)
     {
         var credential = new ScramCredential(user, scram);
         var salt = Encoding.UTF8.GetBytes($"salt of {user}");
-        var salted = scram.Salt(SimUsers.Password(user), salt, credential.Iterations);
+        var salted = scram.Salt(SimUsers.Password(user), salt, world.Options.KeyRounds(credential.Iterations));
         return ScramAlteration.RecordOf(credential, salt, salted);
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Settings;
 using Testbed.Sim.Plans;
@@ -10,7 +9,7 @@ namespace Testbed.Sim.Runs;
 /// Issues and checks the bearer tokens of simulated nodes, in place of an OAuth provider. A token expires a
 /// day after each check, so that clock faults cannot invalidate it.
 /// </summary>
-internal sealed class SimTokens(IShard shard, List<SaslCredentials> used) : ISecurityProvider
+internal sealed class SimTokens(IShard shard) : ISecurityProvider
 {
     private const long LifetimeMs = 86_400_000;
 
@@ -23,16 +22,6 @@ internal sealed class SimTokens(IShard shard, List<SaslCredentials> used) : ISec
             : TokenVerdict.Rejected("the simulator has not issued the token");
 
     public string? TokenFor(ListenerSecurity listener) => SimUsers.Token(SimUsers.Node);
-
-    public SaslCredentials Reuse(SaslCredentials own)
-    {
-        if (used.Find(own.IsSameLogin) is { } known)
-        {
-            return known;
-        }
-        used.Add(own);
-        return own;
-    }
 
     public string? Reconfigure(IEnumerable<KeyValuePair<string, string>> dynamic, bool isTrial) => null;
 }

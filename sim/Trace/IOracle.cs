@@ -9,6 +9,12 @@ namespace Testbed.Sim;
 public interface IOracle
 {
     /// <summary>
+    /// False if the oracle ignores the events of each append and fetch, which are most events of a run:
+    /// BatchAppended, LogWritten, FollowerFetched, HighWatermarkMoved and AppendAcknowledged.
+    /// </summary>
+    bool ReadsAppends => true;
+
+    /// <summary>
     /// Called for each trace event of a node, including <see cref="NodeStarted"/> and
     /// <see cref="NodeCrashed"/>. <paramref name="time"/> is simulation time.
     /// </summary>

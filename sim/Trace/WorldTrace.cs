@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Log;
+using Testbed.Node.Replication;
 
 namespace Testbed.Sim;
 
@@ -14,6 +16,7 @@ public sealed class WorldTrace
 
     // A delegate is called faster than an interface that has dozens of implementations.
     private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _oracles = [];
+    private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _appendOracles = [];
     private readonly List<IDiskWatcher> _diskWatchers = [];
     private readonly List<ISendWatcher> _sendWatchers = [];
     private readonly List<IMessageWatcher> _messageWatchers = [];
@@ -30,7 +33,14 @@ public sealed class WorldTrace
     /// <summary>How often each rare branch was reached, by name.</summary>
     public IReadOnlyDictionary<string, long> Marks => _marks;
 
-    public void AddOracle(IOracle oracle) => _oracles.Add(oracle.OnTrace);
+    public void AddOracle(IOracle oracle)
+    {
+        _oracles.Add(oracle.OnTrace);
+        if (oracle.ReadsAppends)
+        {
+            _appendOracles.Add(oracle.OnTrace);
+        }
+    }
 
     public void AddDiskWatcher(IDiskWatcher watcher) => _diskWatchers.Add(watcher);
 
@@ -61,7 +71,9 @@ public sealed class WorldTrace
             return;
         }
         ITraceEvent boxed = happened;
-        foreach (var oracle in _oracles)
+        var isOfAppend = boxed
+            is BatchAppended or LogWritten or FollowerFetched or HighWatermarkMoved or AppendAcknowledged;
+        foreach (var oracle in isOfAppend ? _appendOracles : _oracles)
         {
             oracle(_world, node, _world.Now, boxed);
         }

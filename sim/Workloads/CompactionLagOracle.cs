@@ -10,6 +10,8 @@ namespace Testbed.Sim.Workloads;
 /// </summary>
 internal sealed class CompactionLagOracle(ExpectedState expected) : IOracle
 {
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not LogCleaned cleaned

@@ -13,6 +13,8 @@ namespace Testbed.Sim.Workloads;
 /// </summary>
 internal sealed class RetentionOracle(ExpectedState expected) : IOracle
 {
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (expected.IsDamaged)

@@ -18,7 +18,7 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
 {
     private const long DefaultRetentionMs = 86_400_000;
 
-    private readonly SortedDictionary<(TopicPartition Partition, int Node), Log> _logs = [];
+    private readonly OrderedMap<(TopicPartition Partition, int Node), Log> _logs = [];
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -82,7 +82,7 @@ internal static class WorkloadRecord
         for (var i = 0; i < headers.Length; i++)
         {
             var value = random.Chance(1, 4) ? null : Bytes(random, random.Below(KeyBytesMax));
-            headers[i] = new RecordHeader($"h{random.Below(2)}", OrNull(value));
+            headers[i] = new RecordHeader(random.Below(2) == 0 ? "h0" : "h1", OrNull(value));
         }
         return headers;
     }

@@ -43,7 +43,8 @@ public sealed class UserAdmin(ClusterClient cluster)
             Mechanism = credential.Mechanism.Id,
             Iterations = credential.Iterations,
             Salt = salt,
-            SaltedPassword = credential.Mechanism.Salt(password, salt, credential.Iterations),
+            SaltedPassword =
+                credential.Mechanism.Salt(password, salt, cluster.Shard.KeyRounds(credential.Iterations)),
         };
         return Alter(credential.User, new() { Upsertions = [upsertion] }, timeoutMs);
     }

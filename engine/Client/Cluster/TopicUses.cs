@@ -14,7 +14,7 @@ namespace Testbed.Client;
 /// </remarks>
 internal sealed class TopicUses
 {
-    private readonly SortedDictionary<string, (Instant At, bool MayCreate)> _uses =
+    private readonly OrderedMap<string, (Instant At, bool MayCreate)> _uses =
         new(StringComparer.Ordinal);
 
     public IReadOnlyCollection<string> Topics => _uses.Keys;

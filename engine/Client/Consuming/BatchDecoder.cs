@@ -12,8 +12,11 @@ namespace Testbed.Client;
 internal sealed class BatchDecoder(IBuffers buffers)
 {
     private const int PartRecordsMax = 1_000_000;
+    private const int NamesKept = 16;
+    private const int NameKeptMaxBytes = 128;
 
     private readonly ByteBuffer _scratch = new(buffers);
+    private readonly string?[] _names = new string?[NamesKept];
 
     /// <summary>
     /// Appends the records at or above <paramref name="from"/>. If the decompressed batch exceeds 64 MiB, may
@@ -99,7 +102,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
         return isValid ? ErrorCode.None : ErrorCode.CorruptMessage;
     }
 
-    private static ConsumedRecord Read(
+    private ConsumedRecord Read(
         in RecordBatch batch, in RecordView record, Offset offset, ReadOnlyMemory<byte> body) => new(
             offset,
             batch.TimestampOf(record),
@@ -108,7 +111,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
             Find(record.Value, body),
             Headers(record, body));
 
-    private static ConsumedHeader[] Headers(in RecordView record, ReadOnlyMemory<byte> body)
+    private ConsumedHeader[] Headers(in RecordView record, ReadOnlyMemory<byte> body)
     {
         if (record.Headers.Count == 0)
         {
@@ -118,9 +121,20 @@ internal sealed class BatchDecoder(IBuffers buffers)
         var i = 0;
         foreach (var header in record.Headers)
         {
-            headers[i++] = new ConsumedHeader(Encoding.UTF8.GetString(header.Key), Find(header.Value, body));
+            headers[i++] = new ConsumedHeader(NameOf(header.Key), Find(header.Value, body));
         }
         return headers;
+    }
+
+    /// <summary>Most records repeat a few header names, so they share the strings.</summary>
+    private string NameOf(ReadOnlySpan<byte> key)
+    {
+        if (key.Length is 0 or > NameKeptMaxBytes)
+        {
+            return Encoding.UTF8.GetString(key);
+        }
+        ref var name = ref _names[(key.Length + key[^1]) % NamesKept];
+        return Ascii.Equals(key, name) ? name! : name = Encoding.UTF8.GetString(key);
     }
 
     /// <summary>

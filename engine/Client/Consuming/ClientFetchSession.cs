@@ -16,6 +16,7 @@ public sealed class ClientFetchSession
 
     private Dictionary<TopicPartition, PartitionFetchSpec> _cached = [];
     private IReadOnlyList<PartitionFetchSpec> _inOrder = [];    // the same entries, in request order
+    private Dictionary<TopicPartition, PartitionFetchSpec> _spare = [];    // the next value of _cached
     private int _id;
     private int _epoch = NewEpoch;
 
@@ -40,7 +41,8 @@ public sealed class ClientFetchSession
             _inOrder = fetches;
             return;
         }
-        var cached = new Dictionary<TopicPartition, PartitionFetchSpec>(fetches.Count);
+        var cached = _spare;
+        cached.Clear();
         foreach (var fetch in fetches)
         {
             cached.Add(fetch.Id, fetch);
@@ -56,7 +58,7 @@ public sealed class ClientFetchSession
                 Forget(request, last);
             }
         }
-        _cached = cached;
+        (_cached, _spare) = (cached, _cached);
         _inOrder = fetches;
     }
 

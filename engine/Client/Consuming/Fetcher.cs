@@ -19,7 +19,7 @@ internal sealed class Fetcher : IWork
     private readonly HashSet<int> _busy = [];                          // nodes with a fetch in flight
 
     // Requests being built, by node id.
-    private readonly SortedDictionary<int, ConsumerFetchCall> _calls = [];
+    private readonly SortedList<int, ConsumerFetchCall> _calls = [];
     private readonly Dictionary<int, ClientFetchSession> _sessions = [];     // by node id
     private int _first;                                                // rotating start index, for fairness
     private bool _isMetadataAsked;

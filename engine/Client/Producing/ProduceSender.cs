@@ -20,7 +20,7 @@ internal sealed class ProduceSender : IWork
     private readonly IdentitySource _identities;
     private readonly List<ProducerPartition> _listed = [];       // no duplicates
     private readonly Dictionary<int, int> _callsAt = [];         // requests in flight, by node
-    private readonly SortedDictionary<int, ProduceCall> _calls = [];    // requests being built, by node
+    private readonly SortedList<int, ProduceCall> _calls = [];    // requests being built, by node
     private readonly Dictionary<int, Instant> _throttled = [];   // end of throttling, by node
     private int _first;                 // rotating start index, so that no partition is always last
     private bool _isTurnPosted;

@@ -45,11 +45,6 @@ public sealed class SaslCredentials
     /// </param>
     public static SaslCredentials Bearer(Func<string?> token) => new(BearerName, "", token);
 
-    /// <summary>Whether the mechanism, the user and the current secret are equal.</summary>
-    public bool IsSameLogin(SaslCredentials other) =>
-        (Mechanism, User, IsDelegationToken, Secret)
-        == (other.Mechanism, other.User, other.IsDelegationToken, other.Secret);
-
     internal byte[] SaltedPassword(ScramMechanism mechanism, byte[] salt, int iterations)
     {
         var last = _salting;

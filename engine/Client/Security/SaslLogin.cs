@@ -105,7 +105,7 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
         {
             return Fail("the broker has sent an invalid SCRAM challenge");
         }
-        var salted = credentials.SaltedPassword(scram, salt, iterations);
+        var salted = credentials.SaltedPassword(scram, salt, shard.KeyRounds(iterations));
         var final = $"c=biws,r={nonce}";
         var messages = $"{_first},{challenge},{final}";
         _serverSignature = scram.Sign(scram.ServerKey(salted), messages);

@@ -49,7 +49,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         OutstandingCount--;
         if (poison)
         {
-            bytes.AsSpan().Fill(ReturnedPoison);
+            bytes.AsSpan(0, lease.UsedBytes ?? bytes.Length).Fill(ReturnedPoison);
         }
         if (_retainedBytes + bytes.Length <= retainedBytesMax)
         {

@@ -34,6 +34,15 @@ public sealed class Lease
 
     public Memory<byte> Memory => Bytes();
 
+    /// <summary>The bytes that may differ from poison; null if the holder has not told.</summary>
+    internal int? UsedBytes { get; private set; }
+
+    /// <summary>
+    /// Tells how far the buffer is written, so that the simulator poisons only that part. After the first
+    /// call, every later write must be told too.
+    /// </summary>
+    public void MarkUsed(int endBytes) => UsedBytes = Math.Max(UsedBytes ?? 0, endBytes);
+
     /// <summary>Adds a reference, which needs a matching <see cref="Release"/>.</summary>
     public Lease Retain()
     {
@@ -62,7 +71,7 @@ public sealed class Lease
     internal Lease Handed()
     {
         Invariant.Assert(_holders == 0);
-        _holders = 1;
+        (_holders, UsedBytes) = (1, null);
         return this;
     }
 

@@ -52,6 +52,11 @@ public interface IShard
     void FillSecret(Span<byte> bytes);
 
     /// <summary>
+    /// Returns the rounds of PBKDF2 for a SCRAM iteration count. Only a simulation may return fewer.
+    /// </summary>
+    int KeyRounds(int iterations) => iterations;
+
+    /// <summary>
     /// Reads a clock that advances while a unit of work runs, in the ticks of <see cref="Instant"/>. Request
     /// quotas use the difference of two readings. On a real shard, <see cref="Now"/> is such a reading.
     /// </summary>

@@ -39,6 +39,7 @@ internal sealed class SegmentScan(
             {
                 return "cannot be read";
             }
+            _piece.MarkUsed(read.Count);
             var taken = TakeBatches(segment, read.Count);
             store.LogDir.ExaminedBytes += taken;
             if (_impossible is not null)

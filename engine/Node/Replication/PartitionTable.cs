@@ -8,8 +8,8 @@ namespace Testbed.Node.Replication;
 /// <summary>The replicas on this node, indexed by topic name and by topic id.</summary>
 public sealed class PartitionTable
 {
-    private readonly SortedDictionary<string, List<Partition?>> _byName = new(StringComparer.Ordinal);
-    private readonly SortedDictionary<Uuid, List<Partition?>> _byId = [];
+    private readonly OrderedMap<string, List<Partition?>> _byName = new(StringComparer.Ordinal);
+    private readonly OrderedMap<Uuid, List<Partition?>> _byId = [];
 
     /// <summary>All partitions, ordered by topic name and partition index.</summary>
     public IEnumerable<Partition> All

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using Testbed.Client;
 using Testbed.Foundation;
 
 namespace Testbed.Node.Settings;
@@ -18,12 +17,6 @@ public interface ISecurityProvider
 
     /// <summary>Called when the node logs in with OAUTHBEARER. Returns null if it has no token.</summary>
     string? TokenFor(ListenerSecurity listener);
-
-    /// <summary>
-    /// May return equal credentials that have logged in before, because SCRAM's first login takes
-    /// milliseconds.
-    /// </summary>
-    SaslCredentials Reuse(SaslCredentials own) => own;
 
     /// <summary>
     /// Called when the broker's dynamic config changes, or is about to. Loads the keystores and truststores

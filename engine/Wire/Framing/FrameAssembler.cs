@@ -74,6 +74,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
         Invariant.Assert(_buffer is not null);
         Invariant.Assert(count > 0 && count <= _buffer.Capacity - _filled);
         _filled += count;
+        _buffer.MarkUsed(_filled);
     }
 
     /// <summary>

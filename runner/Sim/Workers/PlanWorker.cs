@@ -24,12 +24,15 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
     /// <param name="shown">The events whose trace lines are printed before the result; null for none.</param>
     public int Run(EventRange? shown)
     {
-        foreach (var plan in PlanText.ReadEach(Lines()))
+        var serializer = PlanText.RetainSerializer();
+        using var input = new StreamReader(output.In, Encoding.UTF8);
+        while (input.ReadLine() is { } line)
         {
-            output.WriteLine(Run(plan, shown).Write());
+            output.WriteLine(Run(PlanText.Read(line), shown).Write());
             output.Flush();
             CollectAfterRun(output);
         }
+        GC.KeepAlive(serializer);
         return ExitCode.Ok;
     }
 
@@ -39,15 +42,6 @@ public sealed class PlanWorker(Output output, Func<Plan, PlanRun> prepare)
         if (output.OwnsProcess)
         {
             GC.Collect(1);
-        }
-    }
-
-    private IEnumerable<string> Lines()
-    {
-        using var input = new StreamReader(output.In, Encoding.UTF8);
-        while (input.ReadLine() is { } line)
-        {
-            yield return line;
         }
     }
 

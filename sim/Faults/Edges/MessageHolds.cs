@@ -26,6 +26,8 @@ internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOrac
     /// </summary>
     public NodeId? JoinerOf(NodeId leader) => _joiners.GetValueOrDefault(leader.Value);
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is IsrChangeRequested change)

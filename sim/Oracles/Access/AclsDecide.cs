@@ -18,6 +18,8 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
 {
     public const string PromiseId = "A2";
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is AccessDenied denied && SimUsers.SuperUsers.Contains(denied.Who.User))

@@ -20,6 +20,8 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
     // By salt and password, because deriving a key takes milliseconds.
     private readonly SortedDictionary<string, byte[]> _storedKeys = new(StringComparer.Ordinal);
 
+    bool IOracle.ReadsAppends => false;
+
     /// <summary>The passwords of super users never change, so brokers must always accept them.</summary>
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
@@ -75,7 +77,8 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
         var name = $"{Convert.ToHexString(stored.Salt.Span)} {password}";
         if (!_storedKeys.TryGetValue(name, out var key))
         {
-            key = scram.StoredKey(scram.Salt(password, stored.Salt.Span, stored.Iterations));
+            var rounds = world.Options.KeyRounds(stored.Iterations);
+            key = scram.StoredKey(scram.Salt(password, stored.Salt.Span, rounds));
             _storedKeys.Add(name, key);
         }
         return stored.StoredKey.Span.SequenceEqual(key);

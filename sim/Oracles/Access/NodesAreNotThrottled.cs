@@ -12,6 +12,8 @@ internal sealed class NodesAreNotThrottled : IOracle
 {
     public const string PromiseId = "Q2";
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is ClientThrottled throttled && throttled.Principal == SimUsers.Principal(SimUsers.Node))

@@ -34,6 +34,8 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     /// <summary>The end of the last throttle time of the ordinary clients.</summary>
     public Instant AppThrottledUntil { get; private set; }
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not ClientThrottled throttled)

@@ -15,6 +15,8 @@ public sealed class MetadataStops : IOracle
 
     private readonly SortedSet<int> _stopped = [];    // ids of failed nodes, until they restart
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is NodeStarted)

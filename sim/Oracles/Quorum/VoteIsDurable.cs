@@ -16,6 +16,8 @@ public sealed class VoteIsDurable : IOracle
     private const string PromiseId = "K2";
     private const string StateFile = $"{MetadataQuorum.Directory}/quorum-state";
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not QuorumStateSaved saved || world.Damage.IsAny)

@@ -26,6 +26,8 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     // The logs and disks that went offline in the current incarnation.
     private readonly SortedSet<(int Node, string Name)> _offline = [];
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

@@ -9,6 +9,8 @@ public sealed class CleaningLeavesActive : IOracle
 {
     public const string PromiseId = "P3";
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is LogCleaned cleaned

@@ -51,10 +51,10 @@ internal sealed class LogWalk(SimNode node, string name, bool isDurable)
         return true;
     }
 
-    private bool HasNext(SortedDictionary<string, DiskNode> names) =>
+    private bool HasNext(OrderedMap<string, DiskNode> names) =>
         names.TryGetValue(SegmentNames.Of(End), out var next) && !ReferenceEquals(next, _segment);
 
-    private void Enter(SortedDictionary<string, DiskNode> names, string? segment)
+    private void Enter(OrderedMap<string, DiskNode> names, string? segment)
     {
         _segment = segment is null ? null : names.GetValueOrDefault(segment) as FileNode;
         _segmentName = segment ?? "";

@@ -32,7 +32,7 @@ internal static class SegmentNames
             : null;
 
     /// <summary>Returns the base offset of the newest segment, or null if there is none.</summary>
-    public static Offset? Last(SortedDictionary<string, DiskNode> names)
+    public static Offset? Last(OrderedMap<string, DiskNode> names)
     {
         Offset? last = null;
         foreach (var name in names.Keys)
@@ -57,7 +57,7 @@ internal static class SegmentNames
     /// Returns the last segment that starts at or below <paramref name="offset"/>, or else the first segment.
     /// Returns null if there are no segments.
     /// </summary>
-    public static string? Find(SortedDictionary<string, DiskNode> names, Offset offset)
+    public static string? Find(OrderedMap<string, DiskNode> names, Offset offset)
     {
         string? found = null;
         foreach (var name in names.Keys)

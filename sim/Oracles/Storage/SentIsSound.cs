@@ -14,6 +14,8 @@ public sealed class SentIsSound : IOracle, ISendWatcher
     private readonly SortedDictionary<int, Instant> _startedAt = [];
     private readonly StoredSum _sum = new();
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is NodeStarted)

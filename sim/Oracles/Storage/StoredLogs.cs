@@ -16,7 +16,7 @@ namespace Testbed.Sim.Oracles;
 /// </remarks>
 public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
 {
-    private readonly Dictionary<int, SortedDictionary<TopicPartition, StoredLog>> _nodes = [];
+    private readonly Dictionary<int, OrderedMap<TopicPartition, StoredLog>> _nodes = [];
 
     /// <summary>Whether the topic is synced before it acknowledges.</summary>
     public bool IsSynced(string topic) => isSyncedTopic(topic);

@@ -11,7 +11,7 @@ internal sealed class WrittenTimes
 {
     private const long SilenceMsMax = 500;
 
-    private readonly SortedDictionary<TopicPartition, Queue<Written>> _logs = [];
+    private readonly SortedList<TopicPartition, Queue<Written>> _logs = [];
     private Instant _last;
     private long _nowMs;
 
@@ -44,12 +44,13 @@ internal sealed class WrittenTimes
     /// </summary>
     public (TopicPartition Partition, Offset End, long AgeMs)? TakeOlder(long toleranceMs)
     {
-        foreach (var (partition, written) in _logs)
+        for (var i = 0; i < _logs.Count; i++)
         {
+            var written = _logs.GetValueAtIndex(i);
             if (written.TryPeek(out var first) && _nowMs - first.AtMs > first.WithinMs + toleranceMs)
             {
                 written.Dequeue();
-                return (partition, first.End, _nowMs - first.AtMs);
+                return (_logs.GetKeyAtIndex(i), first.End, _nowMs - first.AtMs);
             }
         }
         return null;

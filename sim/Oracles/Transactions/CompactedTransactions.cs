@@ -13,6 +13,8 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class CompactedTransactions(TransactionSteps steps) : IOracle
 {
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is LogCleaned log && steps.Partitions.ContainsKey(log.Partition))

@@ -19,6 +19,8 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
     // By partition, the transactional ids that a coordinator has written.
     private readonly SortedDictionary<TopicPartition, SortedSet<string>> _ids = [];
 
+    bool IOracle.ReadsAppends => false;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is TransactionWritten written)

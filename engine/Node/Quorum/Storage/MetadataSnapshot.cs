@@ -45,6 +45,8 @@ internal sealed record MetadataSnapshot(
         {
             end = StoredBatch.AssignOffset(batch, end, Id.Epoch).EndOffset;
         }
-        return [.. batches.SelectMany(static batch => batch)];
+        var bytes = new List<byte>(batches.Sum(static batch => batch.Length));
+        batches.ForEach(bytes.AddRange);
+        return [.. bytes];
     }
 }

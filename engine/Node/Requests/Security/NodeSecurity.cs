@@ -106,8 +106,6 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Sasl = listener?.LoginMechanism is not { } mechanism ? null
             : mechanism == SaslCredentials.BearerName
                 ? SaslCredentials.Bearer(() => Provider.TokenFor(listener))
-            : Reuse(listener.JaasOf(mechanism)!.Credentials(mechanism)!),
+            : listener.JaasOf(mechanism)!.Credentials(mechanism)!,
     };
-
-    private SaslCredentials Reuse(SaslCredentials own) => _provider?.Reuse(own) ?? own;
 }

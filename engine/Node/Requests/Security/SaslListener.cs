@@ -19,7 +19,7 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
     private const string BadToken = """Authentication failed: {"status":"invalid_token"}""";
 
     private readonly JaasEntry? _plainUsers = listener.JaasOf(SaslCredentials.PlainName);
-    private readonly ScramUsers _scramUsers = new(security);
+    private readonly ScramUsers _scramUsers = new(shard, security);
 
     public IReadOnlyList<string> Mechanisms => listener.Mechanisms;
 

@@ -2,13 +2,14 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 using Testbed.Client;
+using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests.Security;
 
 /// <summary>Finds the SCRAM credentials of users and of delegation tokens.</summary>
-internal sealed class ScramUsers(NodeSecurity security)
+internal sealed class ScramUsers(IShard shard, NodeSecurity security)
 {
     private const int DerivedMax = 10_000;
 
@@ -36,8 +37,8 @@ internal sealed class ScramUsers(NodeSecurity security)
             var credential = new ScramCredential($"a token of {token.Owner}", scram);
             var salt = Encoding.UTF8.GetBytes(token.TokenId);
             var password = Convert.ToBase64String(security.Tokens.HmacOf(token));
-            _derived[key] = derived =
-                ScramAlteration.RecordOf(credential, salt, scram.Salt(password, salt, credential.Iterations));
+            var salted = scram.Salt(password, salt, shard.KeyRounds(credential.Iterations));
+            _derived[key] = derived = ScramAlteration.RecordOf(credential, salt, salted);
         }
         return derived;
     }
