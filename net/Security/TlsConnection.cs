@@ -98,7 +98,8 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
 
     public bool TryDetach()
     {
-        if (!IsEstablished || _isEncryptPosted || _decryptsPosted > 0 || !_unsent.IsEmpty || !_socket.TryDetach())
+        var hasWork = _isEncryptPosted || _decryptsPosted > 0 || !_unsent.IsEmpty;
+        if (!IsEstablished || hasWork || !_socket.TryDetach())
         {
             return false;
         }

@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;

@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using Testbed.Foundation;
 
 namespace Testbed.Sim;

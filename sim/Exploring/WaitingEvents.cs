@@ -58,11 +58,11 @@ internal sealed class WaitingEvents
         keys = keys[Math.Max(0, keys.Length - countMax)..];
         into.Clear();
         into.Add(0);
-        for (var position = keys.Length - 2; position >= 0 && keys[position].Due.Ticks <= lastTicks; position--)
+        for (var at = keys.Length - 2; at >= 0 && keys[at].Due.Ticks <= lastTicks; at--)
         {
-            if (!FollowsAny(keys[position], keys[(position + 1)..], slots))
+            if (!FollowsAny(keys[at], keys[(at + 1)..], slots))
             {
-                into.Add(keys.Length - 1 - position);
+                into.Add(keys.Length - 1 - at);
             }
         }
     }

@@ -52,7 +52,8 @@ internal sealed class ScramFormat(ScramMechanism scram)
     {
         var credential = new ScramCredential(user, scram);
         var salt = Encoding.UTF8.GetBytes($"salt of {user}");
-        var salted = scram.Salt(SimUsers.Password(user), salt, world.Options.KeyRounds(credential.Iterations));
+        var rounds = world.Options.KeyRounds(credential.Iterations);
+        var salted = scram.Salt(SimUsers.Password(user), salt, rounds);
         return ScramAlteration.RecordOf(credential, salt, salted);
     }
 }

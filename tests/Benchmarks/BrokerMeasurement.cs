@@ -31,11 +31,6 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
 
     private double ProcessorMs => brokers.Sum(static broker => broker.TotalProcessorTime.TotalMilliseconds);
 
-    /// <summary>The share of <see cref="ProcessorMs"/> on Testbed's main shard; 0 outside Linux.</summary>
-    private double MainShardMs => !OperatingSystem.IsLinux() ? 0
-        : Process.GetProcessById(brokers[0].Id).Threads.Cast<ProcessThread>().Where(IsMainShard)
-            .Sum(static thread => thread.TotalProcessorTime.TotalMilliseconds);
-
     public static Task Run(string what, NetworkAddress bootstrap, Process[] brokers) => OnShard(connect =>
     {
         var measurement = new BrokerMeasurement(connect(bootstrap), brokers);
@@ -74,18 +69,6 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         {
             await measure(address => new(shard, new() { Bootstrap = [address], Connections = connections }));
             host.Stop();
-        }
-    }
-
-    private static bool IsMainShard(ProcessThread thread)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{thread.Id}/comm") == "shard 1.0\n";
-        }
-        catch (IOException)
-        {
-            return false;    // the thread has ended
         }
     }
 
@@ -173,7 +156,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
     {
         for (var round = 0; round < 2; round++)
         {
-            var (usedMs, mainMs, end) = (ProcessorMs, MainShardMs, cluster.Shard.Now.PlusMs(LoadMs));
+            var (usedMs, end) = (ProcessorMs, cluster.Shard.Now.PlusMs(LoadMs));
             var (count, bytes) = (0, 0L);
             for (; cluster.Shard.Now < end; count++)
             {
@@ -184,11 +167,9 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
             if (round == 1)
             {
                 var eachUs = (ProcessorMs - usedMs) * 1_000 / count;
-                var mainUs = (MainShardMs - mainMs) * 1_000 / count;
                 Console.WriteLine(
                     $"{name}: {eachUs:F0} us of processor time each, {count * 1_000 / LoadMs} a second, "
-                        + $"{bytes / 1_000 / LoadMs} MB/s"
-                        + (mainUs > 0 ? $", {mainUs:F0} us on the main shard" : ""));
+                        + $"{bytes / 1_000 / LoadMs} MB/s");
             }
         }
     }

@@ -60,7 +60,7 @@ public static class Program
             await BrokerMeasurement.Compare([Address(first), Address(second)], nodes);
             return;
         }
-        if (args is ["throughput", _, _, ..] && args.Length % 2 == 1)
+        if (args is ["throughput", _, _, ..] && args.Length % 2 == 1 && System.OperatingSystem.IsLinux())
         {
             ThroughputMeasurement.Run(
                 [.. args[1..].Chunk(2).Select(static it => (Address(it[0]), Processes([it[1]])[0]))]);

@@ -23,7 +23,7 @@ public static class BrokerSettingTable
     /// <summary>Testbed only: the most shards beside a broker's main shard; -1 for one per core.</summary>
     public const string NetworkShards = "num.network.shards";
 
-    /// <summary>Testbed only: whether connections change their shard by load or, for tests, at random.</summary>
+    /// <summary>Testbed only: whether connections change their shard by load or at random.</summary>
     public const string ShardPlacement = "shard.placement";
 
     /// <summary>Testbed only: the file that lists the operations that the authorizer has denied.</summary>

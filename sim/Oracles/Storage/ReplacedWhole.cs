@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.Collections.Immutable;
 using Testbed.Foundation;
 using Testbed.Models.Histories;

@@ -125,7 +125,8 @@ internal sealed class LoadConnection : IDisposable
             count = Checked(SendFile(polled.Descriptor, _requests, ref offset, (nint)OwedBytes));
             _sentBytes += count;
         }
-        var missingBytes = _responseBytes - (int)(_receivedBytes % _responseBytes);
+        // The client sleeps until all requests in flight are answered.
+        var missingBytes = (_inFlight * _responseBytes) - (int)(_receivedBytes % _responseBytes);
         if (missingBytes != _wakeBytes)
         {
             _wakeBytes = missingBytes;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
 using System.Threading;
 using Testbed.Foundation;
 using Testbed.Wire;
@@ -12,13 +13,15 @@ using Testbed.Wire.Records;
 namespace Testbed.Tests.Benchmarks;
 
 /// <summary>
-/// Measures how much single nodes serve to many connections, each of which has a partition of its own. The
-/// nodes take turns. The first round of each load only warms up.
+/// Measures how much single nodes serve to many connections, each of which has partitions of its own. The
+/// nodes take turns, and the client runs on the cores that the current node may use. The first round of each
+/// load only warms up.
 /// </summary>
+[SupportedOSPlatform("linux")]
 internal sealed class ThroughputMeasurement(NetworkAddress address, Process node) : IDisposable
 {
-    private static readonly int Connections = int.Parse(Environment.GetEnvironmentVariable("C") ?? "16");
-    private static readonly int Rounds = int.Parse(Environment.GetEnvironmentVariable("R") ?? "7");
+    private const int Connections = 16;
+    private const int Rounds = 9;
     private const int SettleMs = 400;
     private const int TurnMs = 700;
     private const int DeleteMs = 600;
@@ -36,10 +39,8 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
 
     public static void Run(IReadOnlyList<(NetworkAddress Address, Process Process)> nodes)
     {
-        Compare(nodes, "produce 16 KiB", static it => it.Produce(16, inFlight: 5, partitions: 5));
-        Compare(nodes, "the same to one partition", static it => it.Produce(16, inFlight: 5, partitions: 1));
-        Compare(nodes, "produce 900 KiB", static it => it.Produce(900, inFlight: 2, partitions: 2));
-        Compare(nodes, "the same to one partition", static it => it.Produce(900, inFlight: 2, partitions: 1));
+        Compare(nodes, "produce 16 KiB", static it => it.Produce(16, inFlight: 5));
+        Compare(nodes, "produce 900 KiB", static it => it.Produce(900, inFlight: 2));
         Compare(nodes, "fetch 1 MiB", static it => it.Fetch(KiB));
     }
 
@@ -57,17 +58,21 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
         string name,
         Func<ThroughputMeasurement, Turn> load)
     {
-        if (!name.Contains(Environment.GetEnvironmentVariable("L") ?? "")) return;
         List<Turn[]> rounds = [.. Enumerable.Range(0, Rounds + 1).Select(_ => nodes.Select(Take).ToArray())];
         for (var i = 0; i < nodes.Count; i++)
         {
-            var gains = Sorted(round => round[i].MBPerSecond / round[0].MBPerSecond);
+            var gains = Sorted(round => round[0].MBPerSecond / round[i].MBPerSecond);
             Console.WriteLine(
                 $"{name}, port {nodes[i].Address.Port}: {Median(round => round[i].MBPerSecond):F0} MB/s, "
-                + $"{Median(round => round[i].EachUs):F1} us each, {Median(round => round[i].Cores):F2} cores, "
-                + $"client {Median(round => round[i].ClientCores):F2} cores"
-                + (i == 0 ? "" : $"; throughput {gains[Rounds / 2]:F2} ({gains[0]:F2} to {gains[^1]:F2}) and "
-                    + $"time {Median(round => round[i].EachUs / round[0].EachUs):F2} of the first node's"));
+                + $"{Median(round => round[i].EachUs):F1} us each, "
+                + $"{Median(round => round[i].Cores):F2} cores and "
+                + $"{Median(round => round[i].ClientCores):F2} for the client");
+            if (i > 0)
+            {
+                Console.WriteLine(
+                    $"  the first node has {gains[Rounds / 2]:F2} ({gains[0]:F2} to {gains[^1]:F2}) of this "
+                    + $"throughput, and {Median(round => round[0].EachUs / round[i].EachUs):F2} of its time");
+            }
         }
 
         List<double> Sorted(Func<Turn[], double> figure) => [.. rounds.Skip(1).Select(figure).Order()];
@@ -76,6 +81,7 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
 
         Turn Take((NetworkAddress Address, Process Process) node)
         {
+            Process.GetCurrentProcess().ProcessorAffinity = node.Process.ProcessorAffinity;
             using var measurement = new ThroughputMeasurement(node.Address, node.Process);
             return load(measurement);
         }
@@ -119,21 +125,22 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
         _connections.AddRange(Enumerable.Range(0, Connections).Select(_ => new LoadConnection(address)));
     }
 
-    /// <summary>Each connection writes to its own partitions in turn.</summary>
-    private Turn Produce(int kiB, int inFlight, int partitions)
+    /// <summary>Each request in flight goes to another partition.</summary>
+    private Turn Produce(int kiB, int inFlight)
     {
-        CreateTopic(Connections * partitions);
+        CreateTopic(Connections * inFlight);
         foreach (var (index, connection) in _connections.Index())
         {
-            var requests = Enumerable.Range(index * partitions, partitions).Select(i => ProduceOf(i, kiB)).ToList();
+            var requests =
+                Enumerable.Range(index * inFlight, inFlight).Select(i => ProduceOf(i, kiB)).ToList();
             requests.ForEach(request => Store(connection, request));
-            connection.Prepare(Enumerable.Range(0, inFlight).Select(i => requests[i % partitions]), inFlight);
+            connection.Prepare(requests, inFlight);
         }
         TouchFreeMemory();
         var turn = Measure(kiB);
 
         // The responses were not read, so the logs must prove that they were acknowledgements.
-        var stored = Enumerable.Range(0, Connections * partitions).Sum(i => Store(_admin, ProduceOf(i, 1)));
+        var stored = Enumerable.Range(0, Connections * inFlight).Sum(i => Store(_admin, ProduceOf(i, 1)));
         Invariant.Assert(stored > _connections.Sum(static it => it.ResponseCount) * kiB);
         return turn;
     }
@@ -161,22 +168,25 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
     {
         LoadConnection.Run(_connections, SettleMs);
         var before = _connections.Sum(static it => it.ResponseCount);
-        var (used, own, watch) = (node.TotalProcessorTime, Environment.CpuUsage.TotalTime, Stopwatch.StartNew());
+        var (used, own) = (node.TotalProcessorTime, Environment.CpuUsage.TotalTime);
+        var watch = Stopwatch.StartNew();
         LoadConnection.Run(_connections, TurnMs);
         var took = watch.Elapsed;
         (used, own) = (node.TotalProcessorTime - used, Environment.CpuUsage.TotalTime - own);
         var count = _connections.Sum(static it => it.ResponseCount) - before;
-        return new Turn(
-            count * kiB * KiB / took.TotalMicroseconds, used.TotalMicroseconds / count, used / took, own / took);
+        var mbPerSecond = count * kiB * KiB / took.TotalMicroseconds;
+        return new Turn(mbPerSecond, used.TotalMicroseconds / count, used / took, own / took);
     }
 
     /// <summary>Each record has 1 KiB.</summary>
-    private ProduceRequest ProduceOf(int partition, int records) => new()
+    private ProduceRequest ProduceOf(int partition, int kiB) => new()
     {
         Acks = -1,
         TimeoutMs = PatienceMs,
         TopicData =
-            [new() { Name = _topic, PartitionData = [new() { Index = partition, Records = BatchOf(records) }] }],
+        [
+            new() { Name = _topic, PartitionData = [new() { Index = partition, Records = BatchOf(kiB) }] },
+        ],
     };
 
     private static RecordData BatchOf(int records)
@@ -193,7 +203,8 @@ internal sealed class ThroughputMeasurement(NetworkAddress address, Process node
 
     private FetchRequest FetchOf(int partition, long offset, int bytes)
     {
-        FetchRequestPartition part = new() { Partition = partition, FetchOffset = offset, PartitionMaxBytes = bytes };
+        FetchRequestPartition part =
+            new() { Partition = partition, FetchOffset = offset, PartitionMaxBytes = bytes };
         return new FetchRequest { Topics = [new() { Topic = _topic, Partitions = [part] }] };
     }
 

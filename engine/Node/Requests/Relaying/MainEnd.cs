@@ -71,7 +71,7 @@ internal sealed class MainEnd : IConnection, IWork
         _shard.Post(this, ClosedToken);
     }
 
-    /// <summary>Asks for the socket. The mover gets the answer, after the last report with requests.</summary>
+    /// <summary>Asks for the socket. The answer follows the last report with requests.</summary>
     public void Recall() => _shard.SendTo(_network.Shard, _other.Leave);
 
     /// <param name="partial">The start of the next request; null if the socket cannot leave.</param>

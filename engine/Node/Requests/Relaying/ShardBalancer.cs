@@ -103,8 +103,9 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     private int[] PlaceByLoad()
     {
         var ticks = Math.Max(1, main.Now.Ticks - _roundBegan.Ticks);
+        var busyTicks = ReadBusyTicks().Zip(_busyTicks, (now, then) => Math.Clamp(now - then, 0, ticks));
         return ShardPlacement.Decide(
-            [.. ReadBusyTicks().Zip(_busyTicks, (now, then) => (int)Math.Min((now - then) * 100 / ticks, 100))],
+            [.. busyTicks.Select(busy => (int)(busy * 100 / ticks))],
             [.. _listed.Select(static it => new ConnectionLoad(it.Destination, it.RequestCount, it.Bytes))],
             _otherRequestCount);
     }

@@ -34,7 +34,8 @@ public static class ShardPlacement
             costs[connection.Shard] += connection.Cost;
             costs[0] += connection.Shard == 0 ? 0 : connection.RequestsCost;
         }
-        var shares = connections.Select(it => loads[it.Shard] * it.Cost / Math.Max(1, costs[it.Shard])).ToList();
+        var shares =
+            connections.Select(it => loads[it.Shard] * it.Cost / Math.Max(1, costs[it.Shard])).ToList();
         var places = new int[connections.Count];
         foreach (var index in Enumerable.Range(0, places.Length).OrderByDescending(index => shares[index]))
         {

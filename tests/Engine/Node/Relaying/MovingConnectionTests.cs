@@ -75,8 +75,8 @@ public sealed class MovingConnectionTests
         var request = bench.Produce("t", "value");
         Assert.Equal(ErrorCode.None, ErrorOf(bench, client, request));
         var part = request.TopicData[0].PartitionData[0];
-        request.TopicData[0].PartitionData.Add(
-            new() { Index = 1, Records = RecordData.Copied((byte[])[.. part.Records.Memory.Span[..^2], 0, 0]) });
+        byte[] damaged = [.. part.Records.Memory.Span[..^2], 0, 0];
+        request.TopicData[0].PartitionData.Add(new() { Index = 1, Records = RecordData.Copied(damaged) });
 
         var errors = bench.Ask<ProduceResponse>(client, request, Version).Responses[0].PartitionResponses;
 
@@ -155,7 +155,8 @@ public sealed class MovingConnectionTests
 
         var marks = bench.World.Trace.Marks;
         Assert.Equal(moves, marks.ContainsKey("connection-relayed"));
-        Assert.Equal(marks.GetValueOrDefault("connection-relayed"), marks.GetValueOrDefault("connection-returned"));
+        Assert.Equal(
+            marks.GetValueOrDefault("connection-relayed"), marks.GetValueOrDefault("connection-returned"));
     }
 
     private static ErrorCode ErrorOf(NodeBench bench, RawClient client, ProduceRequest request) =>
