@@ -6,7 +6,7 @@ namespace Testbed.Tests.Planted;
 /// <summary>The races between a node's shards that the simulator must find.</summary>
 internal static class PlantedShardBugs
 {
-    private const string Lease = "engine/Foundation/Buffers/Lease.cs";
+    private const string Request = "engine/Node/Requests/Relaying/RelayedRequest.cs";
     private const string Exchange = "engine/Node/Requests/Exchange.cs";
     private const string MainEnd = "engine/Node/Requests/Relaying/MainEnd.cs";
     private const string SocketEnd = "engine/Node/Requests/Relaying/SocketEnd.cs";
@@ -21,9 +21,9 @@ internal static class PlantedShardBugs
         ]),
 
         // The buffer of a request goes back to its network shard while the log still has to write from it.
-        new("shard-request-returned-early", ["L9"], [
-            new(Lease, "Loan?.OnReleased();", ""),
-            new(Exchange, "_frame.Buffer.Release();", "_frame.Buffer.Release(); Relayed?.OnReleased();"),
+        new("shard-request-returned-early", ["S1", "L9"], [
+            new(Request, "OnReleased() =>", "OnReleased() { } public void Return() =>"),
+            new(Exchange, "_frame.Buffer.Release();", "_frame.Buffer.Release(); Relayed?.Return();"),
         ]),
 
         // The main shard takes a drained socket for proof that its latest output was sent too.
