@@ -43,7 +43,11 @@ public static class Crc32C
         {
             state = BitOperations.Crc32C(state, word);
         }
-        foreach (var rest in bytes[(bytes.Length & ~7)..])
+        if ((bytes.Length & sizeof(uint)) != 0)
+        {
+            state = BitOperations.Crc32C(state, MemoryMarshal.Cast<byte, uint>(bytes)[^1]);
+        }
+        foreach (var rest in bytes[(bytes.Length & ~3)..])
         {
             state = BitOperations.Crc32C(state, rest);
         }

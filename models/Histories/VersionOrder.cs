@@ -17,6 +17,7 @@ internal sealed class VersionOrder
         var told = partition.Positions.FindAll(
             static one => one.IsPolled ? !one.Record.IsFailed : one.Record.Sender!.IsCommitted);
         told.Sort();
+        _positions.Capacity = told.Count;
         foreach (var position in told)
         {
             if (_positions.Count == 0 || _positions[^1].CompareTo(position) != 0)

@@ -16,7 +16,7 @@ internal abstract class DiskOperation(SimShard shard, SimDisk disk, DiskRequest 
     /// <summary>
     /// The queues that order this operation: those of its file and of the directories it uses.
     /// </summary>
-    public List<DiskLane> Lanes { get; } = [];
+    public List<DiskLane> Lanes { get; } = new(1);
 
     /// <summary>
     /// The number of lanes in which another operation comes first; 0 once this one has started.

@@ -234,6 +234,7 @@ public sealed class EventHeap<T>
 
     private void Sink(int position, Key key)
     {
+        var keys = _keys;
         while (true)
         {
             var child = position * Arity + 1;
@@ -242,15 +243,19 @@ public sealed class EventHeap<T>
                 break;
             }
             var last = Math.Min(child + Arity, _size);
+            var first = keys[child];
             for (var other = child + 1; other < last; other++)
             {
-                child = _keys[other].IsBefore(_keys[child]) ? other : child;
+                if (keys[other].IsBefore(first))
+                {
+                    (child, first) = (other, keys[other]);
+                }
             }
-            if (!_keys[child].IsBefore(key))
+            if (!first.IsBefore(key))
             {
                 break;
             }
-            Place(position, _keys[child]);
+            Place(position, first);
             position = child;
         }
         Place(position, key);

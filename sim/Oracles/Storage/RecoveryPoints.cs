@@ -1,4 +1,3 @@
-using System.Collections.Generic;
 using Testbed.Foundation;
 using Testbed.Models.Histories;
 
@@ -35,13 +34,13 @@ public sealed class RecoveryPoints : IDiskWatcher
     /// Returns each log's recovery point if the disk request has just replaced the checkpoint file, otherwise
     /// nothing.
     /// </summary>
-    internal static IEnumerable<(string Log, Offset Point)> Saved(
+    internal static (string Log, Offset Point)[] Saved(
         World world, SimDisk disk, in DiskRequest request, IoStatus status) =>
         request.Kind == DiskRequestKind.Rename
             && status == IoStatus.Ok
             && request.Path == FileName + ".tmp"
             && !world.Damage.Has(disk)
             && disk.Contents(FileName) is { } content
-            ? CheckpointLines.Read(content)
+            ? [.. CheckpointLines.Read(content)]
             : [];
 }

@@ -34,8 +34,9 @@ internal sealed record StoredLogLocation(SimDisk Disk, DirectoryNode Directory)
     public static StoredLogLocation? Find(SimNode node, string name)
     {
         StoredLogLocation? location = null;
-        foreach (var disk in node.Disks)
+        for (var i = 0; i < node.Disks.Count; i++)
         {
+            var disk = node.Disks[i];
             if (disk.Tree.Root.Live.TryGetValue(name, out var found) && found is DirectoryNode directory)
             {
                 var other = new StoredLogLocation(disk, directory);
