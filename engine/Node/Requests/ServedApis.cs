@@ -42,6 +42,27 @@ public sealed class ServedApis
             : null;
     }
 
+    /// <summary>True for a Produce with acks=0, whose client may close without waiting for it.</summary>
+    internal static bool NeedsNoResponse(Frame frame)
+    {
+        if (frame.Memory.Span is not [0, (byte)ApiKey.Produce, ..])
+        {
+            return false;
+        }
+        try
+        {
+            var reader = new WireReader(frame.Memory);
+            var version = RequestFrame.ReadHeader(ref reader).RequestApiVersion;
+            var isFlexible = ApiCatalogue.Of(ApiKey.Produce).RequestHeaderVersion(version) >= 2;
+            _ = reader.ReadNullableString(isFlexible);    // the transactional id
+            return reader.ReadInt16() == 0;
+        }
+        catch (MalformedMessageException)
+        {
+            return true;    // it will close the connection
+        }
+    }
+
     internal IRequestHandler HandlerOf(ApiKey key) => _handlers[(int)key]!;
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Relaying;
@@ -313,7 +314,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         var isTooMuch = IsMuted || (IsMoving && _waiting.Count > 0)
             || _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
             || _waitingBytes > Limits.ReadAheadMaxBytes
-            || _connection.UnsentBytes > Limits.UnsentMaxBytes;
+            || _connection.UnsentBytes > Limits.UnsentMaxBytes
+            || (_waiting.Count > 0 && _waiting.Any(ServedApis.NeedsNoResponse));    // a close would drop it
         if (isTooMuch && !_isReadingPaused)
         {
             _isReadingPaused = true;

@@ -12,6 +12,7 @@ internal sealed class MainEnd : IConnection, IWork
     private const long ReportToken = 0;
     private const long ClosedToken = 1;
     private const int ServeAfterResetMs = 1_000;
+    private const int ServeAfterEndMs = 60_000;
 
     private readonly IShard _shard;
     private readonly ServerConnection _server;
@@ -25,6 +26,7 @@ internal sealed class MainEnd : IConnection, IWork
     private long _releasedBytes;
     private CloseReason? _close;     // the server has closed the connection
     private CloseReason? _closed;    // the socket has closed
+    private TimerId _closing;
     private bool _isPaused = true;
     private bool _isReportPosted;
 
@@ -124,14 +126,16 @@ internal sealed class MainEnd : IConnection, IWork
     }
 
     /// <summary>
-    /// As on a socket, a paused server learns of an orderly end only when it reads again. The timer lets the
-    /// posted work run first, such as the last requests of a producer with acks=0.
+    /// As on a socket, a paused server gets time to start the requests that it has, such as the last ones of
+    /// a producer with acks=0.
     /// </summary>
     private void PassCloseOn()
     {
-        if (_close is null && _closed is { } reason && (reason != CloseReason.Remote || !_isPaused))
+        if (_close is null && _closed is { } reason)
         {
-            _shard.SetTimer(_shard.Now.PlusMs(_isPaused ? ServeAfterResetMs : 0), this, ClosedToken);
+            var ms = !_isPaused ? 0 : reason == CloseReason.Remote ? ServeAfterEndMs : ServeAfterResetMs;
+            _shard.Cancel(_closing);
+            _closing = _shard.SetTimer(_shard.Now.PlusMs(ms), this, ClosedToken);
         }
     }
 

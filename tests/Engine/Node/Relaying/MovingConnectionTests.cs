@@ -49,6 +49,23 @@ public sealed class MovingConnectionTests
         Assert.Equal(values, bench.Fetched(client, "t"));
     });
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(3)]
+    public void A_close_keeps_records_with_acks_zero_that_wait_behind_another_request(int shards) => Each(
+        static (bench, client) =>
+        {
+            var producer = bench.Connect();
+            ErrorOf(bench, producer, bench.Produce("t", "first"));
+            producer.Send(NodeBench.Fetch("t", 1, waitMs: 300), FetchVersion, 0);
+            producer.Send(bench.Produce("t", "last", acks: 0), Version, 0);
+            bench.RunForMs(50);
+            producer.Close();
+            bench.RunForMs(1_000);
+            Assert.Equal(["first", "last"], bench.Fetched(client, "t"));
+        },
+        $"num.network.shards={shards}");
+
     [Fact]
     public void A_close_at_any_moment_releases_all_buffers() => Each(static (bench, _) =>
     {
