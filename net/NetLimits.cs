@@ -14,6 +14,9 @@ internal static class NetLimits
     /// <summary>The further units of a turn that may run between sockets, for other shards.</summary>
     public const int UnitsBetweenSockets = 2048;
 
+    /// <summary>The most bytes of free buffers that each network shard keeps.</summary>
+    public const long NetworkShardRetainedBytes = 24 * 1024 * 1024;
+
     /// <summary>
     /// The maximum number of ready sockets per turn. The rest are handled in the next turn.
     /// </summary>

@@ -52,6 +52,7 @@ internal sealed class NetworkShards(ShardHost main, ShardOptions options)
         {
             Id = main.Id with { Index = _shards.Count + 1 },
             LogDirectories = [],
+            RetainedBufferBytesMax = NetLimits.NetworkShardRetainedBytes,
             Trace = new ForwardedTrace(main),
         });
         shard.Start(static _ => { });

@@ -16,8 +16,9 @@ namespace Testbed.Node.Requests.Relaying;
 internal sealed class EarlyValidator(IShard shard, IShard mainShard)
 {
     private const int TopicsMax = 1_024;
+    private const int UnpackedAtOnceMaxBytes = 4 * 1024 * 1024;    // each shard keeps such a buffer
 
-    private readonly Dictionary<(string Name, Uuid Id), ProduceRules> _rules = [];
+    private readonly Dictionary<(string Name, Uuid Id), (ProduceRules Given, ProduceRules Own)> _rules = [];
     private readonly ByteBuffer _unpacked = new(shard.Buffers);
 
     /// <summary>Sends a topic's rules to this validator. Call it on the main shard.</summary>
@@ -27,7 +28,7 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
         {
             _rules.Clear();
         }
-        _rules[topic] = rules;
+        _rules[topic] = (rules, rules with { UnpackedAtOnceMaxBytes = UnpackedAtOnceMaxBytes });
     });
 
     /// <summary>Returns a verdict for each batch, or null if the frame is no Produce request.</summary>
@@ -37,7 +38,7 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
         {
             return null;
         }
-        var verdicts = new List<EarlyVerdict>(request.TopicData.Count);
+        var verdicts = new List<EarlyVerdict>(1);
         foreach (var topic in request.TopicData)
         {
             var key = (topic.Name, topic.TopicId);
@@ -45,7 +46,10 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
             foreach (var part in topic.PartitionData)
             {
                 var records = part.Records.Memory;
-                verdicts.Add(new EarlyVerdict(key, records, rules, FactsOf(records.Span, rules, version)));
+                if (records.Length >= BatchLayout.Records)    // the verdicts must not outgrow the request
+                {
+                    verdicts.Add(new(key, records, rules.Given, FactsOf(records.Span, rules.Own, version)));
+                }
             }
         }
         return verdicts;

@@ -13,12 +13,14 @@ namespace Testbed.Node.Requests.Relaying;
 internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isRandom) : IWork
 {
     private const int RoundMs = 100;
+    private const int StartPauseMs = 10_000;
     private const int RandomMoveOneIn = 3;
 
     private readonly NetworkShard?[] _networks = new NetworkShard?[networkShardCount];
     private readonly List<ConnectionMover> _listed = [];    // relayed, or with a large request in this round
     private long[] _busyTicks = [];                         // of each shard, at the start of the round
     private Instant _roundBegan;
+    private Instant _startsAgainAt;
     private int _otherRequestCount;                         // of the connections that are not listed
 
     /// <summary>Returns null if the broker has only its main shard.</summary>
@@ -32,8 +34,12 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     }
 
     /// <summary>Returns a network shard, and starts it if needed. Returns null if it cannot start.</summary>
-    public NetworkShard? Start(int index) =>
+    public NetworkShard? Start(int index)
+    {
         _networks[index - 1] ??= main.StartNetworkShard() is { } shard ? new NetworkShard(shard) : null;
+        _startsAgainAt = _networks[index - 1] is null ? main.Now.PlusMs(StartPauseMs) : _startsAgainAt;
+        return _networks[index - 1];
+    }
 
     public void OnServed(ConnectionMover connection, long bytes)
     {
@@ -105,10 +111,13 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
         var ticks = Math.Max(1, main.Now.Ticks - _roundBegan.Ticks);
         var busyTicks = ReadBusyTicks().Zip(_busyTicks, (now, then) => Math.Clamp(now - then, 0, ticks));
         return ShardPlacement.Decide(
-            [.. busyTicks.Select(busy => (int)(busy * 100 / ticks))],
+            [.. busyTicks.Select((busy, index) => CannotStart(index) ? 100 : (int)(busy * 100 / ticks))],
             [.. _listed.Select(static it => new ConnectionLoad(it.Destination, it.RequestCount, it.Bytes))],
             _otherRequestCount);
     }
+
+    private bool CannotStart(int index) =>
+        index > 0 && _networks[index - 1] is null && main.Now < _startsAgainAt;
 
     private int[] PlaceAtRandom() =>
     [

@@ -40,12 +40,13 @@ public static class ShardPlacement
         foreach (var index in Enumerable.Range(0, places.Length).OrderByDescending(index => shares[index]))
         {
             var (connection, share, from) = (connections[index], shares[index], connections[index].Shard);
-            var idlest = Array.IndexOf(loads, loads.Min());
+            var calm = Array.FindIndex(loads, load => load + share <= Calm);    // so that few shards start
+            var to = calm >= 0 ? calm : Array.IndexOf(loads, loads.Min());
             var isRelief = busyPercents[from] * Percent >= Busy && loads[from] > Calm && share > 0
-                && loads[idlest] + share + GainMin <= loads[from];
+                && loads[to] + share + GainMin <= loads[from];
             places[index] =
                 connection.Bytes < connection.RequestsCost || (from != 0 && loads[0] + share <= Calm) ? 0
-                : isRelief ? idlest
+                : isRelief ? to
                 : from;
             loads[from] -= share;
             loads[places[index]] += share;

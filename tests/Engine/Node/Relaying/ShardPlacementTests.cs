@@ -12,6 +12,7 @@ public sealed class ShardPlacementTests
     [InlineData(new[] { 100, 0 }, new[] { 1, 0 }, new[] { 1, 0 })]         // a move would only shift the load
     [InlineData(new[] { 100, 0 }, new[] { 2, 0 }, new[] { 1, 1 })]
     [InlineData(new[] { 100, 0, 0 }, new[] { 3, 0, 0 }, new[] { 1, 1, 1 })]
+    [InlineData(new[] { 100, 0, 0, 0 }, new[] { 10, 0, 0, 0 }, new[] { 4, 4, 2, 0 })]
     [InlineData(new[] { 100, 90 }, new[] { 4, 4 }, new[] { 4, 4 })]        // even enough
     [InlineData(new[] { 80, 100, 0 }, new[] { 0, 2, 0 }, new[] { 0, 1, 1 })]
     [InlineData(new[] { 10, 20 }, new[] { 2, 6 }, new[] { 8, 0 })]         // the load has fallen
