@@ -17,7 +17,24 @@ namespace Testbed.Sim.Plans;
 public static class PlanText
 {
     /// <exception cref="PlanException">The text is not a valid plan.</exception>
-    public static Plan Read(string text) => Read(text, Options());
+    public static Plan Read(string text)
+    {
+        var options = Options();
+        try
+        {
+            CheckVersion(text);
+            var plan = JsonSerializer.Deserialize<Plan>(text, options)
+                ?? throw new PlanException("The plan is empty.");
+            CheckLists(plan);
+            PlanCheck.Check(plan);
+            return plan;
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            // The serializer throws NotSupportedException for a client without "kind".
+            throw new PlanException($"Invalid plan: {PlanMistake.Explain(text, error, options)}");
+        }
+    }
 
     /// <summary>
     /// Returns an object to keep while many plans are read or run. Without it, each garbage collection
@@ -91,24 +108,6 @@ public static class PlanText
         AllowTrailingCommas = true,
         CommentHandling = JsonCommentHandling.Skip,
     });
-
-    private static Plan Read(string text, JsonSerializerOptions options)
-    {
-        try
-        {
-            CheckVersion(text);
-            var plan = JsonSerializer.Deserialize<Plan>(text, options)
-                ?? throw new PlanException("The plan is empty.");
-            CheckLists(plan);
-            PlanCheck.Check(plan);
-            return plan;
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            // The serializer throws NotSupportedException for a client without "kind".
-            throw new PlanException($"Invalid plan: {PlanMistake.Explain(text, error, options)}");
-        }
-    }
 
     private static JsonSerializerOptions Options() => new()
     {
