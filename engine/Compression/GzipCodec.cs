@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.IO.Compression;
+using System.IO.Hashing;
 
 namespace Testbed.Compression;
 
@@ -71,7 +72,7 @@ internal static class GzipCodec
         }
         var trailer = inflater.Rest;
         var unpacked = output.Written[start..];
-        if (!TrySkipTrailer(ref trailer, Crc32.Of(unpacked), unpacked.Length))
+        if (!TrySkipTrailer(ref trailer, Crc32.HashToUInt32(unpacked), unpacked.Length))
         {
             return DecompressStatus.Corrupt;
         }
@@ -132,8 +133,8 @@ internal static class GzipCodec
         {
             return false;
         }
-        var isRight =
-            BinaryPrimitives.ReadUInt16LittleEndian(input[at..]) == (Crc32.Of(input[..at]) & 0xFFFF);
+        var crc = Crc32.HashToUInt32(input[..at]) & 0xFFFF;
+        var isRight = BinaryPrimitives.ReadUInt16LittleEndian(input[at..]) == crc;
         at += sizeof(ushort);
         return isRight;
     }

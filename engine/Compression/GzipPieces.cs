@@ -1,4 +1,5 @@
 using System;
+using System.IO.Hashing;
 
 namespace Testbed.Compression;
 
@@ -6,10 +7,10 @@ namespace Testbed.Compression;
 internal ref struct GzipPieces(ReadOnlySpan<byte> input, ByteBuffer output, int pieceBytes)
 {
     private readonly Span<ushort> _scratch = new ushort[Inflater.ScratchSize];
+    private readonly Crc32 _crc = new();    // of the member's output so far
     private ReadOnlySpan<byte> _input = input;    // starts at the current gzip member
     private Inflater _inflater;
     private bool _isInMember;
-    private uint _crc;           // CRC of the member's output so far
     private long _sizeBytes;     // size of the member's output so far
 
     public DecompressStatus? Step()
@@ -21,12 +22,13 @@ internal ref struct GzipPieces(ReadOnlySpan<byte> input, ByteBuffer output, int 
                 return DecompressStatus.Corrupt;
             }
             _inflater = new Inflater(_input[headerBytes..], output, Array.MaxLength / 2, _scratch);
-            (_isInMember, _crc, _sizeBytes) = (true, 0, 0);
+            (_isInMember, _sizeBytes) = (true, 0);
+            _crc.Reset();
         }
         var from = output.Length;
         var status = _inflater.Step(pieceBytes);
         var piece = output.Written[from..];
-        _crc = Crc32.Of(piece, _crc);
+        _crc.Append(piece);
         _sizeBytes += piece.Length;
         return status == DecompressStatus.Ok ? EndMember() : status;
     }
@@ -37,7 +39,7 @@ internal ref struct GzipPieces(ReadOnlySpan<byte> input, ByteBuffer output, int 
     {
         _input = _inflater.Rest;
         _isInMember = false;
-        if (!GzipCodec.TrySkipTrailer(ref _input, _crc, _sizeBytes))
+        if (!GzipCodec.TrySkipTrailer(ref _input, _crc.GetCurrentHashAsUInt32(), _sizeBytes))
         {
             return DecompressStatus.Corrupt;
         }

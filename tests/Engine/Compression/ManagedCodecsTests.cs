@@ -14,6 +14,7 @@ public sealed class ManagedCodecsTests
     [InlineData("Testbed.Compression")]
     [InlineData("K4os.Compression.LZ4")]
     [InlineData("Snappier")]
+    [InlineData("System.IO.Hashing")]
     [InlineData("ZstdSharp")]
     public void Codecs_call_no_native_library(string name)
     {
