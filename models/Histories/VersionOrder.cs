@@ -9,7 +9,7 @@ namespace Testbed.Models.Histories;
 internal sealed class VersionOrder
 {
     private readonly HistoryPartition _partition;
-    private readonly List<HistoryPosition> _positions = [];
+    private readonly List<HistoryPosition> _positions;
 
     public VersionOrder(HistoryPartition partition)
     {
@@ -17,14 +17,16 @@ internal sealed class VersionOrder
         var told = partition.Positions.FindAll(
             static one => one.IsPolled ? !one.Record.IsFailed : one.Record.Sender!.IsCommitted);
         told.Sort();
-        _positions.Capacity = told.Count;
-        foreach (var position in told)
+        var count = 0;
+        for (var index = 0; index < told.Count; index++)
         {
-            if (_positions.Count == 0 || _positions[^1].CompareTo(position) != 0)
+            if (count == 0 || told[count - 1].CompareTo(told[index]) != 0)
             {
-                _positions.Add(position);
+                told[count++] = told[index];
             }
         }
+        told.RemoveRange(count, told.Count - count);
+        _positions = told;
     }
 
     /// <summary>The distinct pairs of offset and record, sorted by offset.</summary>

@@ -25,5 +25,5 @@ public sealed record PartitionDecision(
     bool IsUnclean)
 {
     /// <summary>The replicas that can be elected without data loss.</summary>
-    internal IReadOnlyList<NodeId> Members { get; } = [.. Isr.Concat(Eligible)];
+    internal NodeId[] Members { get; } = [.. Isr.Concat(Eligible)];
 }

@@ -88,13 +88,13 @@ public static class PlanText
     public static IReadOnlyList<KeyValuePair<string, string>> FieldsOf(Fault fault)
     {
         var told = new List<KeyValuePair<string, string>>();
-        var options = Options();
-        foreach (var (name, value) in JsonSerializer.SerializeToNode(fault, options)!.AsObject())
+        using var fields = JsonSerializer.SerializeToDocument(fault, FaultKinds.Of(fault).Type, Options());
+        foreach (var field in fields.RootElement.EnumerateObject())
         {
-            if (name is not (FaultConverter.Kind or "id" or "atMs"))
+            if (field.Name is not ("id" or "atMs") and var name)
             {
-                var text = value is JsonValue ? value.ToString() : value?.ToJsonString(options);
-                told.Add(new KeyValuePair<string, string>(name, text ?? ""));
+                var isText = field.Value.ValueKind == JsonValueKind.String;
+                told.Add(new(name, isText ? field.Value.GetString()! : field.Value.GetRawText()));
             }
         }
         return told;

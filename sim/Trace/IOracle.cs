@@ -8,15 +8,25 @@ namespace Testbed.Sim;
 /// </summary>
 public interface IOracle
 {
-    /// <summary>
-    /// False if the oracle ignores the events of each append and fetch, which are most events of a run:
-    /// BatchAppended, LogWritten, FollowerFetched, HighWatermarkMoved and AppendAcknowledged.
-    /// </summary>
-    bool ReadsAppends => true;
+    /// <summary>Lets an oracle decline the events of appends and fetches, which are most events.</summary>
+    AppendEvents Reads => AppendEvents.All;
 
     /// <summary>
     /// Called for each trace event of a node, including <see cref="NodeStarted"/> and
     /// <see cref="NodeCrashed"/>. <paramref name="time"/> is simulation time.
     /// </summary>
     void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened);
+}
+
+/// <summary>
+/// Selects among BatchAppended, LogWritten, FollowerFetched, HighWatermarkMoved and AppendAcknowledged.
+/// </summary>
+public enum AppendEvents
+{
+    None,
+
+    /// <summary>Only BatchAppended.</summary>
+    Batches,
+
+    All,
 }

@@ -16,6 +16,7 @@ public sealed class WorldTrace
 
     // A delegate is called faster than an interface that has dozens of implementations.
     private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _oracles = [];
+    private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _batchOracles = [];
     private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _appendOracles = [];
     private readonly List<IDiskWatcher> _diskWatchers = [];
     private readonly List<ISendWatcher> _sendWatchers = [];
@@ -36,7 +37,11 @@ public sealed class WorldTrace
     public void AddOracle(IOracle oracle)
     {
         _oracles.Add(oracle.OnTrace);
-        if (oracle.ReadsAppends)
+        if (oracle.Reads != AppendEvents.None)
+        {
+            _batchOracles.Add(oracle.OnTrace);
+        }
+        if (oracle.Reads == AppendEvents.All)
         {
             _appendOracles.Add(oracle.OnTrace);
         }
@@ -71,9 +76,13 @@ public sealed class WorldTrace
             return;
         }
         ITraceEvent boxed = happened;
-        var isOfAppend = boxed
-            is BatchAppended or LogWritten or FollowerFetched or HighWatermarkMoved or AppendAcknowledged;
-        foreach (var oracle in isOfAppend ? _appendOracles : _oracles)
+        var readers = boxed switch
+        {
+            BatchAppended => _batchOracles,
+            LogWritten or FollowerFetched or HighWatermarkMoved or AppendAcknowledged => _appendOracles,
+            _ => _oracles,
+        };
+        foreach (var oracle in readers)
         {
             oracle(_world, node, _world.Now, boxed);
         }

@@ -27,7 +27,7 @@ internal sealed record ClientContext(
     {
         if (Cluster.KnownLeader(partition) is { IsFound: true } known)
         {
-            _leaders[partition] = known.Leader.Node;
+            return _leaders[partition] = known.Leader.Node;
         }
         return _leaders.TryGetValue(partition, out var leader) ? leader : Expected.HolderOf(partition);
     }

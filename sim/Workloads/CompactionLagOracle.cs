@@ -10,7 +10,7 @@ namespace Testbed.Sim.Workloads;
 /// </summary>
 internal sealed class CompactionLagOracle(ExpectedState expected) : IOracle
 {
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -20,6 +20,8 @@ internal sealed class TombstonesStay(ExpectedState expected) : IOracle
 
     private readonly OrderedMap<(TopicPartition Partition, int Node), Log> _logs = [];
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

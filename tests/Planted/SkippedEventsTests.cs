@@ -8,18 +8,21 @@ namespace Testbed.Tests.Planted;
 /// <summary>A check of an event that its oracle has declined could never fail.</summary>
 public sealed class SkippedEventsTests
 {
-    [Fact]
-    public void An_oracle_that_declines_appends_names_none_of_their_events()
+    private const string AfterBatch =
+        "LogWritten|FollowerFetched|HighWatermarkMoved|AppendAcknowledged|LogFacts";
+
+    [Theory]
+    [InlineData("None", "BatchAppended|" + AfterBatch)]
+    [InlineData("Batches", AfterBatch)]
+    public void An_oracle_names_none_of_the_events_that_it_declines(string reads, string declined)
     {
         var declining = Directory
             .GetFiles(Path.Combine(RepositoryFolder.Root, "sim"), "*.cs", SearchOption.AllDirectories)
             .Select(File.ReadAllText)
-            .Where(static source => source.Contains("ReadsAppends => false"))
+            .Where(source => source.Contains($"Reads => AppendEvents.{reads}"))
             .ToList();
 
         Assert.NotEmpty(declining);
-        Assert.All(declining, static source => Assert.DoesNotMatch(
-            @"\b(BatchAppended|LogWritten|FollowerFetched|HighWatermarkMoved|AppendAcknowledged|LogFacts)\b",
-            source));
+        Assert.All(declining, source => Assert.DoesNotMatch($@"\b({declined})\b", source));
     }
 }

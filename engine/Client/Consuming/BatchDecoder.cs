@@ -12,6 +12,7 @@ namespace Testbed.Client;
 internal sealed class BatchDecoder(IBuffers buffers)
 {
     private const int PartRecordsMax = 1_000_000;
+    private const int ReservedRecordsMax = 1_000;    // the header's count is not verified yet
     private const int NamesKept = 16;
     private const int NameKeptMaxBytes = 128;
 
@@ -43,6 +44,7 @@ internal sealed class BatchDecoder(IBuffers buffers)
         var isPlain = batch.Attributes.CodecId == (int)CompressionCodec.None;
         var body = isPlain ? bytes[BatchLayout.Records..] : records.ToArray();
         var countBefore = into.Count;
+        into.EnsureCapacity(countBefore + Math.Clamp(batch.RecordsCount, 0, ReservedRecordsMax));
         var reader = new RecordReader(body.Span, batch.RecordsCount);
         while (reader.TryRead(out var record))
         {

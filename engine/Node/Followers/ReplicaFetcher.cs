@@ -199,7 +199,15 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
     /// </summary>
     private async EngineTask FinishPendingWrites()
     {
-        foreach (var part in _partitions.Values.Where(static part => !part.IsWritten).ToList())
+        var unwritten = new List<FollowedPartition>();
+        foreach (var part in _partitions.Values)
+        {
+            if (!part.IsWritten)
+            {
+                unwritten.Add(part);
+            }
+        }
+        foreach (var part in unwritten)
         {
             _ = await part.Partition.Log.Finish();
         }

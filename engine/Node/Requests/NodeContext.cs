@@ -20,7 +20,7 @@ namespace Testbed.Node.Requests;
 /// <summary>The state that all request handlers of a node share: settings, metadata and partitions.</summary>
 public sealed class NodeContext
 {
-    private readonly SortedDictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, TopicSettings> _topicSettings = new(StringComparer.Ordinal);
     private BrokerValues? _values;
 
     // The dynamic configs that _values was built from: per-broker in _own, cluster-wide in _ofAll.

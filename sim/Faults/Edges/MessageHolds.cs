@@ -26,7 +26,7 @@ internal sealed class MessageHolds(FaultInjector scene) : IMessageWatcher, IOrac
     /// </summary>
     public NodeId? JoinerOf(NodeId leader) => _joiners.GetValueOrDefault(leader.Value);
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -18,7 +18,7 @@ internal sealed class AclsDecide(World world, Plan plan, AccessVersions versions
 {
     public const string PromiseId = "A2";
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

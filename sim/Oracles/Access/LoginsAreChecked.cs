@@ -20,7 +20,7 @@ internal sealed class LoginsAreChecked(World world, Plan plan, AccessVersions ve
     // By salt and password, because deriving a key takes milliseconds.
     private readonly SortedDictionary<string, byte[]> _storedKeys = new(StringComparer.Ordinal);
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     /// <summary>The passwords of super users never change, so brokers must always accept them.</summary>
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)

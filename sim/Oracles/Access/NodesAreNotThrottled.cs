@@ -12,7 +12,7 @@ internal sealed class NodesAreNotThrottled : IOracle
 {
     public const string PromiseId = "Q2";
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -34,7 +34,7 @@ internal sealed class QuotasHold(World world, Plan plan, AccessVersions versions
     /// <summary>The end of the last throttle time of the ordinary clients.</summary>
     public Instant AppThrottledUntil { get; private set; }
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

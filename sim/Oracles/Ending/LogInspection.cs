@@ -22,6 +22,8 @@ public sealed class LogInspection : IOracle, IDiskWatcher
     // The partitions that were compacted on any node.
     private readonly SortedSet<string> _compacted = new(StringComparer.Ordinal);
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is ReplicaReplaced { Partition: var replaced })

@@ -28,6 +28,8 @@ public sealed class GroupOracle(ReplicaLogs replicas, Func<MetadataImage> newest
         new OffsetsAreLogged(), new MembersAreLogged(),
     ];
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

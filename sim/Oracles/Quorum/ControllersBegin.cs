@@ -17,6 +17,8 @@ public sealed class ControllersBegin : IOracle
 
     private readonly SortedDictionary<int, Offset> _starts = [];    // the start offset of each epoch
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is BatchAppended batch && batch.Partition.Topic == MetadataQuorum.Topic)

@@ -22,7 +22,7 @@ public sealed class LossesAreRemembered : IOracle
     private readonly SortedSet<int> _incomplete = [];    // nodes whose current incarnation may lack records
     private readonly SortedSet<Uuid> _registering = [];    // those incarnations, until they are registered
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

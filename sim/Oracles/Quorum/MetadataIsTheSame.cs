@@ -16,6 +16,8 @@ public sealed class MetadataIsTheSame : IOracle
 
     private readonly Dictionary<(int Epoch, long Offset), (uint Crc, NodeId Node)> _batches = [];
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is not BatchAppended batch

@@ -15,7 +15,7 @@ public sealed class MetadataStops : IOracle
 
     private readonly SortedSet<int> _stopped = [];    // ids of failed nodes, until they restart
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

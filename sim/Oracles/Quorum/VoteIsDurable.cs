@@ -16,7 +16,7 @@ public sealed class VoteIsDurable : IOracle
     private const string PromiseId = "K2";
     private const string StateFile = $"{MetadataQuorum.Directory}/quorum-state";
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -23,6 +23,8 @@ public sealed class VotersChangeInTurn(ReplicaLogs logs) : IOracle
     private readonly List<VotersAppended> _open = [];    // changes neither committed nor overwritten
     private VoterSet? _voters;                                         // the last committed voter set
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

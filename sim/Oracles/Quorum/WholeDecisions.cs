@@ -17,6 +17,8 @@ public sealed class WholeDecisions : IOracle
 
     private readonly HashSet<long> _ends = [];    // end offsets of the metadata batches of all nodes
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         if (happened is BatchAppended batch && batch.Partition.Topic == MetadataQuorum.Topic)

@@ -17,6 +17,8 @@ public sealed class EpochStateStays : IOracle
 
     private readonly SortedDictionary<(int Node, TopicPartition Partition), LeaderEpoch> _epochs = [];
 
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

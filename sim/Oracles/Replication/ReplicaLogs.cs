@@ -24,6 +24,8 @@ public sealed class ReplicaLogs : IOracle
         return log;
     }
 
+    AppendEvents IOracle.Reads => AppendEvents.Batches;
+
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {
         switch (happened)

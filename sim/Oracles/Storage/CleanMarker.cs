@@ -26,7 +26,7 @@ public sealed class CleanMarker : IOracle, IDiskWatcher
     // The logs and disks that went offline in the current incarnation.
     private readonly SortedSet<(int Node, string Name)> _offline = [];
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -9,7 +9,7 @@ public sealed class CleaningLeavesActive : IOracle
 {
     public const string PromiseId = "P3";
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

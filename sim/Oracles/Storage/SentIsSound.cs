@@ -14,7 +14,7 @@ public sealed class SentIsSound : IOracle, ISendWatcher
     private readonly SortedDictionary<int, Instant> _startedAt = [];
     private readonly StoredSum _sum = new();
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

@@ -17,6 +17,7 @@ namespace Testbed.Sim.Oracles;
 public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
 {
     private readonly Dictionary<int, OrderedMap<TopicPartition, StoredLog>> _nodes = [];
+    private (SimNode? Node, TopicPartition Partition, StoredLog Log) _last;    // records come in runs
 
     /// <summary>Whether the topic is synced before it acknowledges.</summary>
     public bool IsSynced(string topic) => isSyncedTopic(topic);
@@ -79,6 +80,10 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
 
     private StoredLog Of(SimNode node, TopicPartition partition)
     {
+        if (_last.Node == node && _last.Partition == partition)
+        {
+            return _last.Log;
+        }
         if (!_nodes.TryGetValue(node.Id.Value, out var logs))
         {
             logs = [];
@@ -89,6 +94,7 @@ public sealed class StoredLogs(Func<string, bool> isSyncedTopic) : IOracle
             log = new StoredLog(node, partition.ToString(), isSyncedTopic(partition.Topic));
             logs.Add(partition, log);
         }
+        _last = (node, partition, log);
         return log;
     }
 }

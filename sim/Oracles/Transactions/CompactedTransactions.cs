@@ -13,7 +13,7 @@ namespace Testbed.Sim.Oracles;
 /// </summary>
 internal sealed class CompactedTransactions(TransactionSteps steps) : IOracle
 {
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

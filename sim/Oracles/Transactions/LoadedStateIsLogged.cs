@@ -19,7 +19,7 @@ internal sealed class LoadedStateIsLogged(TransactionSteps steps, ReplicaLogs re
     // By partition, the transactional ids that a coordinator has written.
     private readonly SortedDictionary<TopicPartition, SortedSet<string>> _ids = [];
 
-    bool IOracle.ReadsAppends => false;
+    AppendEvents IOracle.Reads => AppendEvents.None;
 
     public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
     {

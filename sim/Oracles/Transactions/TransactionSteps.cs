@@ -20,7 +20,7 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
     public const string StateTopic = "__transaction_state";
 
     private readonly TransactionTrace _trace = new();
-    private readonly SortedDictionary<TopicPartition, CommittedTransactions> _partitions = [];
+    private readonly OrderedMap<TopicPartition, CommittedTransactions> _partitions = [];
     private readonly Dictionary<TopicPartition, BatchAppended> _lastCommitted = [];
     private readonly SortedDictionary<string, TransactionEntry> _entries = new(StringComparer.Ordinal);
     private readonly SortedDictionary<long, BegunTransaction> _latest = [];    // by producer id
@@ -41,7 +41,7 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
     public SortedDictionary<string, TransactionEntry> Entries => _entries;
 
     /// <summary>The partitions to which a transaction has appended.</summary>
-    public SortedDictionary<TopicPartition, CommittedTransactions> Partitions => _partitions;
+    public OrderedMap<TopicPartition, CommittedTransactions> Partitions => _partitions;
 
     public IReadOnlyList<ModelOpenTxn> OpenTransactions() => _trace.OpenTransactions();
 
@@ -71,8 +71,9 @@ internal sealed class TransactionSteps(ReplicaLogs replicas) : IOracle
                 States.OnAppended(node, batch);
                 break;
             case TransactionalBatchAppended appended:
-                _partitions.TryAdd(appended.Partition, new CommittedTransactions());
-                _partitions[appended.Partition].OnAppended(appended);
+                var partition = _partitions.GetValueOrDefault(appended.Partition)
+                    ?? (_partitions[appended.Partition] = new CommittedTransactions());
+                partition.OnAppended(appended);
                 _lastCommitted.TryAdd(appended.Partition, default);
                 break;
             case LogOpened opened:

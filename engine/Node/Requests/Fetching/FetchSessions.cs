@@ -17,7 +17,7 @@ public sealed class FetchSessions(int slots, Prng random)
     private const int NoSession = -1;
     private const short FirstVersionWithTopicIds = 13;
 
-    private readonly SortedDictionary<int, Session> _byId = [];
+    private readonly OrderedMap<int, Session> _byId = [];
 
     public int Count => _byId.Count;
 
