@@ -74,6 +74,9 @@ public sealed class SimShard : IShard
 
     public ITrace Trace { get; }
 
+    /// <summary>While this is set, no further network shard can start.</summary>
+    public bool RefusesThreads { get; set; }
+
     internal World World { get; }
 
     /// <summary>No work of this shard runs before this time.</summary>
@@ -126,8 +129,12 @@ public sealed class SimShard : IShard
 
     public bool Cancel(TimerId timer) => MayAct() && World.Remove(new HeapHandle(timer.Slot, timer.Version));
 
-    public IShard StartNetworkShard()
+    public IShard? StartNetworkShard()
     {
+        if (RefusesThreads)
+        {
+            return null;
+        }
         _networkShards.Add(new SimNetworkShard(this, _networkShards.Count + 1));
         return _networkShards[^1];
     }

@@ -17,7 +17,7 @@ internal sealed class MainEnd : IConnection, IWork
     private readonly IShard _shard;
     private readonly ServerConnection _server;
     private readonly ConnectionMover _mover;
-    private readonly NetworkShard _network;
+    private readonly IShard _network;
     private readonly SocketEnd _other;    // use it only inside messages
     private readonly Queue<LentPiece> _lent = new();
     private readonly List<LentPiece> _unreported = [];    // the last pieces of _lent
@@ -31,15 +31,15 @@ internal sealed class MainEnd : IConnection, IWork
     private bool _isReportPosted;
 
     /// <summary>Sends a detached socket to a network shard, with the start of its next request.</summary>
-    public MainEnd(ConnectionMover mover, NetworkShard network, IConnection socket, byte[] partial)
+    public MainEnd(ConnectionMover mover, IShard network, IConnection socket, byte[] partial)
     {
         (_mover, _server, _shard, _network) = (mover, mover.Server, mover.Server.Shard, network);
         (Remote, PartialBytes) = (socket.Remote, partial.Length);
-        _other = new SocketEnd(network.Shard, socket, _shard, this, mover.FrameMaxBytes)
+        _other = new SocketEnd(network, socket, _shard, this, mover.FrameMaxBytes)
         {
             ReportsEachReceive = _server.Partials is not null,
         };
-        _shard.SendTo(network.Shard, () => _other.Open(partial));
+        _shard.SendTo(network, () => _other.Open(partial));
     }
 
     public NetworkAddress Remote { get; }
@@ -74,7 +74,7 @@ internal sealed class MainEnd : IConnection, IWork
     }
 
     /// <summary>Asks for the socket. The answer follows the last report with requests.</summary>
-    public void Recall() => _shard.SendTo(_network.Shard, _other.Leave);
+    public void Recall() => _shard.SendTo(_network, _other.Leave);
 
     /// <param name="partial">The start of the next request; null if the socket cannot leave.</param>
     public void OnRecallAnswered(byte[]? partial) => _mover.OnRecallAnswered(partial, _close);
@@ -87,7 +87,7 @@ internal sealed class MainEnd : IConnection, IWork
 
     public void OnReport(SocketReport report)
     {
-        (_closed, PartialBytes, _network.BusyTicks) = (report.Closed, report.PartialBytes, report.BusyTicks);
+        (_closed, PartialBytes) = (report.Closed, report.PartialBytes);
         var hadOutput = UnsentBytes > 0;
         ReleaseUpTo(report.Closed is null ? report.SentBytes : _queuedBytes);
         if (hadOutput && UnsentBytes == 0 && _close is null)
@@ -122,7 +122,7 @@ internal sealed class MainEnd : IConnection, IWork
         var report = new MainReport([.. _unreported], [.. _finished], _isPaused, _close);
         _unreported.Clear();
         _finished.Clear();
-        _shard.SendTo(_network.Shard, () => _other.OnReport(report));
+        _shard.SendTo(_network, () => _other.OnReport(report));
     }
 
     /// <summary>

@@ -16,9 +16,11 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     private const int StartPauseMs = 10_000;
     private const int RandomMoveOneIn = 3;
 
-    private readonly NetworkShard?[] _networks = new NetworkShard?[networkShardCount];
+    private readonly IShard?[] _networks = new IShard?[networkShardCount];
+    private readonly long[] _reportedTicks = new long[networkShardCount];
     private readonly List<ConnectionMover> _listed = [];    // relayed, or with a large request in this round
     private long[] _busyTicks = [];                         // of each shard, at the start of the round
+    private int _awaitedCount;                              // network shards that have not reported
     private Instant _roundBegan;
     private Instant _startsAgainAt;
     private int _otherRequestCount;                         // of the connections that are not listed
@@ -34,9 +36,9 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     }
 
     /// <summary>Returns a network shard, and starts it if needed. Returns null if it cannot start.</summary>
-    public NetworkShard? Start(int index)
+    public IShard? Start(int index)
     {
-        _networks[index - 1] ??= main.StartNetworkShard() is { } shard ? new NetworkShard(shard) : null;
+        _networks[index - 1] ??= main.StartNetworkShard();
         _startsAgainAt = _networks[index - 1] is null ? main.Now.PlusMs(StartPauseMs) : _startsAgainAt;
         return _networks[index - 1];
     }
@@ -58,8 +60,43 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
         }
     }
 
-    /// <summary>Ends a round.</summary>
+    /// <summary>
+    /// Asks the network shards for their load. The round lasts until all have reported, because a shard in a
+    /// long unit of work would look idle.
+    /// </summary>
     void IWork.Run(long token)
+    {
+        foreach (var (index, network) in _networks.Index())
+        {
+            if (network is not null && !isRandom)
+            {
+                _awaitedCount++;
+                main.SendTo(network, () => ReportLoad(network, index));
+            }
+        }
+        if (_awaitedCount == 0)
+        {
+            EndRound();
+        }
+    }
+
+    /// <summary>Runs on the network shard.</summary>
+    private void ReportLoad(IShard network, int index)
+    {
+        var busyTicks = network.BusyTicks;
+        network.SendTo(main, () => OnLoadReported(index, busyTicks));
+    }
+
+    private void OnLoadReported(int index, long busyTicks)
+    {
+        _reportedTicks[index] = busyTicks;
+        if (--_awaitedCount == 0)
+        {
+            EndRound();
+        }
+    }
+
+    private void EndRound()
     {
         _listed.RemoveAll(static it => it.Server.IsClosed);
         foreach (var (connection, shard) in _listed.Zip(isRandom ? PlaceAtRandom() : PlaceByLoad()))
@@ -104,7 +141,7 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
         main.SetTimer(main.Now.PlusMs(RoundMs), this, 0);
     }
 
-    private long[] ReadBusyTicks() => [main.BusyTicks, .. _networks.Select(static it => it?.BusyTicks ?? 0)];
+    private long[] ReadBusyTicks() => [main.BusyTicks, .. _reportedTicks];
 
     private int[] PlaceByLoad()
     {
@@ -126,13 +163,4 @@ internal sealed class ShardBalancer(IShard main, int networkShardCount, bool isR
     ];
 
     private int RandomShard() => main.Random("shard choices").Below(_networks.Length + 1);
-}
-
-/// <summary>What the main shard knows of a network shard.</summary>
-internal sealed class NetworkShard(IShard shard)
-{
-    public IShard Shard => shard;
-
-    /// <summary>The shard's <see cref="IShard.BusyTicks"/> in its latest report.</summary>
-    public long BusyTicks { get; set; }
 }

@@ -129,7 +129,6 @@ internal sealed class SocketEnd(
             HasReceived = _hasReceived,
             PartialBytes = _frames.PartialBytes,
             Malformed = _malformed,
-            BusyTicks = shard.BusyTicks,
         };
         (_isReportDue, _hasReceived) = (false, false);
         _unreported.Clear();
@@ -189,6 +188,4 @@ internal readonly record struct SocketReport(RelayedRequest[] Requests, long Sen
     public int PartialBytes { get; init; }
 
     public MalformedReason? Malformed { get; init; }
-
-    public long BusyTicks { get; init; }
 }

@@ -161,19 +161,42 @@ public sealed class MovingConnectionTests
     public void Load_moves_only_connections_with_large_requests(int bytes, bool moves)
     {
         var bench = new NodeBench(1, "num.network.shards=1");
-        RawClient[] clients = [bench.Connect(), bench.Connect()];
-        bench.CreateTopic(clients[0], "t");
-        for (var i = 0; i < 300; i++)
-        {
-            ErrorOf(bench, clients[i % 2], bench.Produce("t", new string('v', bytes)));
-            bench.RunForMs(5);
-        }
+        bench.CreateTopic(bench.Connect(), "t");
+        Load(bench, bytes);
         bench.RunForMs(2_000);
 
         var marks = bench.World.Trace.Marks;
         Assert.Equal(moves, marks.ContainsKey("connection-relayed"));
         Assert.Equal(
             marks.GetValueOrDefault("connection-relayed"), marks.GetValueOrDefault("connection-returned"));
+    }
+
+    [Fact]
+    public void The_main_shard_serves_all_load_until_a_network_shard_can_start()
+    {
+        var bench = new NodeBench(1, "num.network.shards=1");
+        bench.CreateTopic(bench.Connect(), "t");
+        var main = bench.World.Node(new NodeId(1)).Shard!;
+
+        main.RefusesThreads = true;
+        Load(bench, 20_000);
+        Assert.DoesNotContain("connection-relayed", bench.World.Trace.Marks.Keys);
+
+        main.RefusesThreads = false;
+        bench.RunForMs(10_000);
+        Load(bench, 20_000);
+        Assert.Contains("connection-relayed", bench.World.Trace.Marks.Keys);
+    }
+
+    private static void Load(NodeBench bench, int bytes)
+    {
+        RawClient[] clients = [bench.Connect(), bench.Connect()];
+        for (var i = 0; i < 300; i++)
+        {
+            var request = bench.Produce("t", new string('v', bytes));
+            Assert.Equal(ErrorCode.None, ErrorOf(bench, clients[i % 2], request));
+            bench.RunForMs(5);
+        }
     }
 
     private static ErrorCode ErrorOf(NodeBench bench, RawClient client, ProduceRequest request) =>
