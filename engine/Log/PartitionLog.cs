@@ -151,13 +151,13 @@ public sealed class PartitionLog
     /// Appends a batch as follower, unchanged, so that the log matches the leader's byte for byte. Compaction
     /// on the leader may have left an offset gap before the batch.
     /// </summary>
-    public AppendedBatch AppendCopy(Memory<byte> batch)
+    public AppendedBatch AppendCopy(Memory<byte> batch, Lease? owner = null)
     {
         Invariant.Assert(!IsOffline);
         var stored = StoredBatch.Read(batch.Span);
         Invariant.Assert(stored.BaseOffset >= EndOffset);
         Invariant.Assert(stored.Epoch >= Epochs.Latest);
-        return Add(stored, batch, null);
+        return Add(stored, batch, owner);
     }
 
     private AppendedBatch Add(in StoredBatch stored, Memory<byte> batch, Lease? owner)

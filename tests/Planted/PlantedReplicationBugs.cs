@@ -10,6 +10,7 @@ internal static class PlantedReplicationBugs
 {
     private const string LeaderCore = "engine/Node/Replication/LeaderCore.cs";
     private const string FollowedPartition = "engine/Node/Followers/FollowedPartition.cs";
+    private const string Fetcher = "engine/Node/Followers/ReplicaFetcher.cs";
     private const int Most = 5;
 
     public static IReadOnlyList<PlantedBug> All { get; } =
@@ -25,6 +26,13 @@ internal static class PlantedReplicationBugs
         // The leader advances the high watermark without waiting for its followers.
         new("followers-not-waited-for", ["I2", "I5"], [
             new(LeaderCore, "committed = Offset.Min(committed, follower.End);", "_ = follower;"),
+        ]) { Replicas = Most },
+
+        // A follower lets go of a response's buffer while its log still has to write from it.
+        new("fetched-buffer-released-early", ["S1", "S10", "L9"], [
+            new(Fetcher, "outcome.Buffer!.Release();", ""),
+            new(Fetcher, "var isAllTaken = true;", "var isAllTaken = true; buffer.Release();"),
+            new(FollowedPartition, "AppendCopy(batch, buffer)", "AppendCopy(batch)"),
         ]) { Replicas = Most },
 
         // A follower truncates to its high watermark, not to the offset where the logs diverge (KIP-101).

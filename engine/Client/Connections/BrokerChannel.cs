@@ -124,29 +124,42 @@ internal sealed class BrokerChannel : IConnectionSink
     }
 
     /// <summary>
-    /// Completes the oldest request. Copies the response out of the pooled buffer, so that the caller may
-    /// keep its byte fields. The request cannot have timed out, because a timeout closes the channel.
+    /// Completes the oldest request. It cannot have timed out, because a timeout closes the channel.
     /// </summary>
     private void HandleResponse(Frame frame)
     {
-        var bytes = frame.Memory.ToArray();
-        frame.Buffer.Release();
-        if (!_inFlight.TryPeek(out var request))
+        if (Read(frame) is not { } request)
         {
             Close(CloseReason.Malformed);
             return;
         }
-        var reader = new WireReader(bytes);
-        var header = ResponseFrame.ReadHeader(ref reader, request.Request.ApiKey, request.Version);
-        if (header.CorrelationId != request.CorrelationId)
-        {
-            Close(CloseReason.Malformed);
-            return;
-        }
-        request.Read(ref reader);
-        _inFlight.Dequeue();
         request.Finish();
         _owner.OnResponse(request);
+    }
+
+    /// <summary>Releases the frame. Returns its request, or null if that is not the oldest one.</summary>
+    private PendingRequest? Read(Frame frame)
+    {
+        try
+        {
+            if (!_inFlight.TryPeek(out var request))
+            {
+                return null;
+            }
+            var reader = new WireReader(request.Terms.BorrowsBuffer ? frame.Memory : frame.Memory.ToArray());
+            var header = ResponseFrame.ReadHeader(ref reader, request.Request.ApiKey, request.Version);
+            if (header.CorrelationId != request.CorrelationId)
+            {
+                return null;
+            }
+            request.Read(ref reader);
+            request.Buffer = request.Terms.BorrowsBuffer ? frame.Buffer.Retain() : null;
+            return _inFlight.Dequeue();
+        }
+        finally
+        {
+            frame.Buffer.Release();
+        }
     }
 }
 

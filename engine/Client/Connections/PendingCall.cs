@@ -21,7 +21,7 @@ internal sealed class PendingCall<TResponse>(IShard shard, IRequest request, Req
     }
 
     protected override void OnFinished() =>
-        Done.Complete(RequestOutcome<TResponse>.Responded(_response, Version));
+        Done.Complete(RequestOutcome<TResponse>.Responded(_response, Version) with { Buffer = Buffer });
 
     protected override void OnFailed(RequestStatus status, CloseReason reason) =>
         Done.Complete(RequestOutcome<TResponse>.Failed(status, Version, reason));

@@ -27,6 +27,9 @@ internal abstract class PendingRequest(IRequest request, RequestOptions terms)
 
     public int CorrelationId { get; set; }
 
+    /// <summary>The response's buffer, if the caller borrows it.</summary>
+    public Lease? Buffer { get; set; }
+
     public bool IsSent => Version != NotSent;
 
     public bool IsDone { get; private set; }

@@ -18,4 +18,10 @@ public readonly record struct RequestOptions(
     /// the connection and fails the other requests in flight.
     /// </summary>
     public bool OutlastsThrottling { get; init; }
+
+    /// <summary>
+    /// Leaves the response's byte fields in the receive buffer, which saves a copy. The caller must release
+    /// <see cref="RequestOutcome{TResponse}.Buffer"/>.
+    /// </summary>
+    public bool BorrowsBuffer { get; init; }
 }

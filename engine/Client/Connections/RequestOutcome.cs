@@ -5,7 +5,7 @@ using Testbed.Wire;
 namespace Testbed.Client;
 
 /// <summary>
-/// The result of a request. The byte fields of the response are not pooled, so callers may keep them.
+/// The result of a request. Callers may keep the byte fields of the response, unless they are borrowed.
 /// </summary>
 /// <param name="Status">Whether the request got a response, or how it failed.</param>
 /// <param name="Response">The response; null after a failure and if none is expected (acks=0).</param>
@@ -16,6 +16,9 @@ public readonly record struct RequestOutcome<TResponse>(
     where TResponse : class, IResponse<TResponse>
 {
     private const short NotSent = -1;
+
+    /// <summary>Holds the response's bytes if <see cref="RequestOptions.BorrowsBuffer"/> is set.</summary>
+    public Lease? Buffer { get; init; }
 
     public bool HasResponse => Status == RequestStatus.Responded;
 

@@ -98,7 +98,7 @@ internal sealed class FollowedPartition(
     }
 
     /// <summary>Applies the leader's response. Returns false when the fetcher should back off.</summary>
-    public async EngineTask<bool> Apply(FetchResponsePartitionData response)
+    public async EngineTask<bool> Apply(FetchResponsePartitionData response, Lease buffer)
     {
         if (response.ErrorCode != ErrorCode.None)
         {
@@ -123,7 +123,7 @@ internal sealed class FollowedPartition(
         {
             return false;
         }
-        var isValid = IsCurrent && Append(records);
+        var isValid = IsCurrent && Append(records, buffer);
         if (!await Log.Finish())
         {
             return false;
@@ -254,7 +254,7 @@ internal sealed class FollowedPartition(
     /// fetched again. A batch whose leader epoch is later than <see cref="Epoch"/> is invalid. Its sender has
     /// lost the leadership, and the sender's log was rewritten while the response was sent (KAFKA-18723).
     /// </summary>
-    private bool Append(Memory<byte> bytes)
+    private bool Append(Memory<byte> bytes, Lease buffer)
     {
         while (true)
         {
@@ -273,7 +273,7 @@ internal sealed class FollowedPartition(
                 node.Shard.Trace.Mark("replica-batch-refused");
                 return false;
             }
-            Log.AppendCopy(batch);
+            Log.AppendCopy(batch, buffer);
             bytes = bytes[batch.Length..];
         }
     }

@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Node.Replication;
@@ -177,7 +176,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             MaxBytes = _bytesMax,
         };
         _session.Fill(request, specs);
-        var terms = new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds);
+        var terms = new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds) { BorrowsBuffer = true };
         _isWaiting = true;
         var outcome = await _connection.Send<FetchResponse>(request, terms);
         var isInterrupted = !_isWaiting;
@@ -185,11 +184,13 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         _session.OnResponse(outcome.TryResponse(out var response) ? response : null);
         if (response is null || response.ErrorCode != ErrorCode.None)
         {
+            outcome.Buffer?.Release();
             _specs = null;
             return isInterrupted
                 || (response is not null && ClientFetchSession.IsSessionError(response.ErrorCode));
         }
-        await Take(response);
+        await Take(response, outcome.Buffer!);
+        outcome.Buffer!.Release();
         return true;
     }
 
@@ -239,7 +240,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
         return specs;
     }
 
-    private async EngineTask Take(FetchResponse response)
+    private async EngineTask Take(FetchResponse response, Lease buffer)
     {
         if (response.Responses.Count > 0)
         {
@@ -267,7 +268,7 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
                     ? await LeaderRange.Of(part, node, _connection) is { } range
                         && part.IsCurrent
                         && await part.HandleOutOfRange(range)
-                    : await part.Apply(result);
+                    : await part.Apply(result, buffer);
                 part.OnApplied(isSuccess);
                 isAllTaken &= result.ErrorCode != ErrorCode.None || (isSuccess && part.IsCurrent);
             }

@@ -33,6 +33,27 @@ public sealed class BrokerConnectionTests
     }
 
     [Fact]
+    public void A_borrowed_buffer_keeps_its_bytes_after_further_responses_and_the_close()
+    {
+        var connection = Connect();
+        var terms = new RequestOptions(1_000) { BorrowsBuffer = true };
+        _world.Do(() => _sent.Add(connection.Send<MetadataResponse>(new MetadataRequest(), terms)));
+        _world.Pass(500);
+        var buffer = Outcome(0).Buffer!;
+        var header = buffer.Span[..8].ToArray();
+
+        _world.Do(() => Send(connection, 1));
+        _world.Pass(500);
+        Assert.True(Outcome(1) is { HasResponse: true, Buffer: null });
+        _world.Do(connection.Close);
+        _world.Pass(500);
+
+        Assert.Equal(header, buffer.Span[..8]);
+        buffer.Release();
+        Assert.Throws<InvariantException>(buffer.Release);
+    }
+
+    [Fact]
     public void No_more_requests_are_in_flight_than_allowed()
     {
         Cluster.Intercept = ask => ask.Request is MetadataRequest ? Reply.Silence : null;

@@ -31,6 +31,20 @@ public sealed class BufferPoolTests
     }
 
     [Fact]
+    public void A_mark_limits_the_poison_for_one_rental()
+    {
+        var pool = new BufferPool(1 << 20, poison: true);
+        var lease = pool.Rent(300);
+        var bytes = lease.Span;
+        lease.MarkUsed(100);
+        lease.MarkUsed(50);
+        lease.Release();
+        Assert.Equal(100, bytes.IndexOfAnyExcept(BufferPool.ReturnedPoison));
+        pool.Rent(300).Release();
+        Assert.Equal(-1, bytes.IndexOfAnyExcept(BufferPool.ReturnedPoison));
+    }
+
+    [Fact]
     public void A_buffer_comes_back_with_its_last_holder()
     {
         var pool = new BufferPool(1 << 20, poison: true);
