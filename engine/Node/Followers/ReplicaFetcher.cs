@@ -176,7 +176,8 @@ internal sealed class ReplicaFetcher(NodeContext node, NetworkAddress leader)
             MaxBytes = _bytesMax,
         };
         _session.Fill(request, specs);
-        var terms = new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds) { BorrowsBuffer = true };
+        var terms =
+            new RequestOptions(waitMs + _timeoutMs, FirstVersionWithTopicIds) { BorrowsBuffer = true };
         _isWaiting = true;
         var outcome = await _connection.Send<FetchResponse>(request, terms);
         var isInterrupted = !_isWaiting;
