@@ -9,7 +9,7 @@ namespace Testbed.Models.Histories;
 internal sealed class VersionOrder
 {
     private readonly HistoryPartition _partition;
-    private readonly List<HistoryPosition> _positions;
+    private readonly List<HistoryPosition> _positions = [];
 
     public VersionOrder(HistoryPartition partition)
     {
@@ -17,16 +17,14 @@ internal sealed class VersionOrder
         var told = partition.Positions.FindAll(
             static one => one.IsPolled ? !one.Record.IsFailed : one.Record.Sender!.IsCommitted);
         told.Sort();
-        var count = 0;
-        for (var index = 0; index < told.Count; index++)
+        _positions.Capacity = told.Count;
+        foreach (var position in told)
         {
-            if (count == 0 || told[count - 1].CompareTo(told[index]) != 0)
+            if (_positions.Count == 0 || _positions[^1].CompareTo(position) != 0)
             {
-                told[count++] = told[index];
+                _positions.Add(position);
             }
         }
-        told.RemoveRange(count, told.Count - count);
-        _positions = told;
     }
 
     /// <summary>The distinct pairs of offset and record, sorted by offset.</summary>

@@ -16,9 +16,6 @@ internal sealed class WaitingEvents
     private readonly List<Key> _keys = [];
     private readonly List<Slot> _slots = [];
     private readonly Stack<int> _freeSlots = [];
-    private readonly List<Key> _newKeys = [];    // of the running search
-    private long _searchCount;
-    private long _firstNew;    // events from this number on were added after the last search
 
     public int Count => _keys.Count;
 
@@ -60,24 +57,14 @@ internal sealed class WaitingEvents
         var keys = CollectionsMarshal.AsSpan(_keys);
         keys = keys[Math.Max(0, keys.Length - countMax)..];
         into.Clear();
-        _newKeys.Clear();
-        _searchCount++;
-        for (var at = keys.Length - 1; at >= 0 && (keys[at].Due.Ticks <= lastTicks || into.Count == 0); at--)
+        into.Add(0);
+        for (var at = keys.Length - 2; at >= 0 && keys[at].Due.Ticks <= lastTicks; at--)
         {
-            // Only a new event can block one that was ready in the last search.
-            var (key, isNew) = (keys[at], keys[at].Number >= _firstNew);
-            var wasReady = !isNew && slots[key.Slot].ReadyInSearch == _searchCount - 1;
-            if (!FollowsAny(key, wasReady ? CollectionsMarshal.AsSpan(_newKeys) : keys[(at + 1)..], slots))
+            if (!FollowsAny(keys[at], keys[(at + 1)..], slots))
             {
-                slots[key.Slot].ReadyInSearch = _searchCount;
                 into.Add(keys.Length - 1 - at);
             }
-            if (isNew)
-            {
-                _newKeys.Add(key);
-            }
         }
-        _firstNew = NextNumber;
     }
 
     public void RemoveAt(int index)
@@ -111,10 +98,6 @@ internal sealed class WaitingEvents
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool FollowsAny(Key key, ReadOnlySpan<Key> earlier, ReadOnlySpan<Slot> slots)
     {
-        if (earlier.IsEmpty)
-        {
-            return false;
-        }
         var next = slots[key.Slot].Event.Event;
         foreach (ref readonly var other in earlier)
         {
@@ -156,7 +139,6 @@ internal sealed class WaitingEvents
     private struct Slot
     {
         public int Version;
-        public long ReadyInSearch;
         public ReadyEvent Event;
     }
 }

@@ -25,13 +25,8 @@ internal sealed class FaultConverter : JsonConverter<Fault>
 
     public override void Write(Utf8JsonWriter writer, Fault value, JsonSerializerOptions options)
     {
-        using var fields = JsonSerializer.SerializeToDocument(value, FaultKinds.Of(value).Type, options);
-        writer.WriteStartObject();
-        writer.WriteString(Kind, value.Kind);
-        foreach (var field in fields.RootElement.EnumerateObject())
-        {
-            field.WriteTo(writer);
-        }
-        writer.WriteEndObject();
+        var fields = JsonSerializer.SerializeToNode(value, FaultKinds.Of(value).Type, options)!.AsObject();
+        fields.Insert(0, Kind, value.Kind);
+        fields.WriteTo(writer, options);
     }
 }

@@ -8,25 +8,25 @@ namespace Testbed.Sim.Oracles;
 /// <summary>The batches of one replica according to its node's trace events. Compaction is ignored.</summary>
 public sealed class ReplicaLog
 {
-    private readonly List<BatchAppended> _batches = [];    // by base offset
+    private readonly SortedList<long, BatchAppended> _batches = [];    // by base offset
 
     public Offset End { get; private set; }
 
     /// <summary>Returns the batches that start at or above the offset, in order.</summary>
     public IEnumerable<BatchAppended> From(Offset start) =>
-        _batches.Where(batch => batch.BaseOffset >= start);
+        _batches.Values.Where(batch => batch.BaseOffset >= start);
 
     /// <summary>Returns the batches that end above the start and at or below the end, in order.</summary>
     public IEnumerable<BatchAppended> Between(Offset start, Offset end)
     {
         var index = _batches.Count;
-        while (index > 0 && _batches[index - 1].EndOffset > start)
+        while (index > 0 && _batches.Values[index - 1].EndOffset > start)
         {
             index--;
         }
-        for (; index < _batches.Count && _batches[index].EndOffset <= end; index++)
+        for (; index < _batches.Count && _batches.Values[index].EndOffset <= end; index++)
         {
-            yield return _batches[index];
+            yield return _batches.Values[index];
         }
     }
 
@@ -37,26 +37,17 @@ public sealed class ReplicaLog
         while (low < high)
         {
             var middle = (low + high + 1) / 2;
-            (low, high) = _batches[middle].BaseOffset <= offset ? (middle, high) : (low, middle - 1);
+            (low, high) = _batches.Keys[middle] <= offset.Value ? (middle, high) : (low, middle - 1);
         }
         return _batches.Count > 0
-            && _batches[low] is var found
+            && _batches.Values[low] is var found
             && found.BaseOffset <= offset
             && found.EndOffset > offset ? found : null;
     }
 
     public void Append(in BatchAppended batch)
     {
-        var index = _batches.Count;
-        while (index > 0 && _batches[index - 1].BaseOffset >= batch.BaseOffset)
-        {
-            index--;
-        }
-        if (index < _batches.Count && _batches[index].BaseOffset == batch.BaseOffset)
-        {
-            _batches.RemoveAt(index);
-        }
-        _batches.Insert(index, batch);
+        _batches[batch.BaseOffset.Value] = batch;
         End = batch.EndOffset;
     }
 
@@ -64,7 +55,7 @@ public sealed class ReplicaLog
     public void EndAt(Offset end)
     {
         End = end;
-        while (_batches.Count > 0 && _batches[^1].EndOffset > end)
+        while (_batches.Count > 0 && _batches.Values[^1].EndOffset > end)
         {
             _batches.RemoveAt(_batches.Count - 1);
         }
