@@ -32,6 +32,7 @@ public record ProducerPlan : ClientPlan
     internal ProducerOptions Options() => new()
     {
         Codec = Codec,
+        CompressionLevel = Codec == CompressionCodec.Gzip ? 1 : null,    // gzip is slow at its default level
         LingerMs = LingerMs,
         InFlightMax = InFlightMax,
         RequestTimeoutMs = 5_000,

@@ -19,9 +19,12 @@ internal static class ClientDraw
     private const int ProducersMax = 3;
     private const int ConsumersMax = 2;
 
-    /// <summary>The codecs that are available on every machine.</summary>
+    /// <summary>A third of the producers do not compress. The others use each codec equally often.</summary>
     private static System.ReadOnlySpan<CompressionCodec> Codecs =>
-        [CompressionCodec.None, CompressionCodec.Gzip, CompressionCodec.Snappy];
+    [
+        CompressionCodec.None, CompressionCodec.None, CompressionCodec.Gzip, CompressionCodec.Lz4,
+        CompressionCodec.Snappy, CompressionCodec.Zstd,
+    ];
 
     public static IReadOnlyList<ClientPlan> Clients(
         ulong seed, IReadOnlyList<TopicPlan> topics, IReadOnlyList<NodePlan> nodes)
