@@ -66,7 +66,7 @@ public sealed class LogCleaner
         var keysMax = task.Bound - task.FirstDirty;
         var map = new OffsetMap(
             _shard.Buffers,
-            new KeyHash(_shard.Buffers, _shard.Random("log-cleaner")),
+            new KeyHash(_shard.Random("log-cleaner")),
             keysMax,
             _settings.DedupeBufferBytes);
         var failure = await MapKeys(task, map);

@@ -94,11 +94,7 @@ public sealed class OffsetMap
         MappedEnd = end;
     }
 
-    public void Release()
-    {
-        _lease.Release();
-        _hash.Release();
-    }
+    public void Release() => _lease.Release();
 
     /// <summary>Returns the slot with this hash, or the free slot for it. One slot is always free.</summary>
     private Span<byte> SlotOf(ReadOnlySpan<byte> hash)

@@ -34,9 +34,6 @@ internal sealed record EngineRoom(
         "System.Security.Cryptography.CryptographicOperations",
     ];
 
-    /// <summary>Compaction compares record keys by collision-resistant hashes.</summary>
-    private static readonly string[] KeyHashing = ["System.Security.Cryptography.SHA256"];
-
     /// <summary>Streams over memory, and the codecs: gzip of the framework, the others of packages.</summary>
     private static readonly string[] Codecs =
     [
@@ -63,7 +60,7 @@ internal sealed record EngineRoom(
         new("Testbed.Foundation", EngineList, Values, []),
         new("Testbed.Compression", "engine/Compression/BannedSymbols.txt", Values, Codecs),
         new("Testbed.Wire", EngineList, Values, []),
-        new("Testbed.Log", EngineList, Values, KeyHashing),
+        new("Testbed.Log", EngineList, Values, []),
         new("Testbed.Node", EngineList, Values, Hashing),
         new("Testbed.Client", EngineList, Values, Hashing),
         new("Testbed.Models", EngineList, Values, []),

@@ -194,7 +194,7 @@ public sealed class BatchFilterTests
 
     private OffsetMap Map(long keysMax)
     {
-        var map = new OffsetMap(_pool, new KeyHash(_pool, new Prng(1)), keysMax, int.MaxValue);
+        var map = new OffsetMap(_pool, new KeyHash(new Prng(1)), keysMax, int.MaxValue);
         map.MoveMappedEnd(new Offset(1000));
         return map;
     }

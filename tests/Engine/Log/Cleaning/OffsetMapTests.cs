@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Tests.Shared;
@@ -79,17 +80,33 @@ public sealed class OffsetMapTests
         map.Release();
     }
 
+    /// <summary>The expected values are those of `openssl mac SIPHASH`.</summary>
+    [Theory]
+    [InlineData(0, "A3817F04BA25A8E66DF67214C7550293")]
+    [InlineData(1, "DA87C1D86B99AF44347659119B22FC45")]
+    [InlineData(7, "A1F1EBBED8DBC153C0B84AA61FF08239")]
+    [InlineData(8, "3B62A9BA6258F5610F83E264F31497B4")]
+    [InlineData(15, "5493E99933B0A8117E08EC0F97CFC3D9")]
+    [InlineData(16, "6EE2A4CA67B054BBFD3315BF85230577")]
+    [InlineData(63, "5150D1772F50834A503E069A973FBD7C")]
+    [InlineData(300, "CE005A406D14B36D5386B5F7A7E1B311")]
+    public void The_hash_is_SipHash(int keyBytes, string expected)
+    {
+        byte[] key = [.. Enumerable.Range(0, keyBytes).Select(static i => (byte)(i % 256))];
+        var hash = new byte[KeyHash.SizeBytes];
+
+        new KeyHash(0x0706050403020100, 0x0F0E0D0C0B0A0908).Of(key, hash);
+
+        Assert.Equal(expected, Convert.ToHexString(hash));
+    }
+
     [Fact]
-    public void The_salt_changes_the_hash_so_that_collisions_cannot_be_prepared()
+    public void The_secret_changes_the_hash_so_that_collisions_cannot_be_prepared()
     {
         Span<byte> one = stackalloc byte[KeyHash.SizeBytes];
         Span<byte> other = stackalloc byte[KeyHash.SizeBytes];
-        var hash = new KeyHash(_pool, new Prng(1));
-        hash.Of("key"u8, one);
-        hash.Release();
-        var second = new KeyHash(_pool, new Prng(2));
-        second.Of("key"u8, other);
-        second.Release();
+        new KeyHash(new Prng(1)).Of("key"u8, one);
+        new KeyHash(new Prng(2)).Of("key"u8, other);
 
         Assert.False(one.SequenceEqual(other));
     }
@@ -115,5 +132,5 @@ public sealed class OffsetMapTests
     private static byte[] Bytes(short key) => BitConverter.GetBytes(key);
 
     private OffsetMap New(long keysMax, int budgetBytes) =>
-        new(_pool, new KeyHash(_pool, new Prng(7)), keysMax, budgetBytes);
+        new(_pool, new KeyHash(new Prng(7)), keysMax, budgetBytes);
 }
