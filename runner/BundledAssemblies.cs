@@ -21,14 +21,16 @@ internal static class BundledAssemblies
         ["Microsoft.AspNetCore", "Microsoft.Extensions.Hosting", "Microsoft.Extensions.Options"];
     private static readonly string[] Export = ["OpenTelemetry", "Google.Protobuf"];
 
+    private static readonly string[] Simulator = ["Testbed.Sim", "Testbed.Models"];
+
     public static bool IsSingleFile { get; } =
         !File.Exists(Path.Combine(AppContext.BaseDirectory, "testbed.dll"));
 
-    public static void LoadSoon()
+    public static void LoadSoon(bool isNode)
     {
         if (!ProgramVersion.IsSimulatorOnly && IsSingleFile)
         {
-            new Thread(Load) { IsBackground = true, Name = "load assemblies" }.Start();
+            new Thread(() => Load(isNode)) { IsBackground = true, Name = "load assemblies" }.Start();
         }
     }
 
@@ -56,10 +58,10 @@ internal static class BundledAssemblies
         }
     }
 
-    private static void Load()
+    private static void Load(bool isNode)
     {
         Thread.Sleep(DelayMs);
-        LoadReferences(typeof(Program).Assembly, [.. Web, .. Export], []);
+        LoadReferences(typeof(Program).Assembly, [.. Web, .. Export, .. isNode ? Simulator : []], []);
     }
 
     private static void LoadReferences(Assembly assembly, string[] skipped, HashSet<string> seen)

@@ -12,7 +12,7 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
-        BundledAssemblies.LoadSoon();
+        BundledAssemblies.LoadSoon(isNode: args is ["start", ..]);
         using var output = Output.Standard();
         return await CommandLine.Run(KafkaNames.Expand(args), output);
     }

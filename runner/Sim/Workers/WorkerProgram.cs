@@ -27,8 +27,8 @@ public sealed record WorkerProgram(
         "DOTNET_ReadyToRun=0",
         "DOTNET_gcConcurrent=0",
         "DOTNET_GCgen0size=10000000",       // hexadecimal
+        "DOTNET_GCGen0MaxBudget=10000000",    // the build with SmallMemory has a lower limit
         "DOTNET_GCSegmentSize=40000000",    // young objects get at most half of this
-        "DOTNET_GCgen1MaxSize=10000000",
         "DOTNET_GCRetainVM=1",
         "DOTNET_GCLOHThreshold=F00000",     // arrays up to 15 MiB count as young objects too
         "DOTNET_GCRegionSize=1000000",      // such an array must fit into a region

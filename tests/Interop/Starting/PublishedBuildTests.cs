@@ -7,19 +7,27 @@ using Xunit;
 
 namespace Testbed.Tests.Interop;
 
-/// <summary>Publishes the native simulator and compares it with the ordinary build.</summary>
-public sealed partial class NativeBuildTests
+/// <summary>Publishes each kind of build and compares it with the ordinary build.</summary>
+public sealed partial class PublishedBuildTests
 {
     [GeneratedRegex("""wall\w*(=|":)[0-9.]+""", RegexOptions.ExplicitCapture, 1_000)]
     private static partial Regex WallTime { get; }
 
     [LongClientFact]
-    public async Task Both_builds_print_the_same()
+    public Task The_single_file_prints_the_same() => PublishAndCompare();
+
+    [LongClientFact]
+    public Task The_native_simulator_prints_the_same() => PublishAndCompare("-p:SimulatorOnly=true");
+
+    [LongClientFact]
+    public Task The_build_for_small_memory_prints_the_same() => PublishAndCompare("-p:SmallMemory=true");
+
+    private static async Task PublishAndCompare(params string[] flags)
     {
         using var folder = new TemporaryFolder();
         var runner = Path.Combine(RepositoryFolder.Root, "runner");
         await using var publish = ChildProcess.Start(
-            CommandLine.Of("dotnet", "publish", runner, "--ucr", "-p:SimulatorOnly=true", "-o", folder.Path));
+            CommandLine.Of("dotnet", ["publish", runner, "--ucr", "-o", folder.Path, .. flags]));
         Assert.True(await publish.Ends(TimeSpan.FromMinutes(20)));
         publish.Result().Succeeded();
 
