@@ -29,8 +29,10 @@ internal sealed class ByteRing
         var first = Math.Min(into.Length, _bytes.Length - _head);
         _bytes.AsSpan(_head, first).CopyTo(into);
         _bytes.AsSpan(0, into.Length - first).CopyTo(into[first..]);
-        _head = (_head + into.Length) & (_bytes.Length - 1);
         Count -= into.Length;
+
+        // An empty ring starts over, so that small messages reuse the same cache lines.
+        _head = Count == 0 ? 0 : (_head + into.Length) & (_bytes.Length - 1);
     }
 
     /// <summary>Drops the newest bytes so that <paramref name="count"/> remain.</summary>

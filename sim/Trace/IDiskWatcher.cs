@@ -8,6 +8,9 @@ namespace Testbed.Sim;
 /// </summary>
 public interface IDiskWatcher
 {
+    /// <summary>False skips the reads, writes and syncs of files, which are most operations.</summary>
+    bool WatchesData => true;
+
     /// <summary>
     /// Called when an operation is submitted. It may still have to wait for other operations.
     /// </summary>

@@ -19,6 +19,7 @@ public sealed class WorldTrace
     private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _batchOracles = [];
     private readonly List<Action<World, NodeId, Instant, ITraceEvent>> _appendOracles = [];
     private readonly List<IDiskWatcher> _diskWatchers = [];
+    private readonly List<IDiskWatcher> _dataWatchers = [];
     private readonly List<ISendWatcher> _sendWatchers = [];
     private readonly List<IMessageWatcher> _messageWatchers = [];
     private readonly List<IStepWatcher> _stepWatchers = [];
@@ -47,7 +48,14 @@ public sealed class WorldTrace
         }
     }
 
-    public void AddDiskWatcher(IDiskWatcher watcher) => _diskWatchers.Add(watcher);
+    public void AddDiskWatcher(IDiskWatcher watcher)
+    {
+        _diskWatchers.Add(watcher);
+        if (watcher.WatchesData)
+        {
+            _dataWatchers.Add(watcher);
+        }
+    }
 
     public void AddSendWatcher(ISendWatcher watcher) => _sendWatchers.Add(watcher);
 
@@ -95,7 +103,7 @@ public sealed class WorldTrace
     /// <summary>Notifies only the watchers. The trace shows a disk operation when it completes.</summary>
     internal void DiskAsked(SimDisk disk, in DiskRequest request)
     {
-        foreach (var watcher in _diskWatchers)
+        foreach (var watcher in WatchersOf(request.Kind))
         {
             watcher.OnDiskAsked(_world, disk, in request);
         }
@@ -104,7 +112,7 @@ public sealed class WorldTrace
     internal void DiskDone(SimDisk disk, in DiskRequest request, IoStatus status, uint crc)
     {
         Operation(disk.Node, new DiskDone(request, status, crc));
-        foreach (var watcher in _diskWatchers)
+        foreach (var watcher in WatchersOf(request.Kind))
         {
             watcher.OnDiskDone(_world, disk, in request, status);
         }
@@ -169,6 +177,11 @@ public sealed class WorldTrace
             watcher.OnMark(_world, node, name);
         }
     }
+
+    private List<IDiskWatcher> WatchersOf(DiskRequestKind kind) =>
+        kind is DiskRequestKind.Read or DiskRequestKind.Write or DiskRequestKind.Sync
+            ? _dataWatchers
+            : _diskWatchers;
 
     private void Note<T>(NodeId node, in T happened, TraceDetail detail)
         where T : struct, ITraceEvent

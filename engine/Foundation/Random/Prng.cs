@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Testbed.Foundation;
 
@@ -38,6 +39,7 @@ public sealed class Prng
                 StableHash.Add(StableHash.Add(StableHash.Seed, unchecked((long)seed)), node.Value),
                 use)));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong Next()
     {
         unchecked

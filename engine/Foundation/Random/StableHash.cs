@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.CompilerServices;
 
 namespace Testbed.Foundation;
 
@@ -22,6 +23,7 @@ public static class StableHash
         return unchecked((hash ^ (ulong)text.Length) * Prime);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Add(ulong hash, long value)
     {
         hash = unchecked((hash ^ (ulong)value) * Prime);
@@ -29,6 +31,7 @@ public static class StableHash
     }
 
     /// <summary>Spreads the last inputs over all bits (the finalizer of splitmix64).</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Finish(ulong hash)
     {
         unchecked

@@ -33,7 +33,7 @@ internal sealed class SegmentScan(
         var length = segment.File!.Length;
         while (segment.SizeBytes < length)
         {
-            Reserve(PieceBytes);
+            Reserve((int)Math.Min(length, PieceBytes));
             var read = await store.Disk.Read(segment.File, segment.SizeBytes, _piece.Memory);
             if (!read.IsOk)
             {

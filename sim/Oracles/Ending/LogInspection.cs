@@ -42,6 +42,8 @@ public sealed class LogInspection : IOracle, IDiskWatcher
         }
     }
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         if (request.Kind == DiskRequestKind.Open && request.Path.EndsWith(Draft, StringComparison.Ordinal))

@@ -20,6 +20,8 @@ public sealed class SnapshotBeforeLog : IDiskWatcher
     private const string Segment = ".log";
     private const string Snapshot = ".checkpoint";    // the file name is ENDOFFSET-EPOCH.checkpoint
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         if (request.Kind is DiskRequestKind.Open or DiskRequestKind.Rename or DiskRequestKind.Delete

@@ -52,6 +52,8 @@ public sealed class EpochsBeforeRecovery : IOracle, IDiskWatcher
         }
     }
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         foreach (var (name, point) in RecoveryPoints.Saved(world, disk, in request, status))

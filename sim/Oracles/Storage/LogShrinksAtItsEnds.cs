@@ -14,6 +14,8 @@ public sealed class LogShrinksAtItsEnds : IDiskWatcher
 {
     public const string PromiseId = "S14";
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         var (kind, path) = (request.Kind, request.Path);

@@ -14,6 +14,8 @@ public sealed class MovedIsWhole : IDiskWatcher
     public const string PromiseId = "S13";
     private const string Future = "-future";
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         if (request.Kind != DiskRequestKind.Rename || status != IoStatus.Ok || !request.HasSuffix(Future))

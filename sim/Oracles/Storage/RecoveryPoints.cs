@@ -12,6 +12,8 @@ public sealed class RecoveryPoints : IDiskWatcher
     public const string PromiseId = "S6";
     internal const string FileName = "recovery-point-offset-checkpoint";
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         foreach (var (name, point) in Saved(world, disk, in request, status))

@@ -24,6 +24,8 @@ internal sealed class SnapshotIsOfLog : IDiskWatcher
     private const int RowsPosition = 10;
     private const int RowBytes = 46;
 
+    bool IDiskWatcher.WatchesData => false;
+
     public void OnDiskDone(World world, SimDisk disk, in DiskRequest request, IoStatus status)
     {
         if (request.Kind == DiskRequestKind.Rename
