@@ -22,6 +22,9 @@ public sealed class FollowerProgress(int broker)
     /// <summary>The offset up to which the follower last reported its log as compacted.</summary>
     public Offset CompactedEnd { get; set; } = Offset.Zero;
 
+    /// <summary>Copied from the assignment, so that a fetch need not search each partition's ISR.</summary>
+    internal bool IsInIsr { get; set; }
+
     /// <summary>
     /// The last time at which the follower had the leader's whole log, or null if it never had.
     /// </summary>

@@ -199,6 +199,12 @@ public sealed class LeaderCore
     public long? EpochOf(int broker) =>
         Find(broker) is { BrokerEpoch: >= 0 } known ? known.BrokerEpoch : null;
 
+    /// <summary>Whether the broker is an assigned replica.</summary>
+    internal bool IsAssigned(int broker) => broker == _self || Find(broker) is not null;
+
+    /// <summary>Whether the broker is a follower outside the committed ISR.</summary>
+    internal bool IsOutOfSync(int broker) => Find(broker) is { IsInIsr: false };
+
     private bool IsActive(FollowerProgress follower) => _isActive(follower.Broker, follower.BrokerEpoch);
 
     private bool IsMember(int broker) =>
@@ -229,7 +235,8 @@ public sealed class LeaderCore
         ];
         foreach (var follower in _followers)
         {
-            if (!Assignment.Isr.Contains(follower.Broker))
+            follower.IsInIsr = Assignment.Isr.Contains(follower.Broker);
+            if (!follower.IsInIsr)
             {
                 follower.ResetCaughtUp();
             }

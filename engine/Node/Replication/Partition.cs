@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node.Settings;
@@ -163,7 +162,7 @@ public sealed class Partition : ILogListener
                 _self.Shard.Trace.EmitForAppend(new FollowerFetched(Name, Epoch, new NodeId(broker), from));
             }
             OnReplicasChanged();
-            if (!leading.Assignment.Isr.Contains(broker))
+            if (leading.IsOutOfSync(broker))
             {
                 _self.IsrKeeper?.OnOutOfSyncFetch(this);
             }

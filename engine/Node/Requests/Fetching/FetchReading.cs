@@ -245,7 +245,7 @@ internal sealed class FetchReading(
     /// after sending this fetch may have lost records (KIP-903).
     /// </summary>
     private bool IsFollower(Partition partition) =>
-        partition.Leading?.Assignment.Replicas.Contains(_replica) == true
+        partition.Leading?.IsAssigned(_replica) == true
         && !IsStaleBrokerEpoch(_replica, request.ReplicaState.ReplicaEpoch);
 
     private static bool IsInRange(Partition partition, in FetchSpec spec) =>
