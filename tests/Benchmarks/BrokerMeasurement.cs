@@ -184,7 +184,7 @@ internal sealed class BrokerMeasurement(ClusterClient cluster, Process[] brokers
         Array.ForEach(brokers, static broker => broker.Refresh());
         var memory = string.Join(", ", brokers.Select(static broker => broker.WorkingSet64 / 1_000_000));
         Console.WriteLine(
-            $"{IdlePartitions} idle partitions: {percent:F1} % of a core per node; {memory} MB");
+            $"{IdlePartitions} idle partitions: {percent:F2} % of a core per node; {memory} MB");
     }
 
     /// <summary>Kills the partition's leader, and measures the time to the next acknowledgement.</summary>
