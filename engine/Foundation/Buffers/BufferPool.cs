@@ -17,9 +17,11 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     private const int ClassCount = 32 - SmallestLog2;
 
     private readonly Stack<Lease>[] _free = NewBuckets();
-    private long _retainedBytes;    // total capacity of the free buffers; <= retainedBytesMax
 
     public int OutstandingCount { get; private set; }
+
+    /// <summary>The size of the free buffers that the pool keeps.</summary>
+    public long RetainedBytes { get; private set; }
 
     public Lease Rent(int sizeBytes)
     {
@@ -27,7 +29,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         var bucket = BucketOf(sizeBytes);
         if (_free[bucket].TryPop(out var lease))
         {
-            _retainedBytes -= lease.Capacity;
+            RetainedBytes -= lease.Capacity;
         }
         else
         {
@@ -51,9 +53,9 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         {
             bytes.AsSpan(0, lease.UsedBytes ?? bytes.Length).Fill(ReturnedPoison);
         }
-        if (_retainedBytes + bytes.Length <= retainedBytesMax)
+        if (RetainedBytes + bytes.Length <= retainedBytesMax)
         {
-            _retainedBytes += bytes.Length;
+            RetainedBytes += bytes.Length;
             _free[BucketOf(bytes.Length)].Push(lease);
         }
     }

@@ -113,8 +113,13 @@ public sealed class BrokerCrashTests
         Assert.True(isStored, _world.Violation?.ToString() ?? "nothing is stored");
     }
 
-    /// <summary>Memory of the process without what the broker's disk has to keep.</summary>
-    private long MemoryBytes() => LiveMemory.Bytes() - _world.Node(Broker).Disks[0].PagedBytes();
+    /// <summary>
+    /// Memory of the process without the broker's disk and its free buffers. Both grow with the logs, because
+    /// recovery rents a buffer that fits the segment.
+    /// </summary>
+    private long MemoryBytes() =>
+        LiveMemory.Bytes() - _world.Node(Broker).Disks[0].PagedBytes()
+        - ((BufferPool)((IShard)_broker.Incarnation[^1].Target!).Buffers).RetainedBytes;
 
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static void AssertGone(IReadOnlyList<WeakReference> incarnation)
