@@ -3,6 +3,8 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Reflection;
+using System.Runtime.CompilerServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Testbed.Log;
@@ -76,7 +78,7 @@ internal static class MutatedSources
             Path.Combine(RepositoryFolder.Root, room.Folder), "*.cs", SearchOption.AllDirectories);
         var trees = sources
             .Select(static path => SourceCompiler.Tree(File.ReadAllText(path), path))
-            .Append(Version());
+            .Append(Attributes());
         if (room.Folder == "engine/Node/")
         {
             trees = trees.Append(SettingTexts());
@@ -96,10 +98,13 @@ internal static class MutatedSources
             + $"internal static class SettingTexts {{ public const string Text = {text}; }}");
     }
 
-    /// <summary>The one that the other rooms were compiled against.</summary>
-    private static SyntaxTree Version()
+    /// <summary>The version and the friend assemblies that the other rooms were compiled against.</summary>
+    private static SyntaxTree Attributes()
     {
-        var version = typeof(PartitionLog).Assembly.GetName().Version;
-        return SourceCompiler.Tree($"[assembly: System.Reflection.AssemblyVersion(\"{version}\")]");
+        var built = typeof(PartitionLog).Assembly;
+        var friends = built.GetCustomAttributes<InternalsVisibleToAttribute>().Select(static friend =>
+            $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{friend.AssemblyName}\")]");
+        var version = $"[assembly: System.Reflection.AssemblyVersion(\"{built.GetName().Version}\")]";
+        return SourceCompiler.Tree(string.Concat(friends.Append(version)));
     }
 }
