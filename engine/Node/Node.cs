@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Authorization;
 using Testbed.Node.Boot;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
@@ -48,6 +49,8 @@ public sealed class Node
 
     /// <summary>The replicas on this node. The table is empty before the node has booted.</summary>
     public PartitionTable Partitions => _context.Partitions;
+
+    internal Authorizer? Authorizer => _context.Security.Authorizer;
 
     /// <summary>Describes the node's state. The time is proportional to its replicas and offsets.</summary>
     /// <param name="isComplete">False to leave out the replicas and the groups.</param>

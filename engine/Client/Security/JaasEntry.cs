@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 
 namespace Testbed.Client;
@@ -28,6 +29,13 @@ public sealed class JaasEntry
     }
 
     public IEnumerable<KeyValuePair<string, string>> Options => _options;
+
+    internal IEnumerable<(string Name, string Value)> Extensions =>
+        WithPrefix("extension_").Concat(WithPrefix("unsecuredLoginExtension_"));
+
+    /// <summary>The user of the unsigned tokens that the entry asks for; otherwise null.</summary>
+    internal string? UnsignedUser =>
+        Option("unsecuredLoginStringClaim_" + (Option("unsecuredLoginPrincipalClaimName")?.Trim() ?? "sub"));
 
     /// <summary>Returns null unless the text is one entry, which ends with a semicolon.</summary>
     public static JaasEntry? Parse(string text)
@@ -59,6 +67,11 @@ public sealed class JaasEntry
         : string.Equals(Option("tokenauth"), "true", StringComparison.OrdinalIgnoreCase)
             ? SaslCredentials.DelegationToken(scram, user, password)
             : SaslCredentials.Scram(scram, user, password);
+
+    /// <summary>Returns the options whose names have the prefix, without that prefix.</summary>
+    internal IEnumerable<(string Name, string Value)> WithPrefix(string prefix) => _options
+        .Where(it => it.Key.StartsWith(prefix, StringComparison.Ordinal))
+        .Select(it => (it.Key[prefix.Length..], it.Value));
 
     /// <summary>Splits the text into words, quoted texts and signs; null if a quote is not closed.</summary>
     private static List<(string Text, bool IsSign)>? Tokens(string text)

@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 
 namespace Testbed.Client;
 
@@ -25,6 +26,9 @@ public sealed class SaslCredentials
 
     internal bool IsDelegationToken { get; private init; }
 
+    /// <summary>The fields that follow a bearer token, each with its separator (KIP-342).</summary>
+    internal string Extensions { get; private init; } = "";
+
     /// <summary>The password or bearer token; null if no token is available at the moment.</summary>
     internal string? Secret => _secret();
 
@@ -44,6 +48,12 @@ public sealed class SaslCredentials
     /// Called on the shard for each login, and must not block. Returns the current token, or null.
     /// </param>
     public static SaslCredentials Bearer(Func<string?> token) => new(BearerName, "", token);
+
+    internal static SaslCredentials Bearer(Func<string?> token, JaasEntry? jaas) => new(BearerName, "", token)
+    {
+        Extensions = string.Concat(
+            jaas?.Extensions.Select(static it => $"{it.Name}={it.Value}\u0001") ?? []),
+    };
 
     internal byte[] SaltedPassword(ScramMechanism mechanism, byte[] salt, int iterations)
     {

@@ -64,7 +64,7 @@ public sealed class SaslLogin(IShard shard, SaslCredentials credentials)
         }
         return credentials.Secret is not { } secret ? Fail("no valid OAuth token is available")
             : credentials.Mechanism == SaslCredentials.PlainName ? $"\0{credentials.User}\0{secret}"
-            : $"n,,\u0001auth=Bearer {secret}\u0001\u0001";
+            : $"n,,\u0001auth=Bearer {secret}\u0001{credentials.Extensions}\u0001";
     }
 
     private string? OnChallenge(SaslAuthenticateResponse response)

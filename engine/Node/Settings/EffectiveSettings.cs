@@ -84,6 +84,8 @@ internal static class EffectiveSettings
         "sasl.enabled.mechanisms", "sasl.jaas.config", "sasl.server.max.receive.size",
         "sasl.server.callback.handler.class", "sasl.login.callback.handler.class",
         "sasl.oauthbearer.jwks.endpoint.url", "sasl.oauthbearer.jwks.endpoint.refresh.ms",
+        "sasl.oauthbearer.jwks.endpoint.retry.backoff.ms", "sasl.login.retry.backoff.ms",
+        "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms", "sasl.login.retry.backoff.max.ms",
         "sasl.oauthbearer.expected.audience", "sasl.oauthbearer.expected.issuer",
         "sasl.oauthbearer.sub.claim.name", "sasl.oauthbearer.clock.skew.seconds",
         "sasl.oauthbearer.token.endpoint.url", "sasl.oauthbearer.client.credentials.client.id",

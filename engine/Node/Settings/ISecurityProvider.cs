@@ -33,5 +33,7 @@ public interface ISecurityProvider
 /// <param name="Problem">Why the token is rejected, for the node's log. It must not quote the token.</param>
 public readonly record struct TokenVerdict(string? User, long ExpiresMs, string? Problem)
 {
+    internal bool LacksScope { get; init; }
+
     public static TokenVerdict Rejected(string problem) => new(null, 0, problem);
 }

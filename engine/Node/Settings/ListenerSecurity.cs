@@ -13,6 +13,10 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
     public const string Prefix = "listener.name.";
     public const string Jaas = "sasl.jaas.config";
     public const string ClientAuth = "ssl.client.auth";
+    internal const string KeySet = "sasl.oauthbearer.jwks.endpoint.url";
+
+    /// <summary>Responses and metadata records carry a principal in a string of at most 32 KiB.</summary>
+    private const int UserMaxLength = 4_096;
 
     /// <summary>The listener's name in upper case.</summary>
     public string Name => name;
@@ -35,6 +39,11 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
             .Where(static one => one != "GSSAPI"),
     ];
 
+    /// <summary>True if OAUTHBEARER is offered without keys, so that a login proves nothing.</summary>
+    internal bool AcceptsUnsignedTokens =>
+        protocol.UsesSasl() && Mechanisms.Contains(SaslCredentials.BearerName)
+        && string.IsNullOrEmpty(Text(SaslCredentials.BearerName, KeySet));
+
     /// <summary>Returns listener.name.NAME.SETTING, in the lower case that Kafka expects.</summary>
     public string Own(string setting) => $"{Prefix}{name.ToLowerInvariant()}.{setting}";
 
@@ -49,7 +58,7 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
     /// the listener's own ssl.client.auth counts (KIP-684).
     /// </summary>
     public string? Text(string setting) =>
-        OwnText(setting) ?? (setting == ClientAuth && protocol.UsesSasl() ? null : values.Text(setting));
+        OwnText(setting) ?? (Inherits(setting) ? values.Text(setting) : null);
 
     /// <summary>Like <see cref="Text(string)"/>, but prefers the value with the mechanism's prefix.</summary>
     public string? Text(string mechanism, string setting) =>
@@ -58,6 +67,18 @@ public sealed class ListenerSecurity(string name, SecurityProtocol protocol, Set
     /// <summary>Returns the mechanism's sasl.jaas.config; null if it is missing or malformed.</summary>
     public JaasEntry? JaasOf(string mechanism) =>
         Text(mechanism, Jaas) is { } text ? JaasEntry.Parse(text) : null;
+
+    /// <summary>Returns why a peer cannot log in under this name, or null.</summary>
+    internal static string? UserProblem(string user) => user.Length > UserMaxLength
+        ? $"the user name has {user.Length} characters, and the limit is {UserMaxLength}"
+        : null;
+
+    /// <summary>Like <see cref="Text(string)"/>, but a dynamic value replaces one of the same name.</summary>
+    internal string? CurrentText(string setting, IReadOnlyDictionary<string, string> dynamic) =>
+        dynamic.GetValueOrDefault(Own(setting)) ?? OwnText(setting)
+        ?? (Inherits(setting) ? dynamic.GetValueOrDefault(setting) ?? values.Text(setting) : null);
+
+    private bool Inherits(string setting) => setting != ClientAuth || !protocol.UsesSasl();
 }
 
 /// <summary>Recognizes listener.name.NAME.SETTING and listener.name.NAME.MECHANISM.SETTING.</summary>

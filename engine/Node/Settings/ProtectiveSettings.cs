@@ -28,6 +28,21 @@ public static class ProtectiveSettings
     public static bool Restricts(string name, string value) =>
         (name == "authorizer.class.name" && value.Length > 0) || Problem(name, value) is not null;
 
+    /// <summary>Returns an error message if a broker would store this change and not enforce it.</summary>
+    internal static string? ChangeProblem(string name, string value)
+    {
+        var setting = ListenerPrefix.Remove(name);
+        var isReadOnce = setting is "listeners" or "listener.security.protocol.map"
+                or SecuritySettings.SuperUsersSetting or SecuritySettings.AllowEveryoneSetting
+                or "connections.max.reauth.ms" or "connection.failed.authentication.delay.ms"
+            || (setting.StartsWith("sasl.", StringComparison.Ordinal) && EffectiveSettings.Has(setting));
+        return isReadOnce ? $"{name} cannot change while a broker runs: edit the config file"
+            : setting != name && setting.StartsWith("max.connection", StringComparison.Ordinal)
+                && BrokerSettingTable.Table.TryGet(setting, out var definition)
+                ? (definition with { Name = name }).Problem(value)
+            : null;
+    }
+
     private static string? Consequence(string name, string value) => name switch
     {
         _ when value.Length == 0 => null,
@@ -40,8 +55,12 @@ public static class ProtectiveSettings
             "tokens would not be checked by this class",
         "ssl.engine.factory.class" when !IsOfKafka(value) =>
             "certificates would not be checked by this class",
-        "max.connections.per.ip.overrides" when value.Split(',').Any(IsForbidden) =>
-            "clients of hosts that are given by name, not by IP address, could connect",
+        "ssl.trustmanager.algorithm" when value.ToUpperInvariant() is not ("PKIX" or "SUNPKIX" or "SUNX509"
+            or "X509" or "X.509") => "certificates would not be checked by this algorithm",
+        "ssl.provider" or "security.providers" when value != "SunJSSE" =>
+            "the rules of this provider would not apply",
+        "max.connections.per.ip.overrides" when value.Split(',').Any(HasHostName) =>
+            "hosts that are given by name, not by IP address, would not get their limit",
         _ => null,
     };
 
@@ -49,9 +68,7 @@ public static class ProtectiveSettings
     internal static bool IsOfKafka(string className) =>
         className.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal);
 
-    /// <summary>
-    /// Whether the entry is NAME:0. Host names are not resolved, so it would block nothing.
-    /// </summary>
-    private static bool IsForbidden(string entry) =>
-        entry.Trim() is [.. var host, ':', '0'] && !IpSyntax.IsAddress(host);
+    /// <summary>Host names are not resolved, so such an entry would limit nothing.</summary>
+    private static bool HasHostName(string entry) =>
+        entry.LastIndexOf(':') is > 0 and var colon && !IpSyntax.IsAddress(entry[..colon].Trim());
 }

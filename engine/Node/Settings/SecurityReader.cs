@@ -42,6 +42,7 @@ internal sealed class SecurityReader(
             Controller = controller,
         };
         CheckAuthorizer(settings);
+        CheckRestrictions(settings, controllers);
         return settings;
     }
 
@@ -95,6 +96,13 @@ internal sealed class SecurityReader(
         foreach (var mechanism in listener.Mechanisms)
         {
             CheckMechanism(listener, mechanism);
+            CheckUnused(listener, mechanism);
+        }
+        if (listener.Protocol.UsesTls() && listener.OwnText(ListenerSecurity.ClientAuth) is null
+            && ListenerRestrictions.IsRequired(values.Text(ListenerSecurity.ClientAuth)))
+        {
+            warnings.Add($"listener {listener.Name} asks for no client certificate, because it uses SASL; "
+                + $"to require one, set {listener.Own(ListenerSecurity.ClientAuth)}=required");
         }
     }
 
@@ -118,12 +126,53 @@ internal sealed class SecurityReader(
             errors.Add($"listener {listener.Name} offers PLAIN but has no users; set {setting}=org.apache."
                 + "kafka.common.security.plain.PlainLoginModule required user_NAME=\"PASSWORD\";");
         }
-        else if (jaas?.Option(JaasEntry.UnsecuredUser) is not null
-            && string.IsNullOrEmpty(listener.Text(mechanism, "sasl.oauthbearer.jwks.endpoint.url")))
+        else if (mechanism == BearerName && listener.AcceptsUnsignedTokens && jaas?.UnsignedUser is not null)
         {
+            if (listener.Text(mechanism, Handler)?.Split('.')[^1] == "OAuthBearerValidatorCallbackHandler")
+            {
+                errors.Add($"{Handler} of listener {listener.Name} asks for signed tokens; set "
+                    + ListenerSecurity.KeySet);
+                return;
+            }
             warnings.Add($"listener {listener.Name} accepts unsigned tokens, so every client can log in as "
-                + "any user; outside development, set sasl.oauthbearer.jwks.endpoint.url");
+                + $"any user; outside development, set {ListenerSecurity.KeySet}");
         }
+    }
+
+    /// <summary>Plugins for OAuth take their rules for tokens from options, so those are errors.</summary>
+    private void CheckUnused(ListenerSecurity listener, string mechanism)
+    {
+        const string Handler = "sasl.login.callback.handler.class";
+        var setting = listener.Own(mechanism, ListenerSecurity.Jaas);
+        var unused = string.Join(", ", JaasOptions.Unused(listener, mechanism));
+        if (unused.Length > 0 && mechanism == BearerName)
+        {
+            errors.Add($"{setting} has options that would not be applied: {unused}; take them out, and give "
+                + "the rules for signed tokens as settings, such as sasl.oauthbearer.expected.audience");
+        }
+        else if (unused.Length > 0)
+        {
+            warnings.Add($"{setting} has options that {mechanism} ignores: {unused}");
+        }
+        if (listener.Text(mechanism, Handler) is [_, ..] handler && !ProtectiveSettings.IsOfKafka(handler))
+        {
+            warnings.Add($"{Handler}={handler} is ignored; the node logs in with {setting}");
+        }
+    }
+
+    private void CheckRestrictions(SecuritySettings settings, List<Listener> controllers)
+    {
+        const string Overrides = "max.connections.per.ip.overrides";
+
+        // A node without any secure listener warns about all its TLS and SASL settings together.
+        var isOpen = settings.Listeners.All(static one => one.Protocol == SecurityProtocol.Plaintext);
+        errors.AddRange(values.Names
+            .Where(name => !isOpen || ListenerPrefix.Remove(name).Split('.')[0] is not ("ssl" or "sasl"))
+            .Select(name => ListenerRestrictions.Problem(settings, controllers, (name, values.Given[name])))
+            .OfType<string>());
+        errors.AddRange(SettingValues.Split(values.Text(Overrides))
+            .Where(static entry => entry.Split(':') is not [_, .., [_, ..] count] || !count.All(char.IsDigit))
+            .Select(static entry => $"{Overrides} has {entry}; write ADDRESS:NUMBER, such as 10.0.0.7:100"));
     }
 
     /// <summary>Checks that the node can log in at this listener of other nodes.</summary>

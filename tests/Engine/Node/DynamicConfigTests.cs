@@ -56,6 +56,23 @@ public sealed class DynamicConfigTests
         Assert.Equal(ErrorCode.None, Alter("", "max.connections.per.ip.overrides", "10.0.0.1:0"));
     }
 
+    [Theory]
+    [InlineData("super.users", "User:a")]
+    [InlineData("allow.everyone.if.no.acl.found", "false")]
+    [InlineData("sasl.enabled.mechanisms", "PLAIN")]
+    [InlineData("ssl.client.auth", "required")]
+    [InlineData("listener.security.protocol.map", "PLAINTEXT:SSL")]
+    [InlineData("listener.name.plaintext.plain.sasl.jaas.config", "M required user_a=b;")]
+    [InlineData("listener.name.plaintext.ssl.client.auth", "required")]
+    [InlineData("listener.name.plaintext.max.connections", "few")]
+    [InlineData("listener.name.PLAINTEXT.max.connections", "5")]
+    [InlineData("listener.name.missing.max.connections", "5")]
+    public void A_restriction_that_the_running_broker_would_not_apply_is_refused(string name, string value)
+    {
+        Assert.Equal(ErrorCode.InvalidRequest, Alter("1", name, value));
+        Assert.Equal(ErrorCode.None, Alter("1", "listener.name.plaintext.max.connections", "5"));
+    }
+
     private ErrorCode Produce(RawClient client) =>
         _bench.Ask<ProduceResponse>(client, _bench.Produce("t", new string('x', 200)), 9)
             .Responses[0].PartitionResponses[0].ErrorCode;

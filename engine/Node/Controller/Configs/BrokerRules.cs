@@ -31,6 +31,13 @@ internal static class BrokerRules
             ? new AdminError(ErrorCode.InvalidRequest, $"{name} is a per-broker config; specify a broker id")
             : null;
 
+    /// <summary>Rejects a security setting that a running broker would not apply.</summary>
+    public static AdminError? EnforcementProblem(ConfigResource resource, string name, string? value) =>
+        resource.Type == ConfigResourceType.Broker && value is not null
+        && ProtectiveSettings.ChangeProblem(name, value) is { } problem
+            ? new AdminError(ErrorCode.InvalidRequest, problem)
+            : null;
+
     private static bool IsOfListener(string name) =>
         name == "ssl.key.password"
         || name.StartsWith("ssl.keystore.", StringComparison.Ordinal)

@@ -5,6 +5,7 @@ using Testbed.Client;
 using Testbed.Node.Authorization;
 using Testbed.Node.Controller;
 using Testbed.Node.Requests.Admin;
+using Testbed.Node.Settings;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -46,9 +47,12 @@ internal static class KeystoreChanges
     private static AdminFailures? Failures(
         NodeContext node, RequestAccess access, IEnumerable<(string Name, string? Value)> changes)
     {
-        var ofTls = changes.Where(static one => one.Name.Contains(".ssl.", StringComparison.Ordinal));
-        return ofTls.Any() && access.Covers(AclResource.Cluster)
-            && node.Security.TryConfig(ofTls) is { } problem
+        var ofTls = changes.Where(static one =>
+            ListenerPrefix.Remove(one.Name).StartsWith("ssl.", StringComparison.Ordinal)).ToList();
+        var misses = changes.Select(one => ListenerRestrictions.ChangeProblem(node.Settings, one));
+        return access.Covers(AclResource.Cluster)
+            && (misses.OfType<string>().FirstOrDefault()
+                ?? (ofTls.Count > 0 ? node.Security.TryConfig(ofTls) : null)) is { } problem
             ? new AdminFailures(ErrorCode.InvalidRequest, ErrorText.Short(problem))
             : null;
     }

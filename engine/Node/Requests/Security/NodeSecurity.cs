@@ -105,7 +105,7 @@ internal sealed class NodeSecurity : IMetadataWatcher
         Tls = listener?.Protocol.UsesTls() == true ? Provider.TlsOf(listener) : null,
         Sasl = listener?.LoginMechanism is not { } mechanism ? null
             : mechanism == SaslCredentials.BearerName
-                ? SaslCredentials.Bearer(() => Provider.TokenFor(listener))
+                ? SaslCredentials.Bearer(() => Provider.TokenFor(listener), listener.JaasOf(mechanism))
             : listener.JaasOf(mechanism)!.Credentials(mechanism)!,
     };
 }

@@ -17,6 +17,7 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
     private const string UserOption = "user_";
     private const string WrongPassword = "Authentication failed: Invalid username or password";
     private const string BadToken = """Authentication failed: {"status":"invalid_token"}""";
+    private const string BadScope = """Authentication failed: {"status":"insufficient_scope"}""";
 
     private readonly JaasEntry? _plainUsers = listener.JaasOf(SaslCredentials.PlainName);
     private readonly ScramUsers _scramUsers = new(shard, security);
@@ -65,20 +66,14 @@ internal sealed class SaslListener(IShard shard, NodeSecurity security, Listener
 
     private SaslStep CheckToken(string message)
     {
-        const string Scheme = "auth=Bearer ";
-        const StringComparison IgnoringCase = StringComparison.OrdinalIgnoreCase;
-        var fields = message.Split('\u0001', 64);
-        var field = Array.Find(fields, static one => one.StartsWith(Scheme, IgnoringCase));
-        if (field is null || fields[0].Split(',', 4) is not ["n", var actsAs, ""])
+        if (SaslGrammar.Bearer(message) is not var (token, actsAs))
         {
-            return SaslStep.Failure(BadToken, "the message has no bearer token");
+            return SaslStep.Failure(BadToken, "the message is malformed, or has no bearer token");
         }
-        var verdict = security.Provider.CheckToken(listener, field[Scheme.Length..].Trim());
-        if (verdict.User is not { } user)
-        {
-            return SaslStep.Failure(BadToken, verdict.Problem!);
-        }
-        return SaslStep.Success(user, ScramText.Value(actsAs, "a")) with { ExpiresMs = verdict.ExpiresMs };
+        var verdict = security.Provider.CheckToken(listener, token);
+        return verdict.User is { } user
+            ? SaslStep.Success(user, actsAs) with { ExpiresMs = verdict.ExpiresMs }
+            : SaslStep.Failure(verdict.LacksScope ? BadScope : BadToken, verdict.Problem!);
     }
 }
 
@@ -101,7 +96,9 @@ internal sealed record SaslStep(string Reply)
 
     /// <summary>Fails if the client asks to act as another user, which Kafka does not allow either.</summary>
     public static SaslStep Success(string user, string? actsAs) =>
-        string.IsNullOrEmpty(actsAs) || actsAs == user
+        ListenerSecurity.UserProblem(user) is { } problem
+            ? Failure($"Authentication failed: {problem}", problem)
+        : string.IsNullOrEmpty(actsAs) || actsAs == user
             ? new("") { User = user }
             : Failure(
                 "Authentication failed: the authorization id differs from the user",

@@ -26,14 +26,13 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
 
     private SaslStep Challenge(string message)
     {
-        if (message.Split(',', 3) is not ["n" or "y", var actsAs, var first]
-            || ScramText.Value(first, "n") is not { } escaped
-            || ScramText.Value(first, "r") is not { Length: > 0 } nonce)
+        if (message.Split(',', 3) is not ["n" or "y", var field, var first]
+            || SaslGrammar.AuthorizationId(field) is not { } actsAs
+            || SaslGrammar.ScramFirst(first) is not var (name, nonce))
         {
             return Fail("the first message is malformed");
         }
-        var name = ScramText.Unescape(escaped);
-        var success = SaslStep.Success(name, ScramText.Unescape(ScramText.Value(actsAs, "a") ?? ""));
+        var success = SaslStep.Success(name, actsAs);
         if (string.Equals(ScramText.Value(first, "tokenauth"), "true", StringComparison.OrdinalIgnoreCase))
         {
             if (users.Token(name) is not { } token)
@@ -41,7 +40,7 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
                 return Fail("the delegation token is unknown or has expired");
             }
             _credential = users.CredentialOf(token, scram);
-            success = SaslStep.Success(token.Owner.Split(':', 2)[^1], null)
+            success = SaslStep.Success(token.Owner.Split(':', 2)[^1], actsAs == name ? null : actsAs)
                 with { IsByToken = true, ExpiresMs = token.ExpirationTimestamp };
         }
         else if ((_credential = users.Find(name, scram)) is null)
@@ -59,7 +58,8 @@ internal sealed class ScramServer(IShard shard, ScramMechanism scram, ScramUsers
     private SaslStep Verify(string message)
     {
         var end = message.LastIndexOf(",p=", StringComparison.Ordinal);
-        if (end < 0 || !IsRepeated(message[..end]) || ScramText.Bytes(message[end..], "p") is not { } proof)
+        if (!SaslGrammar.IsScramFinal(message) || !IsRepeated(message[..end])
+            || ScramText.Bytes(message[end..], "p") is not { } proof)
         {
             return Fail("the final message is malformed, or belongs to another login");
         }

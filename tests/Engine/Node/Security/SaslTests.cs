@@ -4,6 +4,7 @@ using System.Linq;
 using System.Text;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Security;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 using Xunit;
@@ -200,6 +201,30 @@ public sealed class SaslTests
 
         Assert.Equal(peers[droppedCount..], peers.FindAll(static one => one.IsOpen));
         Assert.Single(node.Bench.Ask<MetadataResponse>(other, Any, 12).Brokers);
+    }
+
+    [Theory]
+    [InlineData("n=a=3Db=2C,r=x,tokenauth=true", "a=b,")]
+    [InlineData("n=a=b,r=x", null)]
+    [InlineData("m=x,n=a,r=x", null)]
+    [InlineData("n=a,r=x,m=x", null)]
+    [InlineData("r=x,n=a", null)]
+    [InlineData("n=,r=x", null)]
+    [InlineData("n=a,r=x y", null)]
+    [InlineData("n=a,r=x,", null)]
+    public void The_first_message_of_SCRAM_follows_the_grammar(string message, string? user) =>
+        Assert.Equal(user, SaslGrammar.ScramFirst(message)?.User);
+
+    [Theory]
+    [InlineData(4_096, ErrorCode.None)]
+    [InlineData(4_097, ErrorCode.SaslAuthenticationFailed)]
+    public void The_length_of_a_user_name_is_limited(int length, ErrorCode expected)
+    {
+        var user = new string('u', length);
+        var node = new SecuredNode(SecuredNode.OtherUser.Replace("other", user));
+
+        Assert.Equal(
+            expected, node.LogIn(node.Bench.Connect(SecuredNode.GuestPort), $"\0{user}\0x").ErrorCode);
     }
 
     /// <summary>The example of RFC 7677, section 3.</summary>

@@ -11,6 +11,8 @@ public sealed class SecuritySettingsTests
 {
     private const string Own = "listener.name.sasl_ssl.";
     private const string Jaas = Own + "plain.sasl.jaas.config=";
+    private const string OAuth = "sasl.enabled.mechanisms=OAUTHBEARER";
+    private const string Unsigned = $"sasl.jaas.config=M required {JaasEntry.UnsecuredUser}=a ";
     private const string Quorum = "controller.quorum.voters=1@h:1";
     private const string Authorizer = "authorizer.class.name=" + SecuritySettings.StandardAuthorizer;
 
@@ -27,6 +29,20 @@ public sealed class SecuritySettingsTests
     [InlineData("C has no protocol", "listeners=SASL_SSL://h:1,C://h:2", "controller.listener.names=C")]
     [InlineData("tokens would not be checked", "sasl.oauthbearer.jwt.validator.class=a.Strict")]
     [InlineData("certificates would not be checked", Own + "ssl.engine.factory.class=a.Strict")]
+    [InlineData("in lower case", "listener.name.SASL_SSL.ssl.client.auth=required")]
+    [InlineData("as " + Own + "ssl.client.auth", Own + "plain.ssl.client.auth=required")]
+    [InlineData("for the whole node", Own + "max.connections.per.ip=1")]
+    [InlineData("write ADDRESS:NUMBER", "max.connections.per.ip.overrides=10.0.0.1")]
+    [InlineData("would not get their limit", "max.connections.per.ip.overrides=a.example:5")]
+    [InlineData("rules of this provider", "ssl.provider=Fips")]
+    [InlineData("by this algorithm", "ssl.trustmanager.algorithm=Spiffe")]
+    [InlineData("not be applied: oauth.valid.issuer", OAuth, Unsigned + "oauth.valid.issuer=hunter2;")]
+    [InlineData(
+        "not be applied: unsecuredValidatorRequiredScope",
+        OAuth, Unsigned + "unsecuredValidatorRequiredScope=a;", "sasl.oauthbearer.jwks.endpoint.url=file:k")]
+    [InlineData(
+        "asks for signed tokens", OAuth, Unsigned + ";", "sasl.server.callback.handler.class="
+            + "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler")]
     [InlineData("write User:a", Authorizer, "super.users=a")]
     public void A_mistake_is_an_error_that_names_the_fix(string expected, params string[] lines)
     {
@@ -37,10 +53,12 @@ public sealed class SecuritySettingsTests
     }
 
     [Theory]
-    [InlineData("listener.name.SASL_SSL.ssl.client.auth=required", "in lower case")]
+    [InlineData("listener.name.SASL_SSL.ssl.keystore.type=PEM", "in lower case")]
+    [InlineData("ssl.client.auth=required", "asks for no client certificate")]
+    [InlineData(Jaas + "M required user_a=b serviceName=k;", "options that PLAIN ignores: serviceName")]
     [InlineData("super.users=User:a", "every client may do everything")]
     [InlineData("sasl.enabled.mechanisms=GSSAPI,PLAIN", "does not offer GSSAPI")]
-    [InlineData("ssl.provider=Fips", "ssl.provider is a setting of Kafka that Testbed does not have")]
+    [InlineData("ssl.protocol=TLS", "ssl.protocol is a setting of Kafka that Testbed does not have")]
     public void A_setting_without_effect_gets_a_warning(string line, string expected) =>
         Assert.Contains(expected, Assert.Single(Read(line).Warnings));
 

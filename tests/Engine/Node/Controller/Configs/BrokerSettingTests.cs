@@ -29,7 +29,7 @@ public sealed class BrokerSettingTests
     }
 
     [Theory]
-    [InlineData("listeners", "PLAINTEXT://:1", ErrorCode.None)]
+    [InlineData("listeners", "PLAINTEXT://:1", ErrorCode.InvalidRequest)]
     [InlineData("listener.name.a.ssl.keystore.type", "JKS", ErrorCode.None)]
     [InlineData("ssl.keystore.type", "JKS", ErrorCode.InvalidRequest)]
     [InlineData("node.id", "7", ErrorCode.InvalidRequest)]

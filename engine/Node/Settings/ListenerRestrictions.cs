@@ -1,0 +1,64 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+
+namespace Testbed.Node.Settings;
+
+/// <summary>Finds the settings that are meant to restrict one listener, but that it would not read.</summary>
+internal static class ListenerRestrictions
+{
+    /// <summary>Returns null for a listener that the node lacks, because nodes may share a file.</summary>
+    public static string? Problem(
+        SecuritySettings security, IEnumerable<Listener> controllers, (string Name, string? Value) given)
+    {
+        if (Restriction(given) is not { } setting || Find(security, given.Name) is not { } listener)
+        {
+            return null;
+        }
+        var isOfMechanism = setting == "connections.max.reauth.ms" || Has(setting, "sasl.oauthbearer.");
+        var rightName = isOfMechanism ? given.Name.ToLowerInvariant() : listener.Own(setting);
+        var fix = !EffectiveSettings.HasForListener(setting) ? $"set {setting} for the whole node"
+            : given.Name != rightName ? $"write it in lower case as {rightName}"
+            : setting == ListenerSecurity.ClientAuth && !listener.Protocol.UsesTls()
+                ? $"give listener {listener.Name} the protocol SSL or SASL_SSL"
+            : Has(setting, "max.connection") && controllers.Any(it => it.Name == listener.Name)
+                ? "a controller listener has no connection limits, so take the setting out"
+            : null;
+        return fix is null ? null : $"{given.Name} would not be applied; {fix}";
+    }
+
+    /// <summary>Checks a dynamic setting of this broker, which must have the listener.</summary>
+    public static string? ChangeProblem(NodeSettings node, (string Name, string? Value) change) =>
+        Restriction(change) is not null && Find(node.Security, change.Name) is null
+            ? $"{change.Name} would not be applied; the listeners of this broker are "
+                + string.Join(", ", node.Security.Listeners.Select(static it => it.Name.ToLowerInvariant()))
+        : change.Name == ListenerSecurity.ClientAuth && IsRequired(change.Value)
+            && !node.Security.Listeners.Any(
+                it => it.Protocol == SecurityProtocol.Ssl && it.OwnText(change.Name) is null)
+            ? $"{change.Name} would apply to no listener; set {ListenerSecurity.Prefix}NAME.{change.Name}"
+        : Problem(node.Security, node.ControllerListeners, change);
+
+    public static bool IsRequired(string? clientAuth) => clientAuth?.Trim().ToLowerInvariant() is "required";
+
+    /// <summary>Whether the setting, without a prefix, limits who may connect or how.</summary>
+    public static bool Restricts(string setting) =>
+        setting is ListenerSecurity.ClientAuth or "ssl.enabled.protocols" or "ssl.cipher.suites"
+            or "ssl.truststore.location" or "ssl.truststore.certificates" or "ssl.principal.mapping.rules"
+            or "sasl.enabled.mechanisms" or "sasl.server.max.receive.size" or ListenerSecurity.KeySet
+            or "connections.max.reauth.ms" or "connection.failed.authentication.delay.ms"
+            or "authorizer.class.name"
+        || Has(setting, "sasl.oauthbearer.expected.") || Has(setting, "max.connection");
+
+    private static string? Restriction((string Name, string? Value) given) =>
+        ListenerPrefix.Remove(given.Name) is var setting && setting != given.Name && Restricts(setting)
+        && (setting == ListenerSecurity.ClientAuth ? IsRequired(given.Value) : given.Value is [_, ..])
+            ? setting
+            : null;
+
+    private static ListenerSecurity? Find(SecuritySettings security, string name) =>
+        security.Listeners.FirstOrDefault(it => Has(name, it.Own("")));
+
+    private static bool Has(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);
+}
