@@ -4,10 +4,13 @@ using System.Linq;
 using System.Net.Security;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Log;
 using Testbed.Node;
+using Testbed.Node.Authorization;
 using Testbed.Node.Settings;
+using Testbed.Wire;
 
 namespace Testbed.Net;
 
@@ -28,6 +31,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly TaskCompletionSource<string> _mustEnd =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Testbed.Node.Node? _node;
+    private bool _isFailureTemporary;
 
     private NodeHost(NodeSettings settings, DirectoryPreflight directories, ITrace trace)
     {
@@ -104,7 +108,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             await host.Stop().ConfigureAwait(false);
             host._claims.Undo();
-            return new NodeStart(null, problem);
+            return new NodeStart(null, problem) { IsTemporary = host._isFailureTemporary };
         }
         return new NodeStart(host, null);
     }
@@ -128,9 +132,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// clients as that listener does. Thread-safe.
     /// </summary>
     public SslServerAuthenticationOptions ServerOptionsOf(ListenerSecurity listener) =>
-        ((TlsLayer)_security.TlsOf(listener))
-            .Current(reloaded => _shard.Post(() => _shard.Trace.Emit(reloaded)))
-            .ForServer(new TlsPeer());
+        ServerOptionsOf(listener, new TlsPeer());
 
     /// <summary>
     /// Stops the node cleanly and releases its ports and directories. Waits for disk I/O without a timeout,
@@ -170,6 +172,32 @@ public sealed class NodeHost : IAsyncDisposable
         return Task.WhenAny(paused.Task, _shard.Completion);
     }
 
+    internal SslServerAuthenticationOptions ServerOptionsOf(ListenerSecurity listener, TlsPeer peer) =>
+        TlsOf(listener).Current(Report).ForServer(peer);
+
+    /// <summary>Returns TLS for a client of the node's own listener, with its current truststore.</summary>
+    internal ITlsLayer ClientTlsOf(ListenerSecurity listener, bool hasIdentity) =>
+        TlsOf(listener).AsClient(hasIdentity, Report);
+
+    /// <summary>Whether the listener requires client certificates now. Thread-safe.</summary>
+    internal bool NeedsCertificate(ListenerSecurity listener) =>
+        listener.Protocol.UsesTls() && TlsOf(listener).NeedsCertificate;
+
+    /// <summary>Asks the authorizer, which logs a denial. Thread-safe.</summary>
+    internal async Task<bool> MayDescribeCluster(Requester who)
+    {
+        var may = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _shard.Post(() => may.SetResult(
+            new RequestAccess(_node!.Authorizer, who, ApiKey.DescribeCluster, 0, null)
+                .Require(AclOperation.Describe, AclResource.Cluster)));
+        return await Task.WhenAny(may.Task, _shard.Completion).ConfigureAwait(false) == may.Task
+            && await may.Task.ConfigureAwait(false);
+    }
+
+    private TlsLayer TlsOf(ListenerSecurity listener) => (TlsLayer)_security.TlsOf(listener);
+
+    private void Report(SecurityReloaded reloaded) => _shard.Post(() => _shard.Trace.Emit(reloaded));
+
     private NodeStatus WithRefused(NodeStatus status) => _refused.Count == 0 ? status : status with
     {
         Directories = [.. status.Directories, .. _refused],
@@ -194,13 +222,14 @@ public sealed class NodeHost : IAsyncDisposable
                 shard.Trace.Emit(certificate);
             }
             _node = unusable is null ? new Testbed.Node.Node(shard, _settings, _security) : null;
-            listening.SetResult(unusable ?? _node!.Listen());
+            listening.SetResult(unusable?.Message ?? _node!.Listen());
         });
         var problem = await FirstOf(listening.Task).ConfigureAwait(false)
             ?? _claims.Claim(_logDirectories)
             ?? onListening(this);
         if (problem is not null)
         {
+            _isFailureTemporary = unusable?.IsTemporary ?? true;
             return problem;
         }
         var booted = NewCompletion();
@@ -237,9 +266,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     private async EngineTask Boot(TaskCompletionSource<string?> booted)
     {
-        var outcome = await _node!.Boot();
-        booted.SetResult(outcome.Problem);
-        if (outcome.Problem is null)
+        var problem = (await _node!.Boot()).Problem ?? _security.OnStarted();
+        booted.SetResult(problem);
+        if (problem is null)
         {
             _ = Watch();
             _mustEnd.TrySetResult(await _node.WaitForFatalError());
@@ -255,6 +284,7 @@ public sealed class NodeHost : IAsyncDisposable
             return await step.ConfigureAwait(false);
         }
         var error = await _shard.Completion.ConfigureAwait(false);
+        _isFailureTemporary = true;
         return $"the node failed during startup: {error?.ToString() ?? "it was stopped"}";
     }
 
@@ -263,4 +293,10 @@ public sealed class NodeHost : IAsyncDisposable
 }
 
 /// <summary>The result of starting a node: the node, an error message, or neither if cancelled.</summary>
-public readonly record struct NodeStart(NodeHost? Node, string? Problem);
+public readonly record struct NodeStart(NodeHost? Node, string? Problem)
+{
+    /// <summary>
+    /// True if the same settings may work later, because an address, a lock or an OAuth provider has failed.
+    /// </summary>
+    internal bool IsTemporary { get; init; }
+}

@@ -19,19 +19,21 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     private readonly Dictionary<ListenerSecurity, TokenChecker> _checkers = [];
     private readonly Dictionary<ListenerSecurity, Refreshed<string>> _tokens = [];
     private readonly Dictionary<ListenerSecurity, Dictionary<string, string>> _applied = [];
+    private readonly HashSet<ListenerSecurity> _weakened = [];    // their dynamic restrictions do not apply
+    private string? _lastProblem;
 
     public IEnumerable<CertificateOutOfDate> OutOfDate =>
         _tls.Values.Select(static it => it.OutOfDate).OfType<CertificateOutOfDate>();
 
-    /// <summary>Called once, before the node starts. Returns an error message, or null.</summary>
-    public string? Load(SecuritySettings settings) => ForEach(settings.Listeners, listener =>
+    /// <summary>Called once, before the node starts. Returns the first error, or null.</summary>
+    public SecuritySettingException? Load(SecuritySettings node) => ForEach(node.Listeners, listener =>
     {
         if (listener.Protocol.UsesTls())
         {
             _tls[listener] = new TlsLayer(TlsSource(listener, []), listener.IsServed)
             {
                 Owner = $"listener {listener.Name}",
-                IsBetweenNodes = listener == settings.InterBroker || listener == settings.Controller,
+                IsBetweenNodes = listener == node.InterBroker || listener == node.Controller,
             };
         }
         var oauth = new SecuritySource(setting => listener.Text(Bearer, setting));
@@ -45,6 +47,15 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
         }
     });
 
+    /// <summary>Called when the node has booted. Returns why it must not go on, or null.</summary>
+    public string? OnStarted()
+    {
+        _tls.Values.ToList().ForEach(static it => it.OnStarted());
+        return _weakened.Count == 0 ? null
+            : $"{_lastProblem?.TrimEnd('.')}. The broker's dynamic config asks for this; repair the file, or "
+                + "start without this listener and change the config with testbed configs";
+    }
+
     public ITlsLayer TlsOf(ListenerSecurity listener) => _tls[listener];
 
     public TokenVerdict CheckToken(ListenerSecurity listener, string token) =>
@@ -56,8 +67,10 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     {
         var problem = ForEach(_tls.Keys, listener =>
         {
-            var own = dynamic.Where(it => it.Key.StartsWith(listener.Own("ssl."), StringComparison.Ordinal))
+            var own = dynamic.Where(it => it.Key.StartsWith(listener.Own("ssl."), StringComparison.Ordinal)
+                    || it.Key.StartsWith("ssl.", StringComparison.Ordinal))
                 .ToDictionary(StringComparer.Ordinal);
+            _weakened.Remove(listener);
             if (own.ToHashSet().SetEquals(_applied.GetValueOrDefault(listener, [])))
             {
                 return;    // loading again could activate files that the listener has refused
@@ -69,13 +82,18 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
             }
             else
             {
+                if (own.Keys.Select(ListenerPrefix.Remove).Any(ListenerRestrictions.Restricts))
+                {
+                    _weakened.Add(listener);
+                }
                 _tls[listener].Replace(source, _tls[listener].Load(source));
                 _applied[listener] = own;
+                _weakened.Remove(listener);
             }
-        });
+        })?.Message;
         if (problem is not null && !isTrial)
         {
-            onFailure(problem);
+            onFailure(_lastProblem = problem);
         }
         return problem;
     }
@@ -89,12 +107,13 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
     }
 
     private static SecuritySource TlsSource(ListenerSecurity listener, Dictionary<string, string> dynamic) =>
-        new(setting => dynamic.GetValueOrDefault(listener.Own(setting)) ?? listener.Text(setting));
+        new(setting => listener.CurrentText(setting, dynamic));
 
     /// <summary>Runs the step for every listener, and returns the first error.</summary>
-    private static string? ForEach(IEnumerable<ListenerSecurity> listeners, Action<ListenerSecurity> step)
+    private static SecuritySettingException? ForEach(
+        IEnumerable<ListenerSecurity> listeners, Action<ListenerSecurity> step)
     {
-        string? problem = null;
+        SecuritySettingException? problem = null;
         foreach (var listener in listeners)
         {
             try
@@ -103,7 +122,10 @@ internal sealed class SecurityProvider(Action<string> onFailure) : ISecurityProv
             }
             catch (SecuritySettingException error)
             {
-                problem ??= $"listener {listener.Name}: {error.Message}";
+                problem ??= new($"listener {listener.Name}: {error.Message}")
+                {
+                    IsTemporary = error.IsTemporary,
+                };
             }
         }
         return problem;

@@ -47,7 +47,7 @@ public sealed class ClientSecurity : IDisposable
         {
             // A failed renewal shows as a failed login once the token has expired.
             var token = _token = TokenSource.Open(settings, jaas, static _ => { });
-            return SaslCredentials.Bearer(() => token.Value);
+            return SaslCredentials.Bearer(() => token.Value, jaas);
         }
         if (!SaslCredentials.IsSupported(mechanism))
         {

@@ -9,7 +9,7 @@ using System.Text.RegularExpressions;
 namespace Testbed.Net;
 
 /// <summary>
-/// Loads keystores and truststores in the formats PEM and PKCS#12. The content decides the format, not
+/// Loads keystores and truststores as PEM, PKCS#12 or JKS. The content decides the format, not
 /// ssl.keystore.type, because Java also opens a PKCS#12 file under the default type JKS.
 /// </summary>
 internal static class KeyStores
@@ -36,7 +36,10 @@ internal static class KeyStores
             return null;
         }
         var where = file is null ? "ssl.keystore.key" : $"{KeystoreFile}={settings[KeystoreFile]}";
-        var pem = file is null ? Pem(inline) : PemOf(file);
+        var pem = file is null ? Pem(inline)
+            : inline.Length > 0 ? throw BothSet(KeystoreFile, "ssl.keystore.key")
+            : IsJks(file) ? OlderKeyFormats.JksIdentity(settings, file)
+            : PemOf(file);
         var chain = pem is null ? Pkcs12(settings, "keystore", file!) : Certificates(pem, where);
         var own = pem is not null ? WithKey(pem, settings["ssl.key.password"], where)
             : chain.FirstOrDefault(static one => one.HasPrivateKey)
@@ -66,10 +69,19 @@ internal static class KeyStores
         {
             return settings[Inline] is { } text ? Certificates(Pem(text), Inline) : null;
         }
-        return PemOf(file) is { } pem
+        if (settings[Inline] is not null)
+        {
+            throw BothSet(TruststoreFile, Inline);
+        }
+        return (IsJks(file) ? OlderKeyFormats.JksTrusted(settings, file) : PemOf(file)) is { } pem
             ? Certificates(pem, $"{TruststoreFile}={settings[TruststoreFile]}")
             : Pkcs12(settings, "truststore", file);
     }
+
+    private static SecuritySettingException BothSet(string file, string inline) =>
+        new($"{file} and {inline} are both set; give one of them an empty value");
+
+    private static bool IsJks(byte[] file) => file is [0xFE, 0xED, 0xFE, 0xED, ..];
 
     private static string? PemOf(byte[] file)
     {
@@ -98,12 +110,15 @@ internal static class KeyStores
 
     private static X509Certificate2 WithKey(string pem, string? password, string where)
     {
+        var key = pem.IndexOf("Proc-Type:", StringComparison.Ordinal) is >= 0 and var header
+            ? OlderKeyFormats.Decrypt(pem, header, password, where)
+            : pem;
         var isEncrypted = pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
         try
         {
             return isEncrypted
                 ? X509Certificate2.CreateFromEncryptedPem(pem, pem, password)
-                : X509Certificate2.CreateFromPem(pem, pem);
+                : X509Certificate2.CreateFromPem(pem, key);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
@@ -118,11 +133,11 @@ internal static class KeyStores
     private static X509Certificate2Collection Pkcs12(SecuritySource settings, string kind, byte[] file)
     {
         var path = settings[$"ssl.{kind}.location"];
-        if (file is [0xFE, 0xED, 0xFE, 0xED, ..] or [0xCE, 0xCE, 0xCE, 0xCE, ..])
+        if (file is [0xCE, 0xCE, 0xCE, 0xCE, ..])
         {
             var converted = $"{Path.ChangeExtension(path, null)}-converted.p12";
             throw new SecuritySettingException(
-                $"ssl.{kind}.location={path} has Java's own format (JKS), which Testbed cannot read. "
+                $"ssl.{kind}.location={path} has the format JCEKS, which Testbed cannot read. "
                 + $"Convert it: keytool -importkeystore -srckeystore {path} -destkeystore {converted} "
                 + "-deststoretype PKCS12");
         }
@@ -135,7 +150,7 @@ internal static class KeyStores
         {
             throw new SecuritySettingException(
                 $"ssl.{kind}.location={path} cannot be opened: ssl.{kind}.password "
-                + "is missing or wrong, the file is neither PKCS#12 nor PEM, or its key is not RSA or EC");
+                + "is missing or wrong, the file is not PKCS#12, JKS or PEM, or its key is not RSA or EC");
         }
     }
 }

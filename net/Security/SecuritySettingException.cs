@@ -5,4 +5,8 @@ namespace Testbed.Net;
 /// <summary>
 /// A TLS or SASL setting cannot be used. The message names the setting and the fix, and no secret.
 /// </summary>
-public sealed class SecuritySettingException(string message) : Exception(message);
+public sealed class SecuritySettingException(string message) : Exception(message)
+{
+    /// <summary>True if an OAuth provider has failed, so that the same settings may work later.</summary>
+    internal bool IsTemporary { get; init; }
+}

@@ -1,7 +1,10 @@
 using System;
+using System.Diagnostics;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Net.Http;
+using System.Threading;
 using Testbed.Client;
 using Testbed.Node.Settings;
 
@@ -24,6 +27,23 @@ internal sealed class SecuritySource(Func<string, string?> find)
 
     public string[] List(string setting) => SettingValues.Split(this[setting]);
 
+    public long Number(string setting) =>
+        long.TryParse(this[setting], CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new SecuritySettingException($"{setting}={this[setting]}: give a whole number");
+
+    /// <summary>Throws if one of the settings asks for checks by Java code.</summary>
+    public void RefusePlugins(params ReadOnlySpan<string> settings)
+    {
+        foreach (var setting in settings)
+        {
+            if (ProtectiveSettings.Problem(setting, this[setting] ?? "") is { } problem)
+            {
+                throw new SecuritySettingException(problem);
+            }
+        }
+    }
+
     /// <summary>Reads the file that a setting names; null if the setting is missing.</summary>
     public byte[]? File(string setting) => this[setting] is { } path ? ReadFile(setting, path) : null;
 
@@ -36,7 +56,7 @@ internal sealed class SecuritySource(Func<string, string?> find)
         var text = this[setting]!;
         if (text.StartsWith("file:", StringComparison.OrdinalIgnoreCase))
         {
-            return ReadFile(setting, Uri.UnescapeDataString(text["file:".Length..]));
+            return ReadFile(setting, Uri.UnescapeDataString(text["file:".Length..]), isOfProvider: true);
         }
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
         {
@@ -54,12 +74,17 @@ internal sealed class SecuritySource(Func<string, string?> find)
             Timeout = HttpTimeout,
             MaxResponseContentBufferSize = NetLimits.SecurityFileMaxBytes,
         };
-        using var request = new HttpRequestMessage(HttpMethod.Get, url);
-        prepare?.Invoke(request);
         try
         {
-            using var response = http.Send(request).EnsureSuccessStatusCode();
-            return ReadAll(response.Content.ReadAsStream());
+            var retries =
+                setting == ListenerSecurity.KeySet ? "sasl.oauthbearer.jwks.endpoint" : "sasl.login";
+            return Retrying(retries, () =>
+            {
+                using var request = new HttpRequestMessage(HttpMethod.Get, url);
+                prepare?.Invoke(request);
+                using var response = http.Send(request);
+                return ReadAll(response.EnsureSuccessStatusCode().Content.ReadAsStream());
+            });
         }
         catch (Exception error) when (
             error is HttpRequestException or OperationCanceledException or IOException)
@@ -71,11 +96,37 @@ internal sealed class SecuritySource(Func<string, string?> find)
                 ? $"{(peer.Problem ?? error.GetBaseException().Message).TrimEnd('.')}. To trust a private "
                     + $"authority, add the option {KeyStores.TruststoreFile}=\"FILE\" to sasl.jaas.config"
                 : error.Message;
-            throw new SecuritySettingException($"{setting}: {shown} cannot be read: {cause}");
+            throw new SecuritySettingException($"{setting}: {shown} cannot be read: {cause}")
+            {
+                IsTemporary = true,
+            };
         }
     }
 
-    private static byte[] ReadFile(string setting, string path)
+    /// <summary>Doubles the pause after each outage, until retry.backoff.max.ms is over.</summary>
+    private byte[] Retrying(string prefix, Func<byte[]> request)
+    {
+        var (since, limitMs) = (Stopwatch.StartNew(), Number($"{prefix}.retry.backoff.max.ms"));
+        for (var pauseMs = Math.Max(1, Number($"{prefix}.retry.backoff.ms")); ; pauseMs *= 2)
+        {
+            try
+            {
+                return request();
+            }
+            catch (HttpRequestException error) when (
+                IsOutage(error) && pauseMs < Math.Clamp(limitMs, 0, int.MaxValue) - since.ElapsedMilliseconds)
+            {
+                Thread.Sleep((int)pauseMs);
+            }
+        }
+    }
+
+    private static bool IsOutage(HttpRequestException error) =>
+        (int?)error.StatusCode is 408 or 429 or >= 500
+        || error.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
+            or HttpRequestError.ResponseEnded;
+
+    private static byte[] ReadFile(string setting, string path, bool isOfProvider = false)
     {
         try
         {
@@ -85,7 +136,10 @@ internal sealed class SecuritySource(Func<string, string?> find)
         catch (Exception error) when (
             error is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            throw new SecuritySettingException($"{setting}={path} cannot be read: {error.Message}");
+            throw new SecuritySettingException($"{setting}={path} cannot be read: {error.Message}")
+            {
+                IsTemporary = isOfProvider,
+            };
         }
     }
 

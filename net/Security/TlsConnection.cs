@@ -35,6 +35,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     private bool _isPaused;
     private bool _isEncryptPosted;
     private bool _isClosed;
+    private bool _hasMoved;
 
     public TlsConnection(ShardHost shard, IConnection socket, Func<SslStream, TlsPeer, Task> handshake)
     {
@@ -53,6 +54,9 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
     public string? PeerName => _peer.Name;
 
     public string? TlsProblem => _peer.Problem;
+
+    /// <summary>True once the connection is closed, or has left the shard that accepted it.</summary>
+    public bool IsGone => _hasMoved || _isClosed;
 
     /// <summary>A fatal alert "bad certificate" in an unencrypted record.</summary>
     private static ReadOnlySpan<byte> BadCertificate => [21, 3, 3, 0, 2, 2, 42];
@@ -103,7 +107,7 @@ internal sealed class TlsConnection : IConnection, IConnectionSink, IWork, IDisp
         {
             return false;
         }
-        _isPaused = true;
+        (_isPaused, _hasMoved) = (true, true);
         _transport.Detach();
         _network.Encrypted.Remove(this);
         _network.Departed[_stream] = true;

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Net.Security;
 using System.Security.Cryptography;
@@ -24,6 +25,7 @@ internal sealed class TlsLayer : ITlsLayer
     private byte[] _files;        // the content that was last loaded, or that failed to load
     private long _checkedAtMs;
     private DateTime? _retryAt;   // when the refused certificate in the files becomes valid
+    private List<TlsConnection>? _early = [];    // accepted while the node starts; null afterwards
 
     public TlsLayer(SecuritySource source, bool isServer)
     {
@@ -36,6 +38,8 @@ internal sealed class TlsLayer : ITlsLayer
 
     /// <summary>True if the cluster's nodes connect to each other through this layer.</summary>
     public bool IsBetweenNodes { get; init; }
+
+    public bool NeedsCertificate => _settings.NeedsCertificate;
 
     /// <summary>Null unless the current certificate has expired or is not valid yet.</summary>
     public CertificateOutOfDate? OutOfDate =>
@@ -51,13 +55,29 @@ internal sealed class TlsLayer : ITlsLayer
     /// </summary>
     public TlsSettings LoadSuccessor(SecuritySource source) => Successor(new TlsSettings(source, _isServer));
 
+    /// <summary>
+    /// Applies dynamic settings on the node's shard. A starting node learns them after it has begun to
+    /// listen, so it closes the connections that only the static settings have admitted.
+    /// </summary>
     public void Replace(SecuritySource source, TlsSettings loaded)
     {
         lock (_lock)
         {
             (_source, _settings) = (source, loaded);
         }
+        _early?.FindAll(static it => !it.IsGone).ForEach(static it => it.Close(CloseReason.Local));
     }
+
+    public void OnStarted() => _early = null;
+
+    /// <summary>Returns a client that always trusts what this layer trusts.</summary>
+    public ITlsLayer AsClient(bool hasIdentity, Action<SecurityReloaded> report) => new ClientView(host =>
+        (stream, peer) =>
+        {
+            var options = Current(report).ForClient(host, peer);
+            options.ClientCertificateContext = hasIdentity ? options.ClientCertificateContext : null;
+            return stream.AuthenticateAsClientAsync(options);
+        });
 
     /// <summary>Returns the settings for a new connection, after checking the files for changes.</summary>
     public TlsSettings Current(Action<SecurityReloaded> report)
@@ -76,7 +96,12 @@ internal sealed class TlsLayer : ITlsLayer
     public IConnectionHost Accepting(IShard shard, IConnectionHost host) => new Host(
         (ShardHost)shard,
         host,
-        (stream, peer) => stream.AuthenticateAsServerAsync(Current(shard).ForServer(peer)));
+        (stream, peer) => stream.AuthenticateAsServerAsync(Current(shard).ForServer(peer)),
+        accepted =>
+        {
+            _early?.RemoveAll(static it => it.IsGone);
+            _early?.Add(accepted);
+        });
 
     public IConnectionHost Connecting(IShard shard, IConnectionHost host, NetworkAddress to) => new Host(
         (ShardHost)shard,
@@ -98,7 +123,7 @@ internal sealed class TlsLayer : ITlsLayer
     private TlsSettings Tried(TlsSettings loaded) =>
         !_isServer ? loaded
         : loaded.Identity is null ? throw new SecuritySettingException(
-            $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM or PKCS#12 file")
+            $"TLS needs a certificate; set {KeyStores.KeystoreFile} to a PEM, PKCS#12 or JKS file")
         : TrialHandshake.Succeeds(loaded) ? loaded
         : throw new SecuritySettingException(
             $"no handshake is possible with this key and ssl.cipher.suites. Use an RSA key of {RsaBitsMin} "
@@ -171,14 +196,26 @@ internal sealed class TlsLayer : ITlsLayer
         }
     }
 
+    private sealed class ClientView(Func<string, Func<SslStream, TlsPeer, Task>> handshakeWith) : ITlsLayer
+    {
+        public IConnectionHost Accepting(IShard shard, IConnectionHost host) =>
+            throw new InvariantException("a client accepts no connections");
+
+        public IConnectionHost Connecting(IShard shard, IConnectionHost host, NetworkAddress to) =>
+            new Host((ShardHost)shard, host, handshakeWith(to.Host));
+    }
+
     private sealed class Host(
-        ShardHost shard, IConnectionHost engine, Func<SslStream, TlsPeer, Task> handshake)
-        : IConnectionHost
+        ShardHost shard,
+        IConnectionHost engine,
+        Func<SslStream, TlsPeer, Task> handshake,
+        Action<TlsConnection>? onOpened = null) : IConnectionHost
     {
         public IConnectionSink OnOpened(IConnection connection, long token)
         {
             var encrypted = new TlsConnection(shard, connection, handshake);
             encrypted.Start(engine.OnOpened(encrypted, token));
+            onOpened?.Invoke(encrypted);
             return encrypted;
         }
 

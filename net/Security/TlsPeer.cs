@@ -8,6 +8,9 @@ internal sealed class TlsPeer
 {
     public const string NoCertificate = "the client has no certificate, but ssl.client.auth=required";
 
+    /// <summary>True if the server demands a required certificate itself, after the handshake.</summary>
+    public bool MayBeAnonymous { get; init; }
+
     public bool NeedsCertificate { get; set; }
 
     /// <summary>

@@ -7,6 +7,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using Testbed.Node.Settings;
 
 namespace Testbed.Net;
 
@@ -33,6 +34,8 @@ internal sealed class TlsSettings
     /// <exception cref="SecuritySettingException">A setting or a file cannot be used.</exception>
     public TlsSettings(SecuritySource settings, bool isServer)
     {
+        settings.RefusePlugins(
+            "ssl.engine.factory.class", "ssl.trustmanager.algorithm", "ssl.provider", "security.providers");
         _clientAuth = settings["ssl.client.auth"]?.ToLowerInvariant() ?? "none";
         _trusted = KeyStores.Trusted(settings);
         Identity = KeyStores.Identity(settings, isServer && _clientAuth != "none" ? _trusted : null);
@@ -70,9 +73,11 @@ internal sealed class TlsSettings
     public DateTime? ValidFrom => Identity?.IntermediateCertificates.Append(Identity.TargetCertificate)
         .Max(static it => it.NotBefore.ToUniversalTime());
 
+    public bool NeedsCertificate => _clientAuth == "required";
+
     public SslServerAuthenticationOptions ForServer(TlsPeer peer)
     {
-        peer.NeedsCertificate = _clientAuth == "required";
+        peer.NeedsCertificate = NeedsCertificate && !peer.MayBeAnonymous;
         peer.EarlyCheck = _clientAuth == "none" ? null : sent =>
         {
             using var chain = ChainOf(sent[0], sent, ClientUsage);
@@ -227,7 +232,9 @@ internal sealed class TlsSettings
         {
             var subject = PrincipalRules.Format(certificate.SubjectName);
             peer.Name = _rules.Apply(subject);
-            return peer.Name is null ? $"none of ssl.principal.mapping.rules matches {subject}" : null;
+            return peer.Name is null
+                ? $"none of ssl.principal.mapping.rules matches {subject}"
+                : ListenerSecurity.UserProblem(peer.Name);
         }
         catch (Exception error) when (
             error is AsnContentException or ArgumentException or RegexMatchTimeoutException)
@@ -237,7 +244,8 @@ internal sealed class TlsSettings
     }
 
     /// <summary>
-    /// As in Java, any certificate of the truststore ends a chain, even if it is not a root.
+    /// A chain needs no root if the truststore has one of its certificates. Unlike in Java, the dates and key
+    /// usages of all its certificates count.
     /// </summary>
     private X509ChainStatusFlags FlawsOf(X509Chain chain)
     {
@@ -259,7 +267,7 @@ internal sealed class TlsSettings
         var flaws = FlawsOf(chain);
         if (flaws == X509ChainStatusFlags.NoError)
         {
-            return null;
+            return WeaknessOf(chain);
         }
         var own = $"the certificate of {certificate.Subject}";
         if ((flaws & WithoutRoot) != X509ChainStatusFlags.NoError)
@@ -276,6 +284,23 @@ internal sealed class TlsSettings
             ? $"{own} or of its issuer has expired or is not valid yet; its own lasts from "
                 + $"{certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}"
             : $"{own} is invalid: {flaws}";
+    }
+
+    private string? WeaknessOf(X509Chain chain)
+    {
+        foreach (var (index, certificate) in chain.ChainElements.Select(static it => it.Certificate).Index())
+        {
+            var isAnchor = IsTrusted(certificate) || index == chain.ChainElements.Count - 1;
+            if (CertificateStrength.Weakness(certificate, isAnchor) is { } weakness)
+            {
+                return $"the certificate of {certificate.Subject} {weakness}";
+            }
+            if (isAnchor)
+            {
+                break;
+            }
+        }
+        return null;
     }
 
     private bool IsTrusted(X509Certificate2 certificate) =>

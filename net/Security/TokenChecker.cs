@@ -1,10 +1,7 @@
 using System;
-using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Text;
-using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Tokens;
+using System.Text.Json;
 using Testbed.Client;
 using Testbed.Node.Settings;
 
@@ -16,100 +13,128 @@ namespace Testbed.Net;
 /// </summary>
 internal sealed class TokenChecker : IDisposable
 {
-    private const string KeysSetting = "sasl.oauthbearer.jwks.endpoint.url";
+    private const string KeysSetting = ListenerSecurity.KeySet;
+    private const string SkewOption = "unsecuredValidatorAllowableClockSkewMs";
 
-    private readonly JsonWebTokenHandler _handler = new();
-    private readonly TokenValidationParameters _rules;
-    private readonly Refreshed<IList<SecurityKey>>? _keys;    // null if unsigned tokens are accepted
+    private readonly Refreshed<SigningKeys>? _keys;    // null if unsigned tokens are accepted
+    private readonly string? _issuer;
+    private readonly string[] _audiences;
+    private readonly string[] _scopes;
     private readonly string _subjectClaim;
+    private readonly string _scopeClaim;
+    private readonly long _skewMs;
 
     /// <param name="settings">The listener's settings for OAUTHBEARER.</param>
     /// <param name="jaas">May ask for Kafka's unsigned tokens, or have TLS options for the provider.</param>
     /// <param name="onFailure">Called when the key set cannot be loaded again.</param>
     public TokenChecker(SecuritySource settings, JaasEntry? jaas, Action<string> onFailure)
     {
+        var options = new SecuritySource(name => jaas?.Option(name));
+        _issuer = settings["sasl.oauthbearer.expected.issuer"];
+        _audiences = settings.List("sasl.oauthbearer.expected.audience");
+        _scopes = Words(options["unsecuredValidatorRequiredScope"]);
+        _scopeClaim = options["unsecuredValidatorScopeClaimName"] ?? "scope";
+        _subjectClaim = options["unsecuredValidatorPrincipalClaimName"]
+            ?? settings["sasl.oauthbearer.sub.claim.name"] ?? "sub";
+        _skewMs = Math.Max(0, options[SkewOption] is null
+            ? settings.Number("sasl.oauthbearer.clock.skew.seconds") * 1000
+            : options.Number(SkewOption));
         if (settings[KeysSetting] is not null)
         {
-            _keys = new Refreshed<IList<SecurityKey>>(() => LoadKeys(settings, jaas), onFailure);
+            _keys = new Refreshed<SigningKeys>(() => LoadKeys(settings, jaas), onFailure);
         }
-        else if (jaas?.Option(JaasEntry.UnsecuredUser) is null)
+        else if (jaas?.UnsignedUser is null)
         {
             throw new SecuritySettingException(
-                $"OAUTHBEARER needs the provider's keys; set {KeysSetting} to an https: or file: URL");
+                $"OAUTHBEARER needs the provider's keys; set {KeysSetting} to an https: or file: URL. To "
+                    + $"accept unsigned tokens in development, add {JaasEntry.UnsecuredUser}=\"admin\" to "
+                    + "the listener's sasl.jaas.config");
         }
-        var issuer = settings["sasl.oauthbearer.expected.issuer"];
-        var audiences = settings.List("sasl.oauthbearer.expected.audience");
-        var skewSeconds = Math.Max(0, Number(settings, "sasl.oauthbearer.clock.skew.seconds"));
-        _subjectClaim = settings["sasl.oauthbearer.sub.claim.name"] ?? "sub";
-        _rules = new TokenValidationParameters
-        {
-            RequireSignedTokens = _keys is not null,
-            IssuerSigningKeyResolver = (_, _, _, _) => _keys?.Value ?? [],
-            ValidateIssuer = issuer is not null,
-            ValidIssuer = issuer,
-            // As in Kafka, a token for some audience is rejected unless that audience is expected.
-            AudienceValidator = (named, _, _) =>
-                audiences.Length == 0 ? !named.Any() : named.Any(audiences.Contains),
-            ClockSkew = TimeSpan.FromSeconds(skewSeconds),
-        };
     }
 
-    public TokenVerdict Check(string token)
+    public TokenVerdict Check(string text)
     {
-        // The task has completed, because the keys are in memory.
-        var result = _handler.ValidateTokenAsync(token, _rules).GetAwaiter().GetResult();
-        if (result is { IsValid: true, SecurityToken: JsonWebToken valid })
+        if (BearerToken.Parse(text) is not { } token)
         {
-            var expiresMs = new DateTimeOffset(valid.ValidTo, TimeSpan.Zero).ToUnixTimeMilliseconds();
-            if (valid.ValidTo <= DateTime.UtcNow)
-            {
-                // The clock skew does not apply, as in Kafka, because the session would end at once.
-                return TokenVerdict.Rejected("the token has expired");
-            }
-            var hasUser = valid.TryGetPayloadValue(_subjectClaim, out string user);
-            return hasUser && !string.IsNullOrWhiteSpace(user)
-                ? new TokenVerdict(user, expiresMs, null)
-                : TokenVerdict.Rejected(
-                    $"the token has no claim {_subjectClaim}; check sasl.oauthbearer.sub.claim.name");
+            return TokenVerdict.Rejected("the token is not a valid JWT");
         }
-        if (result.Exception is SecurityTokenInvalidSignatureException)
+        if ((SignatureProblem(token) ?? TimeProblem(token) ?? AddressProblem(token)) is { } problem)
         {
-            _keys?.RefreshSoon();
+            return TokenVerdict.Rejected(problem);
         }
-        return TokenVerdict.Rejected(result.Exception switch
+        if (_scopes.Except(token.Texts(_scopeClaim).SelectMany(Words)).FirstOrDefault() is { } scope)
         {
-            SecurityTokenExpiredException or SecurityTokenNotYetValidException
-                or SecurityTokenNoExpirationException or SecurityTokenInvalidLifetimeException =>
-                "the token has expired, is not valid yet or has no expiry",
-            SecurityTokenInvalidAudienceException =>
-                "the token's audience is not in sasl.oauthbearer.expected.audience",
-            SecurityTokenInvalidIssuerException =>
-                "the token's issuer is not sasl.oauthbearer.expected.issuer",
-            SecurityTokenInvalidSignatureException => $"the token is not signed by a key of {KeysSetting}",
-            _ => "the token is not a valid JWT",
-        });
+            return TokenVerdict.Rejected($"the token lacks {scope} of unsecuredValidatorRequiredScope")
+                with { LacksScope = true };
+        }
+        var subject = token.Claims[_subjectClaim];
+        var user = subject?.GetValueKind() == JsonValueKind.Number ? $"{subject}" : BearerToken.Text(subject);
+
+        // Java trims only these characters. Trimming more would give two subjects the same user.
+        return user?.Trim(' ', '\t', '\r', '\n') is [_, ..] trimmed
+            ? new TokenVerdict(trimmed, token.TimeMs("exp")!.Value, null)
+            : TokenVerdict.Rejected(
+                $"the token has no claim {_subjectClaim}; check sasl.oauthbearer.sub.claim.name");
     }
 
     public void Dispose() => _keys?.Dispose();
 
-    private static long Number(SecuritySource settings, string setting) =>
-        long.Parse(settings[setting]!, CultureInfo.InvariantCulture);
+    private string? SignatureProblem(BearerToken token)
+    {
+        if (token.Header["crit"] is not null)
+        {
+            return "the token's header crit demands an unknown extension";    // RFC 7515, section 4.1.11
+        }
+        if (_keys is null)
+        {
+            return token is { Algorithm: "none", Signature: [] }
+                ? null
+                : $"the token is signed, but {KeysSetting} is not set";
+        }
+        if (_keys.Value.HaveSigned(token))
+        {
+            return null;
+        }
+        _keys.RefreshSoon();
+        return $"the token is not signed by a key of {KeysSetting}; only {SigningKeys.Kinds} count";
+    }
 
-    private static (IList<SecurityKey>, long) LoadKeys(SecuritySource settings, JaasEntry? jaas)
+    /// <summary>The clock skew does not extend the expiry, because the session would end at once.</summary>
+    private string? TimeProblem(BearerToken token)
+    {
+        var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        return token.TimeMs("exp") is not { } expiresMs || IsMalformed("nbf") || IsMalformed("iat")
+                ? "the token has no expiry, or one of its times is not a number"
+            : expiresMs <= nowMs ? "the token has expired"
+            : IsAhead("nbf") || (_keys is null && IsAhead("iat")) ? "the token is not valid yet"
+            : null;
+
+        bool IsMalformed(string claim) => token.Claims[claim] is not null && token.TimeMs(claim) is null;
+
+        bool IsAhead(string claim) =>
+            token.TimeMs(claim) - nowMs > _skewMs || token.TimeMs(claim) > token.TimeMs("exp");
+    }
+
+    /// <summary>As in Kafka, a signed token for some audience needs that audience to be expected.</summary>
+    private string? AddressProblem(BearerToken token) =>
+        (_audiences.Length > 0 || (_keys is not null && token.Texts("aud").Length > 0))
+            && !token.Texts("aud").Intersect(_audiences).Any()
+            ? "the token's audience is not in sasl.oauthbearer.expected.audience"
+        : _issuer is not null && BearerToken.Text(token.Claims["iss"]) != _issuer
+            ? "the token's issuer is not sasl.oauthbearer.expected.issuer"
+        : null;
+
+    private static string[] Words(string? text) =>
+        text?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    private static (SigningKeys, long) LoadKeys(SecuritySource settings, JaasEntry? jaas)
     {
         var json = Encoding.UTF8.GetString(settings.Url(KeysSetting, jaas)).TrimStart('\uFEFF');
-        IList<SecurityKey> keys;
-        try
+        var keys = SigningKeys.Parse(json) ?? throw new SecuritySettingException(
+            $"{KeysSetting} does not name a JSON key set with {SigningKeys.Kinds} for signatures")
         {
-            keys = new JsonWebKeySet(json).GetSigningKeys();
-        }
-        catch (ArgumentException)
-        {
-            keys = [];
-        }
-        return keys.Count > 0
-            ? (keys, Number(settings, "sasl.oauthbearer.jwks.endpoint.refresh.ms"))
-            : throw new SecuritySettingException(
-                $"{KeysSetting} does not name a JSON key set with RSA or EC keys");
+            IsTemporary = true,
+        };
+        return (keys, settings.Number("sasl.oauthbearer.jwks.endpoint.refresh.ms"));
     }
 }

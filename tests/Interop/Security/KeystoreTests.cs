@@ -7,7 +7,6 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
@@ -303,17 +302,12 @@ public sealed class KeystoreTests(SecureFixture fixture) : IAsyncLifetime
     }
 
     [LongClientFact(Clients.JavaTools)]
-    public async Task JKS_is_refused_with_a_command_that_converts_it()
+    public async Task Stores_of_keytool_are_read()
     {
         var (keys, trusted) = (_node.Inside("keys.jks"), _node.Inside("trusted.p12"));
         await Run("keytool", "-genkeypair", "-keyalg", "RSA", "-dname", "CN=keytool", "-storetype", "JKS",
-            "-keystore", keys, "-storepass", Password, "-keypass", Password);
-        var refusal = await Refusal((Location, keys), (StorePassword, Password));
-        var command = refusal[refusal.IndexOf("keytool -", StringComparison.Ordinal)..].Split(' ');
-        var passwords = Encoding.UTF8.GetBytes($"{Password}\n{Password}\n{Password}\n");
-        (await ClientProgram.Run(CommandLine.Of(command[0], command[1..]), passwords)).Succeeded();
-        var converted = command[Array.IndexOf(command, "-destkeystore") + 1];
-        await Configure((Location, converted), (StorePassword, Password));
+            "-keystore", keys, "-storepass", Password, "-keypass", "of the key");
+        await Configure((Location, keys), (StorePassword, Password), ("key.password", "of the key"));
         await Serves("keytool");
 
         await Run("keytool", "-importcert", "-noprompt", "-file", _node.Truststore, "-keystore", trusted,

@@ -24,9 +24,14 @@ public sealed class MutatedTokenTests
         var token = node.Provider.Token("alice");
         var valid = Login.BearerMessage(token);
         var mutated = Mutations(token.Split('.')).Select(Login.BearerMessage);
-        var cuts = Enumerable.Range(0, valid.Length - 2).Select(length => valid[..length]);
+        var cuts = Enumerable.Range(0, valid.Length).Select(length => valid[..length]);
 
-        foreach (var message in mutated.Concat(cuts).Append(valid))
+        string[] others =
+        [
+            valid.Replace("n,,", "n,zz,"), valid.Replace("auth=", "auth=Bearer x\u0001auth="),
+            Login.BearerMessage(node.Provider.Token(new string('a', 40_000))),
+        ];
+        foreach (var message in mutated.Concat(cuts).Concat(others).Append(valid))
         {
             using var client = await RawClient.Connect(node, "SASL_PLAINTEXT");
             Assert.True(await client.LogIn(Login.Bearer, message) == (message == valid), message);

@@ -25,6 +25,7 @@ public sealed class ClientSecurityTests
     [InlineData("cannot be read", Tls, "ssl.truststore.location=missing.pem")]
     [InlineData("has no certificate", Tls, $"ssl.keystore.key={Password}")]
     [InlineData("older versions are not offered", Tls, "ssl.enabled.protocols=TLSv1.1")]
+    [InlineData("would not be checked", Tls, "ssl.engine.factory.class=a.Pinning")]
     [InlineData("only DHE suites", Tls, "ssl.cipher.suites=TLS_DHE_RSA_WITH_AES_128_GCM_SHA256")]
     [InlineData("ssl.cipher.suites has AES", Tls, "ssl.cipher.suites=AES")]
     [InlineData(
@@ -35,9 +36,10 @@ public sealed class ClientSecurityTests
         Assert.Contains(advice, Refusal(settings), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("feedfeed00000002", "keytool -importkeystore -srckeystore")]
-    [InlineData("3082", "neither PKCS#12 nor PEM")]
-    [InlineData("", "neither PKCS#12 nor PEM")]
+    [InlineData("feedfeed00000002", "the JKS file is damaged")]
+    [InlineData("cececece00000002", "keytool -importkeystore -srckeystore")]
+    [InlineData("3082", "not PKCS#12, JKS or PEM")]
+    [InlineData("", "not PKCS#12, JKS or PEM")]
     public void Keystore_of_another_format_is_refused_with_advice(string hex, string advice)
     {
         var file = Path.GetTempFileName();
