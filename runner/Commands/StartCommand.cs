@@ -78,7 +78,7 @@ internal sealed class StartCommand
         }
         catch (CommandException mistake)
         {
-            return Refuse(mistake.Message);
+            return Refuse(mistake.Message, isTemporary: mistake.ExitCode != ExitCode.Usage);
         }
     }
 
@@ -104,11 +104,11 @@ internal sealed class StartCommand
         var started = await NodeHost.StartObserved(settings, services.Trace, services.OnListening, stop);
         if (started.Node is not { } node)
         {
-            return started.Problem is { } why ? Refuse(why) : Stopped();
+            return started.Problem is { } why ? Refuse(why, started.IsTemporary) : Stopped();
         }
         await using (node)
         {
-            _systemd?.Send("READY=1");
+            services.ReportReadiness(_systemd, stop);
             // Print on another thread, because the write blocks if standard output is a full pipe. A signal
             // must still stop the node in that case.
             _ = Task.Run(() => Announce(settings, node, services.Announcement), CancellationToken.None);
@@ -144,9 +144,10 @@ internal sealed class StartCommand
         _output.Announce(http is null ? serving : $"{serving}\n{http}");
     }
 
-    private int Refuse(string problem)
+    /// <summary>A service manager restarts the node after code 1, but not after code 2.</summary>
+    private int Refuse(string problem, bool isTemporary = false)
     {
         _output.Error.WriteLine($"error: {problem}");
-        return ExitCode.Usage;
+        return isTemporary ? ExitCode.Failed : ExitCode.Usage;
     }
 }

@@ -86,6 +86,8 @@ spec:
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
             - {name: KAFKA_HTTP_LISTENER, value: "http://0.0.0.0:11092"}
+            - name: KAFKA_HTTP_ALLOWED_HOSTS    # the names of the service
+              value: "testbed.$(NAMESPACE),testbed.$(NAMESPACE).svc,testbed.$(NAMESPACE).svc.cluster.local"
             - {name: KAFKA_LOGGING_FORMAT, value: json}
           ports:
             - {name: kafka, containerPort: 9092}
@@ -101,6 +103,7 @@ spec:
             failureThreshold: 6
           resources:
             requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 2Gi}    # the node derives its own limits from this one
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

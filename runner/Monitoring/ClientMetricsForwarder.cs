@@ -1,5 +1,6 @@
 using System;
 using System.Buffers.Binary;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Net;
@@ -26,14 +27,14 @@ internal sealed class ClientMetricsForwarder : IDisposable
 
     private readonly Channel<ClientMetricsPushed> _waiting =
         Channel.CreateBounded<ClientMetricsPushed>(WaitingMax);
-    private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(10) };
+    private readonly HttpClient _http;
     private readonly OtlpVariables _variables;
     private readonly Uri _url;
     private readonly NodeId _node;
 
-    public ClientMetricsForwarder(OtlpVariables variables, NodeId node, ILogger logger)
+    public ClientMetricsForwarder(HttpClient http, OtlpVariables variables, NodeId node, ILogger logger)
     {
-        (_variables, _url, _node) = (variables, variables.MetricsUrl, node);
+        (_http, _variables, _url, _node) = (http, variables, variables.MetricsUrl, node);
         _ = Task.Run(() => Run(logger));
     }
 
@@ -52,7 +53,9 @@ internal sealed class ClientMetricsForwarder : IDisposable
         {
             try
             {
-                await Post(Label(pushed));
+                await Post(Label(
+                    pushed.Metrics.ToArray(),
+                    [.. pushed.Client.Attributes, ("principal", pushed.Principal), ("node_id", $"{_node}")]));
                 isFailing = false;
             }
             catch (InvalidProtocolBufferException)
@@ -71,28 +74,45 @@ internal sealed class ClientMetricsForwarder : IDisposable
     }
 
     /// <summary>
-    /// Appends a second `resource` to each ResourceMetrics. Protobuf merges it with the first.
+    /// Gives each ResourceMetrics the node's attributes. They replace those of the client with the same keys.
     /// </summary>
-    private byte[] Label(ClientMetricsPushed pushed)
+    internal static byte[] Label(byte[] pushed, (string Key, string Value)[] own)
     {
-        var attributes = pushed.Client.Attributes
-            .Concat([("principal", pushed.Principal), ("node_id", $"{_node}")])
-            .SelectMany(static it => Field(1, [.. Text(1, it.Item1), .. Field(2, Text(1, it.Item2))]));
-        var resource = Field(1, [.. attributes]);
-        using var input = new CodedInputStream(pushed.Metrics.ToArray());
+        byte[] added =
+            [.. own.SelectMany(static it => Field(1, [.. Text(1, it.Key), .. Field(2, Text(1, it.Value))]))];
         using var labelled = new MemoryStream();
-        while (input.ReadTag() is not 0 and var tag && labelled.Length < PostedBytesMax)
+        foreach (var metrics in Split(pushed).Firsts.TakeWhile(_ => labelled.Length < PostedBytesMax))
+        {
+            // Protobuf merges repeated messages, and takes the last of repeated strings.
+            var (resources, scopes) = Split(metrics);
+            var (attributes, rest) = Split([.. resources.SelectMany(static it => it)]);
+            var keys = own.Select(static it => it.Key).ToHashSet(StringComparer.Ordinal);
+            var kept = attributes
+                .Where(it => keys.Add(Encoding.UTF8.GetString(Split(it).Firsts.LastOrDefault([]))))
+                .SelectMany(static it => Field(1, it));
+            labelled.Write(Field(1, [.. Field(1, [.. kept, .. added, .. rest]), .. scopes]));
+        }
+        return labelled.ToArray();
+    }
+
+    /// <summary>Returns the contents of each field 1 of a message, and all its other fields.</summary>
+    private static (List<byte[]> Firsts, List<byte> Others) Split(byte[] message)
+    {
+        var (firsts, others) = (new List<byte[]>(), new List<byte>());
+        using var input = new CodedInputStream(message);
+        for (var start = 0; input.ReadTag() is not 0 and var tag; start = (int)input.Position)
         {
             if (tag == FirstField)
             {
-                labelled.Write(Field(1, [.. input.ReadBytes(), .. resource]));
+                firsts.Add(input.ReadBytes().ToByteArray());
             }
             else
             {
                 input.SkipLastField();
+                others.AddRange(message.AsSpan(start..(int)input.Position));
             }
         }
-        return labelled.ToArray();
+        return (firsts, others);
     }
 
     private static byte[] Text(int number, string text) => Field(number, Encoding.UTF8.GetBytes(text));

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Text;
 using Microsoft.Extensions.Logging;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -55,7 +56,9 @@ internal sealed class SecurityLog(NodeLog log, string? denialsFile)
 
     private void OnDenied(AccessDenied it)
     {
-        var line = $"{it.Who.Principal} at {it.Who.Host} is denied {it.Operation} on {it.Resource} "
+        // A long name must not push the operation out of the line.
+        var user = it.Who.Principal[..Math.Min(it.Who.Principal.Length, LineMaxLength / 2)];
+        var line = $"{user} at {it.Who.Host} is denied {it.Operation} on {it.Resource} "
             + $"'{it.ResourceName}' for {it.Api}";
         if (it.Operation == AclOperation.ClusterAction)
         {
@@ -90,7 +93,9 @@ internal sealed class SecurityLog(NodeLog log, string? denialsFile)
             {
                 File.Move(file, file + ".1", overwrite: true);
             }
-            File.AppendAllText(file, line + '\n');
+
+            // Unlike AppendAllText, this accepts a line that was cut within a surrogate pair.
+            File.AppendAllBytes(file, Encoding.UTF8.GetBytes(line + '\n'));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException
             or ArgumentException)

@@ -34,7 +34,11 @@ internal static class JaasFile
         IReadOnlyList<KeyValuePair<string, string>> given, IReadOnlyDictionary<string, string> environment)
     {
         var settings = given.ToDictionary(StringComparer.Ordinal);
-        var listeners = SaslListeners(settings).ToList();
+        if (Listeners(settings, SecurityProtocols.UsesTls).Any())
+        {
+            RefuseTlsFlags(environment.GetValueOrDefault(Variable), settings);
+        }
+        var listeners = Listeners(settings, SecurityProtocols.UsesSasl).ToList();
         if (listeners.Count == 0 || Sections(environment.GetValueOrDefault(Variable)) is not { } sections)
         {
             return given;
@@ -66,12 +70,37 @@ internal static class JaasFile
     }
 
     private static MatchCollection? Sections(string? javaFlags) =>
-        javaFlags?.Split(' ')
+        Words(javaFlags)
             .LastOrDefault(static one => one.StartsWith(Flag, StringComparison.Ordinal)) is { } flag
             ? Section.Matches(Comment.Replace(Read(flag[Flag.Length..]), "${kept} "))
             : null;
 
-    private static IEnumerable<string> SaslListeners(Dictionary<string, string> settings)
+    private static string[] Words(string? javaFlags) => javaFlags?.Split(' ', '\t', '\r', '\n') ?? [];
+
+    /// <summary>These flags make Java reject peers that the node would admit.</summary>
+    private static void RefuseTlsFlags(string? javaFlags, Dictionary<string, string> settings)
+    {
+        var hasTruststore = settings.Keys.Select(ListenerPrefix.Remove)
+            .Any(static it => it is "ssl.truststore.location" or "ssl.truststore.certificates");
+        foreach (var flag in Words(javaFlags))
+        {
+            var fix = flag.Split('=', 2) switch
+            {
+                ["-Dcom.sun.net.ssl.checkRevocation", "true"] => "deny revoked users with ACLs",
+                ["-Djavax.net.ssl.trustStore", _] when !hasTruststore => "set ssl.truststore.location",
+                ["-Djdk.tls.server.cipherSuites", _] => "set ssl.cipher.suites",
+                _ => null,
+            };
+            if (fix is not null)
+            {
+                throw new CommandException(
+                    $"{Variable} has {flag}, which Testbed would not apply; take it out, and {fix}");
+            }
+        }
+    }
+
+    private static IEnumerable<string> Listeners(
+        Dictionary<string, string> settings, Func<SecurityProtocol, bool> isWanted)
     {
         string[] List(string name) =>
             SettingValues.Split(
@@ -80,7 +109,7 @@ internal static class JaasFile
             .Select(static one => one.Split(':')[0].ToLowerInvariant());
         return List("listener.security.protocol.map")
             .Select(static one => one.Split(':'))
-            .Where(static one => SecurityProtocols.Parse(one[^1])?.UsesSasl() == true)
+            .Where(one => SecurityProtocols.Parse(one[^1]) is { } protocol && isWanted(protocol))
             .Select(static one => one[0].ToLowerInvariant())
             .Intersect(used);
     }

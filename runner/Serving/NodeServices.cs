@@ -35,9 +35,14 @@ internal sealed class NodeServices : IAsyncDisposable
             DenialsFile = settings.Values.Text(BrokerSettingTable.AuthorizerLog)
                 ?? Path.Combine(settings.LogDirectories[0], "authorizer.log"),
         });
-        if (new OtlpVariables(ThisMachine.Variables) is var variables
-            && (variables.ExportsMetrics || variables.ExportsTraces))
+        var variables = new OtlpVariables(ThisMachine.Variables);
+        foreach (var warning in variables.Warnings)
         {
+            log.CreateLogger("node").Say(LogLevel.Warning, "settings", warning);
+        }
+        if (variables.ExportsMetrics || variables.ExportsTraces)
+        {
+            variables.Check();
             BundledAssemblies.LoadExport();
             _export = OtlpExport.Start(variables, settings.NodeId, _monitor, log.CreateLogger("node"));
         }
@@ -69,6 +74,12 @@ internal sealed class NodeServices : IAsyncDisposable
             return error.Message;
         }
     }
+
+    /// <summary>Sends READY=1 as soon as /health/ready would succeed.</summary>
+    public void ReportReadiness(SystemdNotice? systemd, CancellationToken stop) => _watching = Task.WhenAll(
+        _watching,
+        systemd?.SendWhenReady(_monitor, () => stop.IsCancellationRequested || _stop.IsCancellationRequested)
+            ?? Task.CompletedTask);
 
     /// <summary>Call before a node with a fatal error is disposed.</summary>
     public Task OnFailed(string error) => _monitor.KeepLastReading(error);

@@ -96,7 +96,9 @@ public sealed class MonitoringTests
         var variables = new Dictionary<string, string> { ["NOTIFY_SOCKET"] = folder.Inside("notify") };
         await using var broker = await BrokerProcess.StartAt(it => it with { Environment = variables });
 
-        Assert.Equal("READY=1", await Next());
+        await NodeHttp.Until(Next, static it => it.Split('\n') is [.., "READY=1"]);
+        using var http = new NodeHttp(broker.HttpUrl);
+        Assert.Equal("ready\n", await http.Get("/health/ready"));
         await broker.Stop();
         Assert.Equal("STOPPING=1", await Next());
 
@@ -126,6 +128,7 @@ public sealed class MonitoringTests
 
         Assert.True(await broker.Says($"warning: http.listener: 127.0.0.1:{port}", TimeSpan.FromSeconds(30)));
         Assert.Contains($"error: http.listener: 127.0.0.1:{port} cannot be bound", refused.Errors);
+        Assert.Equal(1, refused.ExitCode);
         Assert.False(Directory.Exists(folder.Inside("d")));
     }
 

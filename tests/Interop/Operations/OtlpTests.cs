@@ -10,6 +10,8 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Testbed.Runner;
+using Testbed.Runner.Monitoring;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
@@ -31,7 +33,7 @@ public sealed class OtlpTests
             ["OTEL_EXPORTER_OTLP_HEADERS"] = "tenant=blue",
             ["OTEL_METRIC_EXPORT_INTERVAL"] = "500",
             ["OTEL_BSP_SCHEDULE_DELAY"] = "200",
-            ["OTEL_TRACES_EXPORTER"] = "otlp",
+            ["OTEL_TRACES_EXPORTER"] = "OTLP",
         };
         await using var broker = await BrokerProcess.StartAt(it => it with { Environment = variables });
         (await ClientProgram.Run(TestbedProgram.Run(
@@ -50,6 +52,33 @@ public sealed class OtlpTests
         Task Arrives(params string[] parts) => NodeHttp.Until(
             () => Task.FromResult(received.Any(it => parts.Append("tenant blue").All(it.Contains))),
             static isThere => isThere);
+    }
+
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_HEADERS", "key:secret")]
+    [InlineData("OTEL_EXPORTER_OTLP_CERTIFICATE", "missing.pem")]
+    [InlineData("OTEL_EXPORTER_OTLP_PROTOCOL", "http/json")]
+    [InlineData("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "collector:4317")]
+    [InlineData("OTEL_METRIC_EXPORT_INTERVAL", "0")]
+    public void A_malformed_variable_is_named(string name, string value)
+    {
+        var variables = new OtlpVariables(new Dictionary<string, string> { [name] = value });
+
+        Assert.StartsWith($"{name} must", Assert.Throws<CommandException>(variables.Check).Message);
+    }
+
+    [Fact]
+    public void An_attribute_of_the_node_replaces_that_of_a_client()
+    {
+        static byte[] Field(int number, byte[] bytes) =>
+            [(byte)(number << 3 | 2), (byte)bytes.Length, .. bytes];
+        static byte[] Pair(char key, char value) =>
+            Field(1, [.. Field(1, [(byte)key]), .. Field(2, Field(1, [(byte)value]))]);
+        var pushed = Field(1, [.. Field(1, Pair('a', '1')), .. Field(2, []), .. Field(1, Pair('p', '2'))]);
+
+        Assert.Equal(
+            Field(1, [.. Field(1, [.. Pair('a', '1'), .. Pair('p', '3')]), .. Field(2, [])]),
+            ClientMetricsForwarder.Label(pushed, [("p", "3")]));
     }
 
     private static async Task<WebApplication> StartCollector(bool isGrpc, ConcurrentQueue<string> received)

@@ -3,14 +3,16 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Net;
+using System.Net.Sockets;
 using System.Threading.Tasks;
 using Xunit;
 
 namespace Testbed.Tests.Interop;
 
 /// <summary>
-/// Starts that cannot be: exit code 2, one line that names the setting and the fix, and a disk that is as it
-/// was before.
+/// Starts that cannot be: one line that names the setting and the fix, and a disk that is as it was before.
+/// The exit code is 2, or 1 if another process only has to end.
 /// </summary>
 public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
 {
@@ -37,6 +39,24 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
             $"error: log.dirs: {_running.Directory} is in use by process {Text(_running.ProcessId)}; "
                 + "stop it or use another directory",
             $"log.dirs={_running.Directory}");
+    }
+
+    [Fact]
+    public async Task An_outage_of_the_OAuth_provider_gives_the_exit_code_that_allows_a_restart()
+    {
+        using var folder = new TemporaryFolder();
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+
+        var run = await ClientProgram.Run(TestbedProgram.Start(
+        [
+            "listeners=SASL_PLAINTEXT://127.0.0.1:0", $"log.dirs={folder.Inside("a")}",
+            "sasl.enabled.mechanisms=OAUTHBEARER", "sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms=500",
+            $"sasl.oauthbearer.jwks.endpoint.url=http://{closed.LocalEndPoint}/keys",
+        ]));
+
+        Assert.Contains("/keys cannot be read", run.Errors);
+        Assert.Equal(1, run.ExitCode);
     }
 
     [UnprivilegedFact]
@@ -175,7 +195,7 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
         var run = await ClientProgram.Run(command);
         Assert.Equal(expected + Environment.NewLine, run.Errors);
         Assert.Equal("", run.Text);
-        Assert.Equal(2, run.ExitCode);
+        Assert.Equal(expected.Contains("is in use by") ? 1 : 2, run.ExitCode);
         Assert.Equal(before, TemporaryFolder.Listing(folder.Path));
     }
 

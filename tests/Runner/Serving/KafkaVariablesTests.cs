@@ -135,6 +135,17 @@ public sealed class KafkaVariablesTests
         Assert.Equal("a secret", listener.Text("ssl.keystore.password"));
     }
 
+    [Theory]
+    [InlineData("-Dcom.sun.net.ssl.checkRevocation=true")]
+    [InlineData("-Djavax.net.ssl.trustStore=ca.jks")]
+    public void A_flag_of_Java_that_restricts_TLS_is_refused(string flag)
+    {
+        var start = new StartSettings(null, ["listeners=SSL://h:1"], Parse($"KAFKA_OPTS: {flag}"));
+
+        Assert.False(start.TryCollect(out _, out var problem));
+        Assert.Contains($"{flag}, which Testbed would not apply", problem);
+    }
+
     [Fact]
     public void A_broker_takes_its_users_from_the_JAAS_file_in_KAFKA_OPTS()
     {
