@@ -1,4 +1,5 @@
 using System;
+using Testbed.Wire;
 
 namespace Testbed.Runner;
 
@@ -9,6 +10,9 @@ namespace Testbed.Runner;
 public sealed class CommandException(string message, int exitCode = ExitCode.Failed) : Exception(message)
 {
     public int ExitCode => exitCode;
+
+    /// <summary>The error of the broker that has caused the failure, if it is known.</summary>
+    internal ErrorCode Error { get; init; }
 
     /// <summary>
     /// Creates a failure with the usage exit code (2), for a simulation that could not run. Simulation

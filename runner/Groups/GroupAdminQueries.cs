@@ -117,7 +117,7 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
     public static CommandException Failure(string id, ErrorCode error, string? message = null) =>
         error == ErrorCode.GroupIdNotFound
             ? NoSuchGroup(id)
-            : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}");
+            : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}") { Error = error };
 
     public static CommandException NoSuchGroup(string id) =>
         new($"group '{id}' does not exist. To list the groups: testbed groups --list");

@@ -27,7 +27,7 @@ internal static class ClientErrors
     public static CommandException Of<T>(AdminResult<T> result, ClusterClient client)
         where T : class =>
         result.IsRefused || result.Error is not (ErrorCode.NetworkException or ErrorCode.RequestTimedOut)
-            ? new CommandException(Words(result.Error, result.Message))
+            ? new CommandException(Words(result.Error, result.Message)) { Error = result.Error }
         : client.Metadata.Brokers.Count > 0
             ? new CommandException(
                 $"a node has not answered: {result.Message ?? Words(reason: null)}. Check that all brokers "
@@ -42,7 +42,7 @@ internal static class ClientErrors
     public static CommandException OfTopic(string topic, ErrorCode error, string? message = null) =>
         error == ErrorCode.UnknownTopicOrPartition
             ? NoSuchTopic(topic)
-            : new CommandException($"topic '{topic}': {Words(error, message)}");
+            : new CommandException($"topic '{topic}': {Words(error, message)}") { Error = error };
 
     /// <summary>Prints a line for each failed partition, and returns the exit code.</summary>
     public static int Report(Output output, IReadOnlyList<PartitionOutcome> failures)

@@ -34,8 +34,16 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     /// <summary>Creates the session of a user of the web console.</summary>
-    public ClientSession(NetworkAddress broker, ConnectionSecurity security)
-        : this(new() { Bootstrap = [broker], AllowAutoTopicCreation = false }, "testbed-console", security)
+    public ClientSession(NetworkAddress broker, ConnectionSecurity security, int responseBytesMax)
+        : this(
+            new()
+            {
+                Bootstrap = [broker],
+                AllowAutoTopicCreation = false,
+                Connections = new() { ResponseBytesMax = responseBytesMax },
+            },
+            "testbed-console",
+            security)
     {
     }
 
@@ -50,8 +58,10 @@ internal sealed class ClientSession : IAsyncDisposable
     {
         _options = options with
         {
-            Connections =
-                new() { ClientId = clientId, SetupTimeoutMs = QueryTimeoutMs / 2, Security = security },
+            Connections = options.Connections with
+            {
+                ClientId = clientId, SetupTimeoutMs = QueryTimeoutMs / 2, Security = security,
+            },
         };
         _shard = new ShardHost(new ShardOptions { Id = new ShardId(ClientNode, 0) });
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
+using System.Text.Unicode;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
@@ -42,7 +43,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
         if (result.Value is not { } quorum)
         {
             var problem = ClusterHealth.OfQuorum(result).Single();
-            throw new CommandException($"{problem.Words}. {problem.Fix}.");
+            throw new CommandException($"{problem.Words}. {problem.Fix}.") { Error = result.Error };
         }
         var end = quorum.Voters.Max(static it => it.LogEnd.Value);
         await call.Respond(new
@@ -98,8 +99,10 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
     public async Task ChangeSetting()
     {
         var (kind, name) = Resource();
-        using var body = await call.Body();
-        var value = body.Length == 0 ? null : Encoding.UTF8.GetString(body.ToArray());
+        var body = await call.Body(Limits.StringMaxBytes, "no setting can be longer");
+        var value = body.Count == 0 ? null
+            : Utf8.IsValid(body) ? Encoding.UTF8.GetString(body)
+            : throw WebCall.Refusal(400, "give the value in UTF-8");
         var change = new AlterConfigOp(call.Required("name"), value);
         var outcome = await session.Query(
             it => it.AlterConfigs(kind, name, [change], ClientSession.ChangeTimeoutMs), call.Cancel);
@@ -113,7 +116,7 @@ internal sealed class ClusterPages(WebCall call, ClientSession session)
         {
             throw new CommandException(error == ErrorCode.BrokerNotAvailable
                 ? "this broker is down or unknown; only a running broker shows its settings"
-                : ClientErrors.Words(error, message));
+                : ClientErrors.Words(error, message)) { Error = error };
         }
     }
 

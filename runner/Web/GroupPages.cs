@@ -91,7 +91,7 @@ internal sealed class GroupPages(WebCall call, ClientSession session)
     {
         try
         {
-            using var body = await call.Body();
+            var body = await call.Body(WebLimits.DocumentBytes, "reset one topic at a time");
             var plan = JsonSerializer.Deserialize<PlannedOffset[]>(body, JsonSerializerOptions.Web);
             return plan?.All(static it => it is { Topic.Length: > 0 and < 250, Offset: >= 0 }) == true
                 ? plan

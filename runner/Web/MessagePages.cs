@@ -1,6 +1,8 @@
 using System;
 using System.Buffers;
 using System.Collections.Generic;
+using System.Diagnostics;
+using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;
@@ -15,51 +17,62 @@ namespace Testbed.Runner.Web;
 /// </summary>
 internal sealed class MessagePages(WebCall call, ClientSession session)
 {
-    private const int PageRecords = 100;
-    private const int PageBytesMax = 8 * 1024 * 1024;
+    private const string Advice = "use testbed produce --json";
 
     /// <summary>The browser shows the progress after this time, and asks to continue.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(2);
 
     public async Task Find()
     {
-        var scan = await MessageScan.Begin(call, session, PageRecords);
-        var isNewest = call["from"] == "newest";
-        var (found, sizeBytes) = (new List<(long TimeMs, byte[] Json)>(), 0L);
-        await scan.Run(
-            isNewest ? 5 * Slice : Slice,
-            (partition, record) =>
+        var scan = await MessageScan.Begin(call, session, RecordPage.RecordsMax);
+        var (page, skipped, firstSkipped) = (new RecordPage(), 0L, (string?)null);
+        scan.OnTooLarge = problem => (skipped, firstSkipped) = (skipped + 1, firstSkipped ?? problem);
+        await (call["from"] != "newest"
+            ? scan.Run(Slice, (partition, it) => page.Append(it.TimestampMs, Json(scan.Topic, partition, it)))
+            : scan.Run(5 * Slice, (partition, it) =>
             {
-                var json = new ArrayBufferWriter<byte>();
-                Write(json, scan.Topic, partition, record);
-                found.Add((record.TimestampMs, json.WrittenSpan.ToArray()));
-                sizeBytes += json.WrittenCount;
-                return sizeBytes < PageBytesMax && (isNewest || found.Count < PageRecords);
-            },
-            static () => Task.CompletedTask);
-        var shown = isNewest ? found.OrderBy(static it => it.TimeMs).TakeLast(PageRecords).Reverse() : found;
-        await Respond(scan, new { records = shown.Select(static it => JsonElement.Parse(it.Json)) });
+                page.KeepIfNew(it.TimestampMs, Json(scan.Topic, partition, it));
+                return true;
+            }));
+
+        // The records are JSON already. The serializer would parse and copy them.
+        var rest = JsonSerializer.SerializeToUtf8Bytes(
+            Progress(scan, new { page.IsCut, skipped, firstSkipped }), JsonSerializerOptions.Web);
+        call.Http.Response.ContentType = "application/json; charset=utf-8";
+        await call.Write("""{"result":{"records":["""u8.ToArray());
+        foreach (var (index, json) in page.Records.Index())
+        {
+            call.Http.Response.BodyWriter.Write(index == 0 ? [] : ","u8);
+            await call.Write(json);
+        }
+        call.Http.Response.BodyWriter.Write("],"u8);
+        await call.Write(rest.AsMemory("""{"result":{""".Length));
     }
 
-    /// <summary>Fails if an export would, because a page cannot show why a download has failed.</summary>
-    public async Task CheckExport() => await call.Respond(new { left = (await BeginWhole()).LeftCount });
+    /// <summary>Begins as an export would, because a page cannot show why a download has failed.</summary>
+    public async Task CheckExport()
+    {
+        var scan = await BeginWhole();
+        (var left, scan.Fetcher.BytesMax) = (scan.LeftCount, 1);
+        await scan.Run(Slice / 4, static (_, _) => false);
+        await call.Respond(new { left, scan.Uncommitted });
+    }
 
     public async Task Export()
     {
         var scan = await BeginWhole();
-        var body = call.Http.Response.BodyWriter;
+        var lines = new ArrayBufferWriter<byte>();
         call.Http.Response.ContentType = "application/x-ndjson";
         while (scan.LeftCount > 0)
         {
-            await scan.Run(
-                TimeSpan.MaxValue,
-                (partition, record) =>
-                {
-                    Write(body, scan.Topic, partition, record);
-                    body.Write("\n"u8);
-                    return true;
-                },
-                async () => await body.FlushAsync(call.Cancel));
+            await scan.Run(Slice, (partition, record) =>
+            {
+                Write(lines, scan.Topic, partition, record);
+                lines.Write("\n"u8);
+                return lines.WrittenCount < WebLimits.PageBytes;
+            });
+            await call.Write(lines.WrittenMemory);
+            lines.ResetWrittenCount();
         }
     }
 
@@ -67,61 +80,76 @@ internal sealed class MessagePages(WebCall call, ClientSession session)
     public async Task Import()
     {
         var topic = await TopicPages.Describe(session, call.Required("topic"), call);
-        await using var body = new Utf8Stream(await call.Body());
-        var reader = new LineReader(body, ProduceLimits.RecordBytesMax);
-        var (format, keepsPartitions) = (new JsonRecordFormat(topic.Name), call["partitions"] == "keep");
-        var records = new List<(long Line, ProducerRecord Record)>();
-        for (var first = 1L; reader.Read() is { Count: > 0 } lines; first = reader.Count + 1)
+        var body = AsUtf8(await call.Body(WebLimits.ImportBytes, Advice));
+
+        // The lines are parsed twice, because small records take far more memory than their text.
+        foreach (var (line, record) in Parse(body, topic.Name))
         {
-            foreach (var (index, text) in lines.Index().Where(it => !format.IsBlank(it.Item)))
-            {
-                var record = format.Read(text, first + index);
-                records.Add((first + index, keepsPartitions ? record : record with { Partition = null }));
-                RecordSender.ThrowIfNoPartition(records[^1].Record, first + index, topic.Partitions.Count);
-            }
+            RecordSender.ThrowIfNoPartition(record, line, topic.Partitions.Count);
         }
-        var sender = await RecordSender.Open(session, RecordSender.Durable, topic.Name, "line", call.Cancel);
-        await sender.Send(records, call.Cancel);
-        await call.Respond(new { stored = await Finish(sender) });
+        var sender = new PacedSender(call, session, topic, "line");
+        foreach (var (line, record) in Parse(body, topic.Name))
+        {
+            await (sender.Add(line, record) ? Task.CompletedTask : sender.Flush());
+        }
+        await call.Respond(new { stored = await sender.Finish() });
     }
 
     /// <summary>Copies one slice of the matching records. Their keys choose the new partitions.</summary>
     public async Task Copy()
     {
         var scan = await BeginWhole();
-        var target = (await TopicPages.Describe(session, call.Required("to"), call)).Name;
-        if (target == call.Required("topic"))
+        var target = await TopicPages.Describe(session, call.Required("to"), call);
+        if (target.Name == scan.Topic)
         {
             throw WebCall.Refusal(400, "this would duplicate the records; copy them to another topic");
         }
-        var sender = await RecordSender.Open(session, RecordSender.Durable, target, "offset", call.Cancel);
-        var records = new List<(long Offset, ProducerRecord Record)>();
-        await scan.Run(
-            Slice,
-            (_, it) =>
+        var sender = new PacedSender(call, session, target, "offset");
+        for (var since = Stopwatch.StartNew(); scan.LeftCount > 0 && since.Elapsed < Slice;)
+        {
+            await scan.Run(Slice, (_, it) => sender.Add(it.Offset.Value, new(target.Name, it.Key, it.Value)
             {
-                records.Add((it.Offset.Value, new ProducerRecord(target, it.Key, it.Value)
-                {
-                    TimestampMs = it.TimestampMs < 0 ? null : it.TimestampMs,
-                    Headers = it.Headers.Select(static one => new RecordHeader(one.Key, one.Value)).ToArray(),
-                }));
-                return true;
-            },
-            async () =>
-            {
-                await sender.Send(records, call.Cancel);
-                records.Clear();
-            });
-        await Respond(scan, new { stored = await Finish(sender) });
+                TimestampMs = it.TimestampMs < 0 ? null : it.TimestampMs,
+                Headers = it.Headers.Select(static one => new RecordHeader(one.Key, one.Value)).ToArray(),
+            }));
+            await sender.Flush();
+        }
+        await call.Respond(Progress(scan, new { stored = await sender.Finish() }));
     }
 
-    private static async Task<long> Finish(RecordSender sender)
+    private IEnumerable<(long Line, ProducerRecord Record)> Parse(ReadOnlyMemory<byte> rest, string topic)
     {
-        await sender.Finish();
-        return sender.Tally is { FailedCount: > 0 } it
-            ? throw new CommandException(
-                $"{it.StoredCount} records were stored and {it.FailedCount} were not; {it.Failures[0]}")
-            : sender.Tally.StoredCount;
+        var (format, keepsPartitions) = (new JsonRecordFormat(topic), call["partitions"] == "keep");
+        for (var line = 1L; !rest.IsEmpty; line++)
+        {
+            var text = rest.Span.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;
+            rest = rest[text.Length..];
+            if (text.Length > WebLimits.RecordBytes)
+            {
+                throw WebCall.Refusal(
+                    413, $"line {line} is longer than the limit of {WebLimits.RecordBytes} bytes; {Advice}");
+            }
+            if (!format.IsBlank(text = text.TrimEnd("\r\n"u8)))
+            {
+                var record = format.Read(text, line);
+                yield return (line, keepsPartitions ? record : record with { Partition = null });
+            }
+        }
+    }
+
+    private static ReadOnlyMemory<byte> AsUtf8(ArraySegment<byte> body)
+    {
+        using var input = new Utf8Stream(new MemoryStream(body.Array!, 0, body.Count));
+        using var output = new MemoryStream(body.Count);
+        input.CopyTo(output);
+        return output.GetBuffer().AsMemory(0, (int)output.Length);
+    }
+
+    private static byte[] Json(string topic, int partition, in ConsumedRecord record)
+    {
+        var json = new ArrayBufferWriter<byte>();
+        Write(json, topic, partition, record);
+        return json.WrittenSpan.ToArray();
     }
 
     private static void Write(
@@ -132,10 +160,20 @@ internal sealed class MessagePages(WebCall call, ClientSession session)
     }
 
     private async Task<MessageScan> BeginWhole() =>
-        await MessageScan.Begin(call, session, PageRecords) is var scan && scan.Unavailable is [var lost, ..]
+        await MessageScan.Begin(call, session, RecordPage.RecordsMax) is var scan
+        && scan.Unavailable is [var lost, ..]
             ? throw new CommandException($"partition {lost} has no leader, so its records would be missing")
             : scan;
 
-    private Task Respond(MessageScan scan, object result) => call.Respond(
-        new { result, scan.Cursor, scan.Unavailable, scanned = scan.ScannedCount, left = scan.LeftCount });
+    private static object Progress(MessageScan scan, object result) => new
+    {
+        result,
+        scan.Cursor,
+        scan.Unavailable,
+        scan.Uncommitted,
+        scan.Depth,
+        scan.Fetcher.ThrottleMs,
+        scanned = scan.ScannedCount,
+        left = scan.LeftCount,
+    };
 }

@@ -5,8 +5,10 @@ using System.Globalization;
 using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Client;
+using Testbed.Compression;
 using Testbed.Foundation;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Web;
 
@@ -16,21 +18,16 @@ namespace Testbed.Runner.Web;
 /// </summary>
 internal sealed class MessageScan
 {
-    private const long PollMs = 250;
+    private const int RetryMs = 250;
     private const int NewestRecordsMax = 5_000;
-
-    private static readonly ConsumerOptions Options = new()
-    {
-        Isolation = IsolationLevel.ReadCommitted,
-        FetchBytesMax = 4 * 1024 * 1024,
-        FetchWaitMs = (int)PollMs,
-    };
 
     private readonly WebCall _call;
     private readonly ClientSession _session;
     private readonly MessageFilter _filter;
     private readonly SortedDictionary<int, (long Next, long End)> _ranges = [];
+    private readonly ByteBuffer _window = new(new BufferPool(retainedBytesMax: 0, poison: false));
     private Uuid _topicId;
+    private (int Partition, FetchResponsePartitionData? Batches) _fetched;    // a run may stop within them
 
     private MessageScan(WebCall call, ClientSession session) =>
         (_call, _session, _filter, Topic) = (call, session, new MessageFilter(call), call.Required("topic"));
@@ -40,10 +37,22 @@ internal sealed class MessageScan
     /// <summary>The partitions that are left out, because they have no leader.</summary>
     public List<int> Unavailable { get; } = [];
 
+    /// <summary>The partitions whose last records are hidden by an open transaction.</summary>
+    public List<int> Uncommitted { get; } = [];
+
+    /// <summary>The offsets that `newest` reads in each partition; null if it leaves out none.</summary>
+    public int? Depth { get; private set; }
+
+    public ScanFetcher Fetcher => field ??= new(_call, _session);
+
+    /// <summary>Gets the message about a record that is too large. By default the scan fails.</summary>
+    public Action<string> OnTooLarge { get; set; } = static problem => throw new CommandException(problem);
+
     public long ScannedCount { get; private set; }
 
     /// <summary>The offsets that are not read yet.</summary>
-    public long LeftCount => _ranges.Values.Sum(static it => Math.Max(0, it.End - it.Next));
+    public long LeftCount =>
+        long.CreateSaturating(_ranges.Values.Sum(static it => (decimal)Math.Max(0, it.End - it.Next)));
 
     /// <summary>The topic's id, then PARTITION:NEXT:END for each partition, with commas.</summary>
     public string Cursor =>
@@ -60,11 +69,12 @@ internal sealed class MessageScan
     public static async Task<MessageScan> Begin(WebCall call, ClientSession session, int newestCount)
     {
         var scan = new MessageScan(call, session);
-        var (only, known) = (call.Number("partition", 0, int.MaxValue), ParseCursor(call["cursor"]));
+        var cursor = call.Unbounded("cursor");
+        var (only, known) = (call.Number("partition", 0, int.MaxValue), ParseCursor(cursor));
         var topic = await TopicPages.Describe(session, scan.Topic, call);
         var isTail = call["from"] == "tail";
         scan._topicId = topic.Id;
-        if (call["cursor"]?.StartsWith($"{topic.Id},", StringComparison.Ordinal) == false)
+        if (cursor?.StartsWith($"{topic.Id},", StringComparison.Ordinal) == false)
         {
             known = isTail
                 ? topic.Partitions.ToDictionary(static it => it.Index, static _ => (0L, 0L))
@@ -93,8 +103,11 @@ internal sealed class MessageScan
             }
             else
             {
+                // This end comes first, so that new records do not look like an open transaction.
+                var written = await scan.Find(index, OffsetFinder.Latest, IsolationLevel.ReadUncommitted);
                 var end = await scan.Find(index, OffsetFinder.Latest);
                 scan._ranges[index] = (isKnown ? range.Next : await scan.Start(index, end, back), end);
+                scan.Uncommitted.AddRange(end < written ? [index] : []);
             }
         }
         return scan;
@@ -102,65 +115,73 @@ internal sealed class MessageScan
 
     /// <summary>
     /// Passes the matching records to <paramref name="take"/> until it returns false, the time is over or all
-    /// is read. The records are valid until the following call of <paramref name="flush"/> has completed.
+    /// is read. Waiting for a quota counts as time.
     /// </summary>
-    public async Task Run(TimeSpan time, Func<int, ConsumedRecord, bool> take, Func<Task> flush)
+    public async Task Run(TimeSpan time, Func<int, ConsumedRecord, bool> take)
     {
-        var plans = _ranges.Where(static it => it.Value.Next < it.Value.End)
-            .Select(it => new ReadingPlan(new(Topic, it.Key), new Offset(it.Value.Next), null));
-        var source = await PlannedSource.Begin(_session, Options, [.. plans], _call.Cancel);
-        var (since, sinceProgress, wantsMore) = (Stopwatch.StartNew(), Stopwatch.StartNew(), true);
-        while (wantsMore && LeftCount > 0 && since.Elapsed < time)
+        var (since, wantsMore) = (Stopwatch.StartNew(), true);
+
+        // Short ranges come first, so that one busy partition cannot hide the others from a live tail.
+        foreach (var index in _ranges.Keys.OrderBy(it => _ranges[it].End - _ranges[it].Next).ToList())
         {
-            var (poll, left) = (await source.Poll(PollMs, _call.Cancel), LeftCount);
-            if (poll.Partition is not null)
+            var decoder = new ScanDecoder(
+                new(Topic, index), _window,
+                (offset, it) => (wantsMore = Take(index, offset, it)) && HasTime());
+            while (wantsMore && _ranges[index].Next < _ranges[index].End && HasTime())
             {
-                wantsMore = await Take(poll, take, source);
-                await flush();
+                await (Fetcher.ThrottleMs > 0
+                    ? Task.Delay((int)Math.Min(Fetcher.ThrottleMs, RetryMs), _call.Cancel)
+                    : ReadNext(index, decoder, HasTime));
             }
-            if (LeftCount < left)
+        }
+        _call.Cancel.ThrowIfCancellationRequested();
+
+        bool HasTime() => since.Elapsed < time && !_call.Cancel.IsCancellationRequested;
+
+        bool Take(int index, long offset, ConsumedRecord? read)
+        {
+            ScannedCount++;
+            if (read is null)
             {
-                sinceProgress.Restart();
+                OnTooLarge(TooLarge("record", index, offset, WebLimits.RecordBytes));
             }
-            else if (sinceProgress.ElapsedMilliseconds > ClientSession.QueryTimeoutMs)
-            {
-                throw new CommandException($"a leader of '{Topic}' does not respond");
-            }
+            return read is not { } record || !_filter.IsMatch(record) || take(index, record);
         }
     }
 
-    private async Task<bool> Take(
-        ConsumerPoll poll, Func<int, ConsumedRecord, bool> take, PlannedSource source)
+    private async Task ReadNext(int index, ScanDecoder decoder, Func<bool> hasTime)
     {
-        var partition = poll.Partition!.Value;
-        var (index, end) = (partition.Partition, _ranges[partition.Partition].End);
-        if (poll.Error == ErrorCode.OffsetOutOfRange)
+        var (next, end) = _ranges[index];
+        if (_fetched.Partition == index && _fetched.Batches is { } kept
+            && decoder.Read(kept, next, end, hasTime) is var further && further > next)
         {
-            // Retention has overtaken the scan. The next run continues at the log start.
-            var first = await Find(index, OffsetFinder.Earliest);
-            _ranges[index] = (first > _ranges[index].Next ? first : end, end);
-            return false;
+            _ranges[index] = (further, end);
+            return;
         }
-        if (poll.Error != ErrorCode.None)
+        var data = await Fetcher.Fetch(new(Topic, index), next);
+        _fetched = (index, data);
+        var reached = data?.ErrorCode switch
         {
-            throw ClientErrors.OfTopic(Topic, poll.Error);
-        }
-        foreach (var record in poll.Records.TakeWhile(it => it.Offset.Value < end))
+            null => next,
+            ErrorCode.None => decoder.Read(data!, next, end, hasTime),
+            ErrorCode.OffsetOutOfRange => Math.Clamp(await Find(index, OffsetFinder.Earliest), next, end),
+            ErrorCode.MessageTooLarge =>
+                throw new CommandException(TooLarge("batch", index, next, WebLimits.FetchBytes)),
+            { } error => throw ClientErrors.OfTopic(Topic, error),
+        };
+        _ranges[index] = (reached, end);
+        if (data is not null && reached == next)
         {
-            ScannedCount++;
-            if (_filter.IsMatch(record) && !take(index, record))
-            {
-                _ranges[index] = (record.Offset.Value + 1, end);
-                return false;
-            }
+            // A new leader may not know yet that the records are committed.
+            await (await Find(index, OffsetFinder.Latest) > next
+                ? Task.Delay(RetryMs, _call.Cancel)
+                : throw new CommandException($"partition {index} no longer has offset {next}; start anew"));
         }
-        _ranges[index] = (Math.Min(end, poll.Next.Value), end);
-        if (poll.Next.Value >= end)
-        {
-            source.Pause(partition);
-        }
-        return true;
     }
+
+    private static string TooLarge(string what, int partition, long offset, int limit) =>
+        $"the {what} at offset {offset} of partition {partition} is larger than the console's limit of "
+            + $"{limit} bytes; read it with testbed consume, or give the node more memory";
 
     private async Task<long> Start(int partition, long end, int back)
     {
@@ -169,6 +190,7 @@ internal sealed class MessageScan
             return end;
         }
         var first = await Find(partition, _filter.SinceMs ?? OffsetFinder.Earliest);
+        Depth = _call["from"] == "newest" && first >= 0 && end - back > first ? back : Depth;
         return first < 0 ? end : _call["from"] switch
         {
             null or "oldest" => first,
@@ -177,11 +199,12 @@ internal sealed class MessageScan
         };
     }
 
-    private async Task<long> Find(int partition, long timestampMs)
+    private async Task<long> Find(
+        int partition, long timestampMs, IsolationLevel isolation = IsolationLevel.ReadCommitted)
     {
         var found = await _session.Run(
             it => new Admin(it).ListOffset(
-                new TopicPartition(Topic, partition), timestampMs, Options.Isolation, WebCall.TimeoutMs),
+                new TopicPartition(Topic, partition), timestampMs, isolation, WebCall.TimeoutMs),
             _call.Cancel);
         return found.Error == ErrorCode.None
             ? found.Offset.Value

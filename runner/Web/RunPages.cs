@@ -4,6 +4,7 @@ using System.IO;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using Testbed.Wire;
 
 namespace Testbed.Runner.Web;
 
@@ -13,7 +14,7 @@ namespace Testbed.Runner.Web;
 /// </summary>
 internal sealed class RunPages : IDisposable
 {
-    private const string HeapBytesMax = "40000000";    // hexadecimal: 1 GiB
+    private const string Advice = "use testbed sim show";
 
     /// <summary>The page has inline scripts. The sandbox keeps them from the console's API.</summary>
     private const string Policy = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; "
@@ -22,23 +23,27 @@ internal sealed class RunPages : IDisposable
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(2);
 
     private readonly SemaphoreSlim _running = new(1);
-    private volatile Tuple<string, string>? _last;    // an id that cannot be guessed, and the page
+    private volatile Tuple<string, byte[]>? _last;    // an id that cannot be guessed, and the page
 
     public async Task Record(WebCall call)
     {
         if (!await _running.WaitAsync(0, call.Cancel))
         {
-            throw WebCall.Refusal(503, "another simulation is running; try again later");
+            throw WebCall.Refusal(
+                503, "another simulation is running, and the limit is one; try again later");
         }
         DirectoryInfo? folder = null;
         try
         {
             folder = Directory.CreateTempSubdirectory("testbed-run-");
-            using var plan = await call.Body();
-            await File.WriteAllBytesAsync(
-                Path.Combine(folder.FullName, "plan.json"), plan.ToArray(), call.Cancel);
+            var plan = await call.Body(WebLimits.DocumentBytes, Advice);
+            await File.WriteAllBytesAsync(Path.Combine(folder.FullName, "plan.json"), plan, call.Cancel);
             var verdict = await Simulate(folder.FullName, call.Cancel);
-            var page = await File.ReadAllTextAsync(Path.Combine(folder.FullName, "plan.html"), call.Cancel);
+            var file = new FileInfo(Path.Combine(folder.FullName, "plan.html"));
+            var page = file.Length <= WebLimits.TimelineBytes
+                ? await File.ReadAllBytesAsync(file.FullName, call.Cancel)
+                : throw new CommandException(
+                    $"the timeline is larger than the limit of {WebLimits.TimelineBytes} bytes; {Advice}");
             var id = RandomNumberGenerator.GetHexString(32);
             _last = new(id, page);
             await call.Respond(new { id, verdict });
@@ -57,7 +62,8 @@ internal sealed class RunPages : IDisposable
             throw WebCall.Refusal(404, "this run is no longer kept; open its file again");
         }
         call.Http.Response.Headers.ContentSecurityPolicy = Policy;
-        return call.Respond("text/html", page);
+        call.Http.Response.ContentType = "text/html; charset=utf-8";
+        return call.Write(page);
     }
 
     public void Dispose() => _running.Dispose();
@@ -72,24 +78,46 @@ internal sealed class RunPages : IDisposable
                 WorkingDirectory = folder,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
-                Environment = { ["DOTNET_GCHeapHardLimit"] = HeapBytesMax },
+                Environment = { ["DOTNET_GCHeapHardLimit"] = $"{WebLimits.SimulationBytes:x}" },
             })!;
         try
         {
+            OfferToOomKiller(process);
             var (output, errors) =
                 (process.StandardOutput.ReadToEndAsync(cancel), process.StandardError.ReadToEndAsync(cancel));
             await process.WaitForExitAsync(cancel).WaitAsync(TimeLimit, cancel);
+            var (verdict, problem) = ((await output).Split('\n')[0], (await errors).Trim());
+            if (process.ExitCode > ExitCode.Interrupted
+                || (verdict + problem).Contains(nameof(OutOfMemoryException), StringComparison.Ordinal))
+            {
+                throw new CommandException(
+                    $"the run has not ended within the limit of {WebLimits.SimulationBytes} bytes; {Advice}");
+            }
             return process.ExitCode == ExitCode.Ok
-                ? (await output).Split('\n')[0]
-                : throw new CommandException((await errors).Trim().Split("plan.json: ", 2)[^1]);
+                ? verdict
+                : throw new CommandException(ErrorText.Short(problem.Split("plan.json: ", 2)[^1]));
         }
         catch (TimeoutException)
         {
-            throw new CommandException("the run takes too long for the console; use testbed sim show");
+            throw new CommandException(
+                $"the run takes longer than the limit of {TimeLimit.TotalSeconds} s; {Advice}");
         }
         finally
         {
             process.Kill();
+        }
+    }
+
+    /// <summary>If the machine runs out of memory, Linux then ends the simulation before the node.</summary>
+    private static void OfferToOomKiller(Process process)
+    {
+        try
+        {
+            File.WriteAllText($"/proc/{process.Id}/oom_score_adj", "1000");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended, or the system has no such file.
         }
     }
 }

@@ -15,6 +15,7 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
     private const int Consumer = -1;
     private const int AnyReplica = -2;    // Kafka's "debugging replica id", which followers answer too
     private const long ReplicaTimeoutMs = 2_000;
+    private const long ThrottledTimeoutMs = 3_600_000;
 
     public static async Task<TopicDescription> Describe(ClientSession session, string topic, WebCall call) =>
         await new TopicAdminQueries(session, call.Cancel).Describe([topic]) is [var found]
@@ -38,8 +39,11 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
             call.Required("name"),
             (int)(call.Number("partitions", 1, int.MaxValue) ?? -1),
             (short)(call.Number("replicas", 1, short.MaxValue) ?? -1));
-        var outcome = (await session.Query(
-            it => it.CreateTopics([topic], ClientSession.ChangeTimeoutMs), call.Cancel))[0];
+        var outcome = await Create(topic, ClientSession.ChangeTimeoutMs);
+        if (outcome.Error == ErrorCode.ThrottlingQuotaExceeded)
+        {
+            outcome = await Create(topic, ThrottledTimeoutMs);
+        }
         await call.Respond(outcome.Error == ErrorCode.None
             ? new { created = topic.Name }
             : throw ClientErrors.OfTopic(topic.Name, outcome.Error, outcome.Message));
@@ -71,13 +75,16 @@ internal sealed class TopicPages(WebCall call, ClientSession session)
         }));
     }
 
+    private async Task<TopicOutcome> Create(NewTopic topic, long timeoutMs) =>
+        (await session.Query(it => it.CreateTopics([topic], timeoutMs), call.Cancel))[0];
+
     /// <summary>Asks each broker once for all partitions. Refused offsets are left out.</summary>
     private async Task<Dictionary<(int Broker, int Partition), long?>> Offsets(
         TopicDescription topic, List<int> brokers, int replicaId, long timestamp)
     {
         var outcomes = await Task.WhenAll(brokers.Select(broker => session.Run(
             async cluster => await cluster.Send<ListOffsetsResponse>(
-                new NodeId(broker), Request(broker), new RequestOptions(ReplicaTimeoutMs)),
+                new NodeId(broker), Request(broker), new(ReplicaTimeoutMs) { OutlastsThrottling = true }),
             call.Cancel)));
         return brokers.Zip(outcomes)
             .SelectMany(

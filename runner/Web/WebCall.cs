@@ -1,8 +1,10 @@
+using System;
 using System.Globalization;
-using System.IO;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Http;
+using Testbed.Foundation;
 
 namespace Testbed.Runner.Web;
 
@@ -16,21 +18,31 @@ internal sealed class WebCall(HttpContext http)
 
     public string Method => http.Request.Method == "HEAD" ? "GET" : http.Request.Method;
 
-    public string Host => http.Request.Host.Host;
+    /// <summary>The name as it was sent. Request.Host would throw for invalid Punycode.</summary>
+    public string Host => new HostString(http.Request.Headers.Host.ToString()).Host;
+
+    public WebConnection Connection => http.Features.Get<WebConnection>()!;
 
     public string Path => http.Request.Path.Value ?? "/";
 
+    /// <summary>True if the request holds records or a large body.</summary>
+    public bool IsTransfer { get; set; }
+
     /// <summary>False for requests that change something or read records.</summary>
-    public bool IsShortQuery =>
-        Method == "GET" && Path is not ("/api/messages" or "/api/export" or "/api/exportable");
+    public bool IsShortQuery => Method == "GET" && !IsTransfer;
 
     public CancellationToken Cancel => http.RequestAborted;
 
     /// <summary>Returns null for a missing or empty parameter.</summary>
-    public string? this[string name] =>
-        http.Request.Query[name] is [{ Length: > 0 } value, ..] ? value : null;
+    public string? this[string name] => Unbounded(name) is not { } value ? null
+        : Encoding.UTF8.GetByteCount(value) <= Limits.StringMaxBytes ? value
+        : throw Refusal(400, $"{name} is longer than the limit of {Limits.StringMaxBytes} bytes");
 
     public static BadHttpRequestException Refusal(int status, string message) => new(message, status);
+
+    /// <summary>Returns a parameter that need not fit into a string of Kafka's protocol.</summary>
+    public string? Unbounded(string name) =>
+        http.Request.Query[name] is [{ Length: > 0 } value, ..] ? value : null;
 
     public string Required(string name) => this[name] ?? throw Refusal(400, $"give a value for {name}");
 
@@ -38,14 +50,33 @@ internal sealed class WebCall(HttpContext http)
         this[name] is not { } text ? null
         : long.TryParse(text, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max
             ? number
-            : throw Refusal(400, $"{name}={text}: give a whole number from {min} to {max}");
+            : throw Refusal(
+                400, $"{name}={text[..Math.Min(text.Length, 40)]}: give a whole number from {min} to {max}");
 
-    public async Task<MemoryStream> Body()
+    public async Task<ArraySegment<byte>> Body(int bytesMax, string advice)
     {
-        var body = new MemoryStream();
-        await http.Request.Body.CopyToAsync(body, Cancel);
-        body.Position = 0;
-        return body;
+        var announced = http.Request.ContentLength ?? bytesMax;
+        if (announced <= bytesMax)
+        {
+            var bytes = new byte[announced + 1];
+            var count = await http.Request.Body.ReadAtLeastAsync(
+                bytes, bytes.Length, throwOnEndOfStream: false, Cancel);
+            if (count <= bytesMax)
+            {
+                return new(bytes, 0, count);
+            }
+        }
+        throw Refusal(413, $"the input is larger than the limit of {bytesMax} bytes; {advice}");
+    }
+
+    /// <summary>Sends the bytes in pieces, so that the server does not copy all of them at once.</summary>
+    public async Task Write(ReadOnlyMemory<byte> bytes)
+    {
+        const int PieceBytes = 64 * 1024;
+        for (var at = 0; at < bytes.Length; at += PieceBytes)
+        {
+            await http.Response.Body.WriteAsync(bytes[at..Math.Min(bytes.Length, at + PieceBytes)], Cancel);
+        }
     }
 
     public Task Respond(object json) => http.Response.WriteAsJsonAsync(json, Cancel);

@@ -1,15 +1,13 @@
 using System;
-using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Text;
-using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
 using Testbed.Net;
+using Testbed.Node.Authorization;
 using Testbed.Node.Settings;
-using Testbed.Runner.Monitoring;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
 
@@ -19,23 +17,18 @@ namespace Testbed.Runner.Web;
 /// Connects to the node's Kafka listener with the credentials of an HTTP request. The broker therefore checks
 /// the login and every permission itself. No login is cached, so a revoked password or ACL applies at once.
 /// </summary>
-internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDisposable
+internal sealed class WebLogin(WebSettings settings, NodeHost node, WebSessions sessions)
 {
-    private const int SessionsMax = 16;
-    private const int DescriptorsForSession = 96;
     private const int UsersRememberedMax = 1_000;
-
-    private readonly SemaphoreSlim _sessions = new(SessionsMax);
-    private readonly SpareSession _spare = new();
-
-    // The mechanism of each user's last login. It is tried first, because failed logins are logged.
-    private readonly ConcurrentDictionary<string, string> _mechanisms = new(StringComparer.Ordinal);
+    private const string NeedsHttps =
+        "the console must check your certificate; set http.listener to an https address";
+    private const string NeedsDescribe = "this needs the permission Describe on the cluster";
 
     private ListenerSecurity Listener => settings.Security;
 
     private NetworkAddress Address => settings.Kafka.Port != 0
         ? settings.Kafka
-        : settings.Kafka with { Port = monitor.Node!.Ports[settings.ListenerIndex] };
+        : settings.Kafka with { Port = node.Ports[settings.ListenerIndex] };
 
     private bool NamesUsersByCertificate => settings.NeedsCertificate && !Listener.Protocol.UsesSasl();
 
@@ -46,13 +39,25 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
     private bool WouldLendPermissions =>
         NamesUsersByCertificate && (settings.HasAuthorizer || !settings.IsHttps);
 
-    private ITlsLayer? Tls => !Listener.Protocol.UsesTls() ? null : field ??= LoadTls();
+    private ITlsLayer? Tls => !Listener.Protocol.UsesTls() ? null
+        : node.ClientTlsOf(Listener, hasIdentity: settings.NeedsCertificate && !WouldLendPermissions);
+
+    /// <summary>Demands the certificate that the handshake of HTTPS has only asked for.</summary>
+    public void RequireCertificate(WebCall call)
+    {
+        if (settings.IsHttps && settings.NeedsCertificate
+            && (call.Connection.Peer.Name is null || call.Connection.Listener != Listener))
+        {
+            call.Http.Response.Headers.Connection = "close";
+            throw WebCall.Refusal(403, $"connect with a client certificate of listener {Listener.Name}");
+        }
+    }
 
     /// <summary>Runs a page of the console as the user of the request.</summary>
     public Task AsUser(WebCall call, Func<ClientSession, Task> page) => WouldLendPermissions
         ? throw WebCall.Refusal(403, settings.HasAuthorizer
             ? "the console cannot act with the certificate of a user; add a listener with SASL_SSL"
-            : "the console must check your certificate; set http.listener to an https address")
+            : NeedsHttps)
         : Try(call, async session =>
         {
             var isKnown = await session.Run(
@@ -62,27 +67,39 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
                 call.Cancel);
             if (isKnown)
             {
-                await page(session);
+                await (call.IsTransfer ? sessions.Transfer(call, () => page(session)) : page(session));
             }
             return isKnown;
         });
 
-    /// <summary>Requires a user who may describe the cluster, or a certificate checked by HTTPS.</summary>
-    public Task RequireOperator(WebCall call, bool isOpenOnLoopback) =>
-        (isOpenOnLoopback && settings.IsLoopback) || settings.IsOpen
-            || (NamesUsersByCertificate && settings.IsHttps)
-            ? Task.CompletedTask
-            : Try(call, async session => await session.Run(Probe, call.Cancel) switch
-            {
-                ErrorCode.None or ErrorCode.SecurityDisabled => true,
-                ErrorCode.SaslAuthenticationFailed => false,
-                _ => throw WebCall.Refusal(403, "this needs the permission Describe on the cluster"),
-            });
+    /// <summary>Requires a user who may describe the cluster.</summary>
+    public Task RequireOperator(WebCall call) =>
+        settings.IsOpen ? Task.CompletedTask
+        : NamesUsersByCertificate ? RequireOperatorByCertificate(call)
+        : Try(call, async session => await session.Run(Probe, call.Cancel) switch
+        {
+            ErrorCode.None or ErrorCode.SecurityDisabled => true,
+            ErrorCode.SaslAuthenticationFailed => false,
+            _ => throw WebCall.Refusal(403, NeedsDescribe),
+        });
 
-    public void Dispose()
+    /// <summary>
+    /// Like <see cref="RequireOperator"/>, but open on loopback if the listener has no login. A node that
+    /// waits for its cluster can then still show why.
+    /// </summary>
+    public Task RequireOperatorIfNamed(WebCall call) =>
+        settings.IsLoopback && !Listener.Protocol.UsesSasl() && !settings.NeedsCertificate
+            ? Task.CompletedTask
+            : RequireOperator(call);
+
+    private async Task RequireOperatorByCertificate(WebCall call)
     {
-        _sessions.Dispose();
-        _spare.Dispose();
+        var user = call.Connection.Peer.Name ?? throw WebCall.Refusal(403, NeedsHttps);
+        if (!await node.MayDescribeCluster(Requester.Of(user, $"{call.Http.Connection.RemoteIpAddress}"))
+            .WaitAsync(call.Cancel))
+        {
+            throw WebCall.Refusal(403, NeedsDescribe);
+        }
     }
 
     /// <summary>Returns false for wrong credentials. A failure of TLS is a mistake of the node.</summary>
@@ -121,44 +138,34 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
     }
 
     /// <summary>Calls the work with each possible mechanism, until it reports a successful login.</summary>
-    private async Task Try(WebCall call, Func<ClientSession, Task<bool>> work)
+    private Task Try(WebCall call, Func<ClientSession, Task<bool>> work) => sessions.Open(call, async () =>
     {
-        if (!ProcessDescriptors.AreFree(DescriptorsForSession)
-            || !await _sessions.WaitAsync(TimeSpan.FromMilliseconds(WebCall.TimeoutMs), call.Cancel))
+        foreach (var sasl in Candidates(call.Http.Request.Headers.Authorization.ToString()))
         {
-            throw WebCall.Refusal(503, "the node lacks file descriptors, or its console is busy; try again");
-        }
-        try
-        {
-            foreach (var sasl in Candidates(call.Http.Request.Headers.Authorization.ToString()))
+            if (await InSession(call, sasl, work))
             {
-                if (await InSession(call, sasl, work))
+                if (sasl is not null && sessions.Mechanisms.Count < UsersRememberedMax)
                 {
-                    if (sasl is not null && _mechanisms.Count < UsersRememberedMax)
-                    {
-                        _mechanisms[sasl.User] = sasl.Mechanism;
-                    }
-                    return;
+                    sessions.Mechanisms[sasl.User] = sasl.Mechanism;
                 }
+                return;
             }
-        }
-        finally
-        {
-            _sessions.Release();
         }
         call.Http.Response.Headers.WWWAuthenticate = "Basic realm=\"Testbed\", charset=\"UTF-8\"";
         throw WebCall.Refusal(401, $"log in with a user and password of listener {Listener.Name}");
-    }
+    });
 
     private async Task<bool> InSession(
         WebCall call, SaslCredentials? sasl, Func<ClientSession, Task<bool>> work)
     {
         var security = new ConnectionSecurity { Tls = Tls, Sasl = sasl };
+        var bytesMax = Math.Max(WebLimits.FetchBytes, call.IsTransfer ? 0 : WebLimits.ImportBytes);
         if (sasl is null && call.IsShortQuery)
         {
-            return await _spare.Lend(() => new(Address, security) { KeepsCallers = true }, work, call.Cancel);
+            return await sessions.Spare.Lend(
+                () => new(Address, security, bytesMax) { KeepsCallers = true }, work, call.Cancel);
         }
-        await using var session = new ClientSession(Address, security);
+        await using var session = new ClientSession(Address, security, bytesMax);
         return await work(session);
     }
 
@@ -174,7 +181,7 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
             return [];
         }
         return Listener.Mechanisms
-            .OrderBy(it => it != _mechanisms.GetValueOrDefault(user))
+            .OrderBy(it => it != sessions.Mechanisms.GetValueOrDefault(user))
             .Select(it => it == SaslCredentials.BearerName
                 ? user == "token" ? SaslCredentials.Bearer(() => secret) : null
                 : ScramMechanism.Find(it) is { } scram ? SaslCredentials.Scram(scram, user, secret)
@@ -196,25 +203,5 @@ internal sealed class WebLogin(WebSettings settings, NodeMonitor monitor) : IDis
                 (user, secret),
             _ => null,
         };
-    }
-
-    /// <summary>Trusts what the listener trusts.</summary>
-    private ITlsLayer LoadTls()
-    {
-        string[] trust =
-        [
-            "ssl.truststore.location", "ssl.truststore.password", "ssl.truststore.certificates",
-            "ssl.endpoint.identification.algorithm", "ssl.enabled.protocols", "ssl.cipher.suites",
-        ];
-        string[] identity = !settings.NeedsCertificate || WouldLendPermissions ? [] :
-        [
-            "ssl.keystore.location", "ssl.keystore.password", "ssl.keystore.key", "ssl.key.password",
-            "ssl.keystore.certificate.chain",
-        ];
-        var given = trust.Concat(identity).Where(it => Listener.Text(it) is not null)
-            .ToDictionary(static it => it, it => Listener.Text(it)!);
-        given["security.protocol"] = "SSL";
-        using var security = new ClientSecurity(given);
-        return security.Connections.Tls!;
     }
 }

@@ -1,9 +1,13 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Testbed.Runner.Monitoring;
+using Testbed.Wire;
 
 namespace Testbed.Runner.Web;
 
@@ -14,9 +18,48 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     private const string OwnHeader = "X-Testbed-Console";
     private const string Policy = "default-src 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-    private readonly WebLogin _login = new(settings, monitor);
+    private static readonly Dictionary<string, Handler> Handlers = new(StringComparer.Ordinal)
+    {
+        ["GET /health/live"] = static (web, call, _) => web.Health(call, needsReady: false),
+        ["GET /health/ready"] = static (web, call, _) => web.Health(call, needsReady: true),
+        ["GET /metrics"] = static (web, call, login) => web.Metrics(call, login),
+        ["GET /"] = static (_, call, _) => Asset(call),
+        ["GET /api/about"] = static (web, call, _) =>
+            call.Respond(new { readOnly = web.IsReadOnly, importBytesMax = WebLimits.ImportBytes }),
+        ["GET /api/node"] = static (web, call, login) => web.Node(call, login),
+        ["POST /api/run"] = static (web, call, login) => web.Run(call, login),
+        ["GET /run"] = static (web, call, _) => web._runs.Show(call),
+        ["GET /api/cluster"] = Page(static (call, it) => new ClusterPages(call, it).Overview()),
+        ["GET /api/quorum"] = Page(static (call, it) => new ClusterPages(call, it).Quorum()),
+        ["GET /api/disks"] = Page(static (call, it) => new ClusterPages(call, it).Disks()),
+        ["GET /api/settings"] = Page(static (call, it) => new ClusterPages(call, it).Settings()),
+        ["POST /api/settings"] = Page(static (call, it) => new ClusterPages(call, it).ChangeSetting()),
+        ["GET /api/topics"] = Page(static (call, it) => new TopicPages(call, it).List()),
+        ["POST /api/topics"] = Page(static (call, it) => new TopicPages(call, it).Create()),
+        ["GET /api/partitions"] = Page(static (call, it) => new TopicPages(call, it).Partitions()),
+        ["GET /api/messages"] = Transfer(static (call, it) => new MessagePages(call, it).Find()),
+        ["GET /api/exportable"] = Transfer(static (call, it) => new MessagePages(call, it).CheckExport()),
+        ["GET /api/export"] = Transfer(static (call, it) => new MessagePages(call, it).Export()),
+        ["POST /api/messages"] = Transfer(static (call, it) => new MessagePages(call, it).Import()),
+        ["POST /api/copy"] = Transfer(static (call, it) => new MessagePages(call, it).Copy()),
+        ["GET /api/groups"] = Page(static (call, it) => new GroupPages(call, it).List()),
+        ["GET /api/group"] = static (web, call, login) =>
+            web.AsUser(call, login, it => new GroupPages(call, it).Describe(web.IsReadOnly)),
+        ["GET /api/reset"] = Page(static (call, it) => new GroupPages(call, it).Preview()),
+        ["POST /api/reset"] = Transfer(static (call, it) => new GroupPages(call, it).Reset()),
+    };
+
+    private readonly WebSessions _sessions = new();
     private readonly RunPages _runs = new();
     private readonly Lazy<PrometheusPage> _prometheus = new(() => new PrometheusPage(monitor.Meters.Meter));
+    private int _runningCount;
+
+    private delegate Task Handler(WebRequests web, WebCall call, WebLogin login);
+
+    /// <summary>The method and path of every route. Any other GET asks for a file of the console.</summary>
+    public static IEnumerable<string> Routes => Handlers.Keys;
+
+    private bool IsReadOnly => settings.IsReadOnly;
 
     public async Task Handle(HttpContext http)
     {
@@ -27,13 +70,18 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         {
             await Route(new WebCall(http));
         }
-        catch (Exception) when (http.RequestAborted.IsCancellationRequested)
+        catch (Exception error) when (
+            http.RequestAborted.IsCancellationRequested || error is ConnectionResetException)
         {
             // The client has gone, so no response is needed.
         }
         catch (Exception error) when (error is CommandException or BadHttpRequestException)
         {
-            await Fail(http, (error as BadHttpRequestException)?.StatusCode ?? 422, error.Message);
+            await Fail(http, StatusOf(error), error.Message);
+        }
+        catch (Exception error) when (error.GetBaseException() is OutOfMemoryException)
+        {
+            await Fail(http, 503, "the node is at the limit of its memory; try again, or give it more");
         }
         catch (Exception error)
         {
@@ -44,9 +92,20 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
 
     public void Dispose()
     {
-        _login.Dispose();
+        _sessions.Dispose();
         _runs.Dispose();
     }
+
+    private static int StatusOf(Exception failure) => failure switch
+    {
+        BadHttpRequestException refusal => refusal.StatusCode,
+        CommandException
+        {
+            Error: ErrorCode.TopicAuthorizationFailed or ErrorCode.GroupAuthorizationFailed
+                or ErrorCode.ClusterAuthorizationFailed,
+        } => 403,
+        _ => 422,
+    };
 
     private static async Task Fail(HttpContext http, int status, string message)
     {
@@ -59,58 +118,66 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         await new WebCall(http).Respond(new { error = message });
     }
 
-    private Task Route(WebCall call) => (call.Method, call.Path) switch
+    private static Handler Page(Func<WebCall, ClientSession, Task> page) =>
+        (web, call, login) => web.AsUser(call, login, it => page(call, it));
+
+    private static Handler Transfer(Func<WebCall, ClientSession, Task> page) => (web, call, login) =>
     {
-        ("GET", "/health/live") => Health(call, needsReady: false),
-        ("GET", "/health/ready") => Health(call, needsReady: true),
-        // Prometheus reaches other machines by any name.
-        (_, var path) when (path != "/metrics" || settings.IsLoopback) && !settings.Allows(call.Host) =>
-            throw WebCall.Refusal(403, $"add {call.Host} to http.allowed.hosts to use the node by that name"),
-        ("GET", "/metrics") => Metrics(call),
-        _ when !settings.HasConsole =>
-            throw WebCall.Refusal(404, "this node serves only /metrics, /health/live and /health/ready"),
-        ("POST", _) when !call.Http.Request.Headers.ContainsKey(OwnHeader) =>
-            throw WebCall.Refusal(403, $"a POST needs the header {OwnHeader}"),
-        ("POST", _) or (_, "/api/reset") when settings.IsReadOnly =>
-            throw WebCall.Refusal(403, "this console is read-only (http.console=read-only)"),
-        ("GET", "/api/about") => call.Respond(new { readOnly = settings.IsReadOnly }),
-        ("GET", "/api/node") => Node(call),
-        ("POST", "/api/run") => Run(call),
-        ("GET", "/run") => _runs.Show(call),
-        _ when PageOf(call) is { } page => AsUser(call, page),
-        ("GET", _) => Asset(call),
-        _ => throw WebCall.Refusal(404, "there is no such page"),
+        call.IsTransfer = true;
+        return Page(page)(web, call, login);
     };
 
-    private Func<ClientSession, Task>? PageOf(WebCall call) => (call.Method, call.Path) switch
+    private async Task Route(WebCall call)
     {
-        ("GET", "/api/cluster") => it => new ClusterPages(call, it).Overview(),
-        ("GET", "/api/quorum") => it => new ClusterPages(call, it).Quorum(),
-        ("GET", "/api/disks") => it => new ClusterPages(call, it).Disks(),
-        ("GET", "/api/settings") => it => new ClusterPages(call, it).Settings(),
-        ("POST", "/api/settings") => it => new ClusterPages(call, it).ChangeSetting(),
-        ("GET", "/api/topics") => it => new TopicPages(call, it).List(),
-        ("POST", "/api/topics") => it => new TopicPages(call, it).Create(),
-        ("GET", "/api/partitions") => it => new TopicPages(call, it).Partitions(),
-        ("GET", "/api/messages") => it => new MessagePages(call, it).Find(),
-        ("GET", "/api/exportable") => it => new MessagePages(call, it).CheckExport(),
-        ("GET", "/api/export") => it => new MessagePages(call, it).Export(),
-        ("POST", "/api/messages") => it => new MessagePages(call, it).Import(),
-        ("POST", "/api/copy") => it => new MessagePages(call, it).Copy(),
-        ("GET", "/api/groups") => it => new GroupPages(call, it).List(),
-        ("GET", "/api/group") => it => new GroupPages(call, it).Describe(settings.IsReadOnly),
-        ("GET", "/api/reset") => it => new GroupPages(call, it).Preview(),
-        ("POST", "/api/reset") => it => new GroupPages(call, it).Reset(),
+        var login = new WebLogin(settings.Now(monitor.Node!), monitor.Node!, _sessions);
+        var handler = Handlers.GetValueOrDefault($"{call.Method} {call.Path}");
+        if (handler is not null && call.Path.StartsWith("/health/", StringComparison.Ordinal))
+        {
+            call.Connection.IdleSinceMs = Environment.TickCount64;
+            await handler(this, call, login);
+            return;
+        }
+        login.RequireCertificate(call);
+        try
+        {
+            call.Connection.IdleSinceMs = long.MaxValue;
+            await (Refusal(call, Interlocked.Increment(ref _runningCount)) is var (status, message)
+                ? throw WebCall.Refusal(status, message)
+                : handler?.Invoke(this, call, login) ?? Asset(call));
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _runningCount);
+            call.Connection.IdleSinceMs = Environment.TickCount64;
+        }
+    }
+
+    private (int, string)? Refusal(WebCall call, int runningCount) => (call.Method, call.Path) switch
+    {
+        _ when runningCount > WebLimits.Requests =>
+            (503, $"the node is at its limit of {WebLimits.Requests} HTTP requests at a time; try again"),
+        _ when call.Path.Length + call.Http.Request.QueryString.Value?.Length > WebLimits.UrlBytes =>
+            (414, $"the URL is longer than the limit of {WebLimits.UrlBytes} bytes; {WebLimits.Advice}"),
+        // Prometheus reaches other machines by any name.
+        (_, var path) when (path != "/metrics" || settings.IsLoopback) && !settings.Allows(call.Host) =>
+            (403, $"add {call.Host} to http.allowed.hosts to use the node by that name"),
+        ("GET", "/metrics") => null,
+        _ when !settings.HasConsole =>
+            (404, "this node serves only /metrics, /health/live and /health/ready"),
+        ("POST", _) when !call.Http.Request.Headers.ContainsKey(OwnHeader) =>
+            (403, $"a POST needs the header {OwnHeader}"),
+        ("POST", _) or (_, "/api/reset") when settings.IsReadOnly =>
+            (403, "this console is read-only (http.console=read-only)"),
         _ => null,
     };
 
-    private async Task AsUser(WebCall call, Func<ClientSession, Task> page)
+    private async Task AsUser(WebCall call, WebLogin login, Func<ClientSession, Task> page)
     {
         if (await Read() is { Status: { IsServing: false } status })
         {
             throw WebCall.Refusal(503, $"node {status.Id} does not serve clients, because {status.NotReady}");
         }
-        await _login.AsUser(call, page);
+        await login.AsUser(call, page);
     }
 
     /// <summary>Needs no login, so that probes work. Outside loopback it reveals only the verdict.</summary>
@@ -125,9 +192,9 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         await call.Respond("text/plain", problem is null ? $"{verdict}\n" : $"not {verdict}{reason}\n");
     }
 
-    private async Task Metrics(WebCall call)
+    private async Task Metrics(WebCall call, WebLogin login)
     {
-        await _login.RequireOperator(call, isOpenOnLoopback: true);
+        await (settings.IsLoopback ? Task.CompletedTask : login.RequireOperator(call));
         var page = _prometheus.Value;
         if (!await monitor.Meters.Refresh())
         {
@@ -136,9 +203,9 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         await call.Respond("text/plain; version=0.0.4", page.Write());
     }
 
-    private async Task Node(WebCall call)
+    private async Task Node(WebCall call, WebLogin login)
     {
-        await _login.RequireOperator(call, isOpenOnLoopback: true);
+        await login.RequireOperatorIfNamed(call);
         var reading = await Read();
         await call.Respond(new
         {
@@ -149,9 +216,9 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         });
     }
 
-    private async Task Run(WebCall call)
+    private async Task Run(WebCall call, WebLogin login)
     {
-        await _login.RequireOperator(call, isOpenOnLoopback: false);
+        await login.RequireOperator(call);
         await _runs.Record(call);
     }
 
@@ -162,7 +229,8 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
     private static async Task Asset(WebCall call)
     {
         var name = call.Path == "/" ? "/index.html" : call.Path;
-        await using var asset = typeof(WebRequests).Assembly.GetManifestResourceStream($"Web{name}")
+        await using var asset =
+            (call.Method == "GET" ? typeof(WebCall).Assembly.GetManifestResourceStream($"Web{name}") : null)
             ?? throw WebCall.Refusal(404, "there is no such page");
         call.Http.Response.ContentType = Path.GetExtension(name) switch
         {

@@ -18,8 +18,8 @@ namespace Testbed.Runner.Web;
 /// <summary>Runs Kestrel on a bound socket, without reading settings or handling signals itself.</summary>
 internal static class WebServer
 {
-    private const int ConnectionsMax = 256;
-    private const int BodyBytesMax = 32 * 1024 * 1024;
+    // Kestrel refuses a line without a message, so its limit is above the one that WebRequests explains.
+    private static readonly int LineBytesMax = 2 * WebLimits.UrlBytes;
 
     // The node leaves the server some file descriptors, so that it can report a lack of them. Connections may
     // not take the last ones, because the runtime aborts if it has none for a thread.
@@ -30,22 +30,24 @@ internal static class WebServer
         Socket socket, WebSettings settings, NodeMonitor monitor, NodeLog log, CancellationToken stop)
     {
         monitor.Node!.ReserveDescriptors(DescriptorsReserved);
+        var connections = new WebConnections(log.CreateLogger("http"));
         var builder = WebApplication.CreateEmptyBuilder(new() { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.AddSingleton<ILoggerFactory>(log).AddSingleton<IHostLifetime, NoSignals>();
         builder.WebHost.UseKestrelCore()
             .UseSockets(options =>
             {
                 options.CreateBoundListenSocket = _ => socket;
+                options.MaxReadBufferSize = LineBytesMax + 1;
                 options.IOQueueCount = 0;
                 options.UnsafePreferInlineScheduling = true;    // handlers still run on the thread pool
             })
             .ConfigureKestrel(options =>
             {
                 options.AddServerHeader = false;
-                options.Limits.MaxConcurrentConnections = ConnectionsMax;
-                options.Limits.MaxRequestBodySize = BodyBytesMax;
+                options.Limits.MaxRequestLineSize = LineBytesMax;
+                options.Limits.MaxRequestBodySize = null;    // WebCall.Body has a limit for each route
                 options.Limits.RequestHeadersTimeout = TimeSpan.FromSeconds(10);
-                options.Listen(socket.LocalEndPoint!, it => Configure(it, settings, monitor));
+                options.Listen(socket.LocalEndPoint!, it => Configure(it, connections, settings, monitor));
             });
         await using var app = builder.Build();
         using var requests = new WebRequests(settings, monitor, log.CreateLogger("http"));
@@ -55,19 +57,25 @@ internal static class WebServer
         await app.StopAsync(stop);
     }
 
-    private static void Configure(ListenOptions listen, WebSettings settings, NodeMonitor monitor)
+    private static void Configure(
+        ListenOptions listen, WebConnections connections, WebSettings settings, NodeMonitor monitor)
     {
         listen.Protocols = HttpProtocols.Http1;
-        listen.Use(static next => connection =>
+        listen.Use(next => connection =>
             connection.Features.Get<IConnectionSocketFeature>()!.Socket.Handle
                 >= ProcessDescriptors.Max - DescriptorsKept
                 ? Task.CompletedTask
-                : next(connection));
+                : connections.Serve(connection, next));
         if (settings.IsHttps)
         {
             listen.UseHttps(new TlsHandshakeCallbackOptions
             {
-                OnConnection = _ => new(monitor.Node!.ServerOptionsOf(settings.Security)),
+                OnConnection = handshake =>
+                {
+                    var connection = handshake.Connection.Features.Get<WebConnection>()!;
+                    connection.Listener = settings.Now(monitor.Node!).Security;
+                    return new(monitor.Node!.ServerOptionsOf(connection.Listener, connection.Peer));
+                },
             });
         }
     }

@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Sockets;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Net;
 using Testbed.Node.Settings;
 
 namespace Testbed.Runner.Web;
@@ -40,8 +41,11 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
 
     public bool IsLoopback => IPAddress.IsLoopback(Endpoint.Address);
 
-    public bool NeedsCertificate => Security.Protocol.UsesTls()
-        && Security.Text(ListenerSecurity.ClientAuth)?.ToLowerInvariant() is "required";
+    public bool NeedsCertificate => NeedsCertificateNow ?? StartsWithCertificates(Security);
+
+    private bool? NeedsCertificateNow { get; init; }
+
+    private NodeSettings? Node { get; init; }
 
     /// <summary>Returns null if the node has no HTTP address.</summary>
     /// <exception cref="CommandException">The setting is malformed or would weaken the listener.</exception>
@@ -54,25 +58,23 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         {
             return null;
         }
-        var (index, strictest) = listeners.Select(node.Security.Of).Index().MaxBy(it => Rank(node, it.Item));
         var (endpoint, isHttps, host) =
             text is null ? (new(IPAddress.Loopback, port), false, "localhost") : Parse(text);
-        var kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address;
-        var settings = new WebSettings(endpoint, isHttps, strictest)
+        var settings = new WebSettings(endpoint, isHttps, node.Security.Of(listeners[0]))
         {
             HasAuthorizer = node.Security.HasAuthorizer,
             IsDefault = text is null,
             HasConsole = node.IsBroker && node.Values.Text(BrokerSettingTable.HttpConsole) != "off",
             IsReadOnly = node.Values.Text(BrokerSettingTable.HttpConsole) == "read-only",
-            Kafka = kafka,
-            ListenerIndex = index,
+            Node = node,
             AllowedHosts =
             [
                 .. node.Values.List(BrokerSettingTable.HttpHosts),
                 .. node.AdvertisedListeners.Select(static it => it.Address.Host),
                 host,
             ],
-        };
+        }.WithStrictest(StartsWithCertificates, needsTls: false);
+        var strictest = settings.Security;
         return isHttps && !strictest.Protocol.UsesTls()
             ? throw Mistake(text, "https needs a listener with SSL or SASL_SSL, whose certificate it uses")
             : !isHttps && strictest.Protocol.UsesTls() && !settings.IsLoopback
@@ -89,11 +91,36 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         || !host.Contains('.')
         || AllowedHosts.Any(it => it == "*" || it.Equals(host, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>Chooses the listener again, because ssl.client.auth can change while the node runs.</summary>
+    internal WebSettings Now(NodeHost host) => WithStrictest(host.NeedsCertificate, needsTls: IsHttps);
+
+    private WebSettings WithStrictest(Func<ListenerSecurity, bool> needsCertificate, bool needsTls)
+    {
+        var node = Node!;
+        var (index, strictest) = (node.IsBroker ? node.Listeners : node.ControllerListeners)
+            .Select(node.Security.Of).Index()
+            .Where(it => !needsTls || it.Item.Protocol.UsesTls())
+            .MaxBy(it => Rank(node, it.Item, needsCertificate(it.Item)));
+        return this with
+        {
+            Security = strictest,
+            NeedsCertificateNow = needsCertificate(strictest),
+            Kafka = (node.IsBroker ? node.AdvertisedListeners : node.AdvertisedControllers)[index].Address,
+            ListenerIndex = index,
+        };
+    }
+
+    private static bool StartsWithCertificates(ListenerSecurity listener) => listener.Protocol.UsesTls()
+        && ListenerRestrictions.IsRequired(listener.Text(ListenerSecurity.ClientAuth));
+
     /// <summary>
     /// Orders listeners by strictness. Among PLAINTEXT listeners the one between brokers comes first, because
     /// a container often cannot reach the others. Secured listeners may differ in their users.
     /// </summary>
-    private static (bool, bool, bool) Rank(NodeSettings node, ListenerSecurity listener) => (
+    private static (bool, bool, bool, bool, bool) Rank(
+        NodeSettings node, ListenerSecurity listener, bool needsCertificate) => (
+        listener.Protocol.UsesSasl() && !listener.AcceptsUnsignedTokens,
+        needsCertificate,
         listener.Protocol.UsesSasl(),
         listener.Protocol.UsesTls(),
         listener.Protocol == SecurityProtocol.Plaintext && listener.Name == node.Security.InterBroker?.Name);
@@ -114,7 +141,9 @@ public sealed record WebSettings(IPEndPoint Endpoint, bool IsHttps, ListenerSecu
         }
         catch (Exception error) when (error is SocketException or ArgumentException)
         {
-            throw Mistake(text, "the host is unknown; use an address of this machine");
+            // DNS may be down only briefly, so this is no mistake of usage.
+            throw new CommandException(
+                $"{Setting}={text}: the host is unknown; use an address of this machine");
         }
     }
 

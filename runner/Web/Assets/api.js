@@ -13,8 +13,10 @@ async function send(path, parameters, options) {
   const response = await fetch(url(`api/${path}`, parameters), options).catch(() => {
     throw new Error('this node does not respond. Check that it runs, or open the console of another node');
   });
-  const body = await response.json().catch(() => ({ error: `the node has answered ${response.status}` }));
-  if (!response.ok) {
+  const body = await response.json().catch(() => ({
+    error: response.ok ? 'the response was cut off' : `the node has answered ${response.status} ${response.statusText}`,
+  }));
+  if (!response.ok || body.error) {
     throw Object.assign(new Error(body.error), { status: response.status });
   }
   return body;

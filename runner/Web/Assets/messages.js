@@ -7,7 +7,6 @@ const previewLength = 120;
 const pageRecords = 100;
 const tailRecords = 500;
 const retryMs = 3000;
-const importBytesMax = 32 * 1024 * 1024;
 
 const textOf = (record, name) =>
   `${name}Base64` in record ? `(Base64) ${record[`${name}Base64`]}` : record[name] ?? '(null)';
@@ -34,8 +33,17 @@ function Value({ record }) {
 
 const msOf = text => text ? Date.parse(`${text}Z`) : undefined;
 
+// Says what a slice lacks. The notes of earlier slices stay true, except in a live tail.
+const notesOf = ({ result, depth, uncommitted }) => [
+  depth && `Newest reads the last ${plural(depth, 'offset')} of each partition. Search reads all.`,
+  result?.isCut && 'The records are large, so fewer of them are shown.',
+  uncommitted.length > 0 && `An open transaction hides the last records of partition ${uncommitted.join(', ')}.`,
+].filter(Boolean);
+
+const slowed = slice => slice.throttleMs > 0 && slice.left > 0 ? ' Your quota slows this down.' : '';
+
 export function Messages({ topic, readOnly }) {
-  const [{ records, rest, unavailable = [] }, setFound] = useState({});
+  const [{ records, rest, unavailable = [], notes = [], skipped }, setFound] = useState({});
   const [filter, setFilter] = useState({ topic });
   const search = useWork();
   const copying = useWork();
@@ -43,8 +51,9 @@ export function Messages({ topic, readOnly }) {
 
   // Reads slice after slice, until a page is full. A live tail never ends.
   const read = (wanted, cursor, before = []) => search.start(async (signal, report) => {
-    let [found, scanned] = [before, 0];
-    const isTail = wanted.from === 'tail';
+    let [found, scanned, told, floorMs] = [before, 0, cursor ? notes : [], -Infinity];
+    let large = cursor && skipped;
+    const [isTail, isNewest] = [wanted.from === 'tail', wanted.from === 'newest'];
     while (!signal.aborted) {
       const slice = await get('messages', { ...wanted, cursor }, signal).catch(error => {
         if (!isTail || !cursor || error.status < 422) {
@@ -57,16 +66,29 @@ export function Messages({ topic, readOnly }) {
         continue;
       }
       const more = slice.result.records;
-      found = isTail ? [...more.toReversed(), ...found].slice(0, tailRecords) : [...found, ...more];
+      // A slice that was cut lacks records below its last one, so older ones of other slices would hide a gap.
+      floorMs = slice.result.isCut ? Math.max(floorMs, more.at(-1).timestamp) : floorMs;
+      found = isTail ? [...more.toReversed(), ...found].slice(0, tailRecords)
+        : isNewest ? [...more, ...found].filter(it => it.timestamp >= floorMs)
+          .sort((a, b) => b.timestamp - a.timestamp).slice(0, pageRecords)
+        : [...found, ...more];
       [cursor, scanned] = [slice.cursor, scanned + slice.scanned];
-      const hasRest = !isTail && wanted.from !== 'newest' && slice.left > 0;
-      setFound({ records: found, unavailable: slice.unavailable, rest: hasRest && { wanted, cursor } });
+      told = [...new Set([...isTail ? [] : told, ...notesOf(slice)])];
+      if (slice.result.skipped > 0) {
+        large = { total: (large?.total ?? 0) + slice.result.skipped, first: large?.first ?? slice.result.firstSkipped };
+      }
+      const hasRest = slice.left > 0;
+      setFound({
+        records: found, unavailable: slice.unavailable, skipped: large,
+        notes: isNewest && hasRest ? [...told, 'Newer records may not have been read yet.'] : told,
+        rest: hasRest && !isTail && !isNewest && { wanted, cursor },
+      });
       const text = `${plural(found.length, 'record')} shown, ${count(scanned)} read${hasRest ? `, ${count(slice.left)} to go` : ''}.`;
-      if (!isTail && (!hasRest || found.length - before.length >= pageRecords)) {
+      if (!isTail && (!hasRest || (!isNewest && found.length - before.length >= pageRecords))) {
         return text;
       }
-      report(isTail ? `Following. ${text}` : text);
-      await pause(isTail ? slice.left > 0 ? 250 : 1000 : 0);
+      report(`${isTail ? 'Following. ' : ''}${text}${slowed(slice)}`);
+      await pause(Math.max(slice.throttleMs, isTail ? hasRest ? 250 : 1000 : 0));
     }
   });
   const begin = ({ show, since, until, ...given }) => {
@@ -76,13 +98,15 @@ export function Messages({ topic, readOnly }) {
     read({ ...next, from: show });
   };
   const copy = ({ to }) => copying.start(async (signal, report) => {
-    for (let [cursor, stored] = [undefined, 0]; ;) {
+    for (let [cursor, stored, told] = [undefined, 0]; ;) {
       const slice = await post('copy', { ...filter, to, cursor }, '', signal);
       [cursor, stored] = [slice.cursor, stored + slice.result.stored];
+      told ??= notesOf(slice);
       if (slice.left === 0) {
-        return `Copied ${plural(stored, 'record')} to ${to}.`;
+        return [`Copied ${plural(stored, 'record')} to ${to}.`, ...told].join(' ');
       }
-      report(`${count(stored)} copied, ${count(slice.left)} to go. Keep this page open.`);
+      report(`${count(stored)} copied, ${count(slice.left)} to go. Keep this page open.${slowed(slice)}`);
+      await pause(slice.throttleMs);
     }
   });
   // A browser cancels a refused download without showing the reason.
@@ -90,8 +114,9 @@ export function Messages({ topic, readOnly }) {
     event.preventDefault();
     const link = event.currentTarget.cloneNode();
     exporting.start(async signal => {
-      await get('exportable', filter, signal);
+      const checked = await get('exportable', filter, signal);
       link.click();
+      return notesOf(checked).join(' ');
     });
   };
   useEffect(() => begin({ show: 'newest' }), []);
@@ -113,9 +138,11 @@ export function Messages({ topic, readOnly }) {
     <//>
     <${Outcome} of=${search} />
     ${unavailable.length > 0 && html`<${Problem} words=${`Left out for lack of a leader: partition ${unavailable.join(', ')}`} />`}
+    ${skipped && html`<${Problem} words=${`${plural(skipped.total, 'record')} left out: ${skipped.first}`} />`}
+    ${notes.map(note => html`<p class="quiet">${note}</p>`)}
     ${records && html`
       <${Table} label="Records" rows=${records} id=${it => `${it.partition} ${it.offset} ${it.timestamp}`}
-        empty=${search.isBusy ? '' : 'There are no such records.'} columns=${[
+        empty=${search.isBusy ? '' : rest || skipped || notes.length + unavailable.length > 0 ? 'None of the records read matches.' : 'There are no such records.'} columns=${[
           ['Key', it => html`<code>${preview(textOf(it, 'key'))}</code>`],
           ['Value', it => html`<${Value} record=${it} />`, 'long'],
           ['Partition', it => it.partition, 'number'],
@@ -146,10 +173,12 @@ export function Produce({ topic }) {
     headers: headers.split(/\r?\n/).filter(Boolean).map(line => line.split('='))
       .map(([name, ...text]) => ({ key: name, value: text.join('=') })),
   }), 'keep'));
-  const upload = ({ file, partitions }) => importing.start(async () => {
+  const upload = ({ file, partitions }) => importing.start(async (signal, report) => {
+    const { importBytesMax } = await get('about', {}, signal);
     if (file.size > importBytesMax) {
-      throw new Error(`the file has more than 32 MiB. Use: testbed produce --json --topic ${topic} < FILE`);
+      throw new Error(`the file has more than ${count(importBytesMax)} bytes. Use: testbed produce --json --topic ${topic} < FILE`);
     }
+    report('Importing. Keep this page open.');
     return send(file, partitions);
   });
   return html`

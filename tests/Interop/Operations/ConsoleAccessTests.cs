@@ -77,19 +77,57 @@ public sealed class ConsoleAccessTests
             $"ssl.truststore.location={folder.Inside("ca.pem")}", "ssl.truststore.type=PEM",
             $"authorizer.class.name={authorizer}", "super.users=User:CN=node;User:ANONYMOUS",
             $"http.listener={scheme}://127.0.0.1:0");
-        string?[] invalid =
-            [null, new TestAuthority("Root").Issue("CN=eve"), authority.Issue("CN=bob", isExpired: true)];
+        string[] invalid =
+            [new TestAuthority("Root").Issue("CN=eve"), authority.Issue("CN=bob", isExpired: true)];
 
         Assert.Equal(expected, await StatusFor(authority.Issue("CN=alice")));
+        Assert.Equal(expected, await StatusFor(authority.Issue("CN=alice"), "/api/node"));
+        Assert.Equal(scheme == "https" ? 200 : 403, await StatusFor(node, "/api/node"));
+        Assert.Equal((403, 200), (await StatusFor(null), await StatusFor(null, "/health/live")));
         foreach (var pem in scheme == "https" ? invalid : [])
         {
             await Assert.ThrowsAsync<HttpRequestException>(() => StatusFor(pem));
         }
 
-        async Task<int> StatusFor(string? pem)
+        async Task<int> StatusFor(string? pem, string path = "/api/topics")
         {
             using var http = new NodeHttp(broker.HttpUrl, HandlerFor(authority, pem));
-            return (await http.Send("/api/topics", null)).Status;
+            return (await http.Send(path, null)).Status;
+        }
+    }
+
+    [Fact]
+    public async Task Dynamic_TLS_settings_apply_to_the_console_also_after_a_restart()
+    {
+        var (old, next) = (new TestAuthority("Old"), new TestAuthority("Next"));
+        using var folder = new TemporaryFolder();
+        await using var broker = await BrokerProcess.Start(
+            "listeners=PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:0", "http.listener=https://127.0.0.1:0",
+            Store("keystore", old.Issue("CN=node", ["127.0.0.1"]), "a"), Store("truststore", old.Pem, "b"));
+        var changes = $"{Store("keystore", next.Issue("CN=node", ["127.0.0.1"]), "c")},"
+            + $"{Store("truststore", next.Pem, "d")},ssl.client.auth=required";
+        (await ClientProgram.Run(TestbedProgram.Run(
+            "configs", "--alter", "--broker=1", "--add-config", changes,
+            "--bootstrap-server", broker.Bootstrap)))
+            .Succeeded(broker);
+
+        for (var life = 0; life < 2; life++)
+        {
+            await (life == 0 ? Task.CompletedTask : broker.Restart());
+            using var known = new NodeHttp(broker.HttpUrl, HandlerFor(next, next.Issue("CN=alice")));
+            using var unknown = new NodeHttp(broker.HttpUrl, HandlerFor(next, null));
+            Assert.Equal("[]", await known.Get("/api/topics"));
+            Assert.Equal(403, (await unknown.Send("/api/topics", null)).Status);
+            await broker.Stop();
+        }
+        File.Delete(folder.Inside("d"));
+        Assert.Contains(
+            "dynamic config asks for this", (await Record.ExceptionAsync(broker.Restart)).Message);
+
+        string Store(string kind, string pem, string file)
+        {
+            File.WriteAllText(folder.Inside(file), pem);
+            return $"listener.name.ssl.ssl.{kind}.location={folder.Inside(file)}";
         }
     }
 

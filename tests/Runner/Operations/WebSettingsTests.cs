@@ -26,6 +26,19 @@ public sealed class WebSettingsTests
     public void The_strictest_listener_applies() => Assert.Equal("SSL", Read(Secure)!.Security.Name);
 
     [Theory]
+    [InlineData("A:SSL,B:SSL", "listener.name.b.ssl.client.auth=required")]
+    [InlineData("A:SASL_SSL,B:SASL_SSL", "listener.name.b.ssl.client.auth=required")]
+    [InlineData("A:SASL_SSL,B:SASL_SSL", "listener.name.a.sasl.enabled.mechanisms=OAUTHBEARER")]
+    public void Required_certificates_count_and_unsigned_tokens_do_not(string protocols, string line)
+    {
+        var settings = Read(
+            "listeners=A://h:1,B://h:2", $"listener.security.protocol.map={protocols}",
+            "sasl.enabled.mechanisms=SCRAM-SHA-256", line);
+
+        Assert.Equal("B", settings!.Security.Name);
+    }
+
+    [Theory]
     [InlineData("PLAINTEXT", "INNER")]
     [InlineData("SSL", "OUTER")]
     public void Only_among_open_listeners_the_one_between_brokers_applies(string protocol, string expected)

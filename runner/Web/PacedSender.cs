@@ -1,0 +1,113 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading.Tasks;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Runner.Web;
+
+/// <summary>
+/// Produces the records of an import or a copy in bounded portions, at the pace of the user's quota. Time in
+/// which a broker throttles the user does not count towards the timeout.
+/// </summary>
+internal sealed class PacedSender(WebCall call, ClientSession session, TopicDescription topic, string unit)
+    : IProduceListener
+{
+    private const int PortionRecords = 5_000;
+    private const long CheckMs = 1_000;
+
+    private static readonly ProducerOptions Options = RecordSender.Durable with
+    {
+        RequestBytesMax = 1024 * 1024,
+        BufferBytesMax = long.MaxValue,
+        DeliveryTimeoutMs = int.MaxValue,
+    };
+
+    private readonly List<(long Number, ProducerRecord Record)> _portion = [];
+    private readonly ProduceTally _tally = new(unit);
+    private Producer? _producer;
+    private long _portionBytes;
+    private ErrorCode? _firstError;
+
+    /// <summary>Returns false if the caller must call <see cref="Flush"/> before it adds more.</summary>
+    public bool Add(long number, in ProducerRecord record)
+    {
+        _portion.Add((number, record));
+        _portionBytes += record.SizeBytes + (64L * record.Headers.Length);
+        return _portion.Count < PortionRecords && _portionBytes < WebLimits.PageBytes;
+    }
+
+    public async Task Flush()
+    {
+        if (_portion.Count == 0)
+        {
+            return;
+        }
+        if (_producer is null)
+        {
+            await session.Run(AwaitQuota, call.Cancel);
+            _producer = await session.OpenProducer(Options, topic.Name, call.Cancel);
+        }
+        await session.Run(Send, call.Cancel);
+        _portion.Clear();
+        _portionBytes = 0;
+    }
+
+    /// <summary>Returns the number of stored records. Throws if a record was rejected.</summary>
+    public async Task<long> Finish()
+    {
+        await Flush();
+        return _firstError is not { } error ? _tally.StoredCount : throw new CommandException(
+            $"{_tally.StoredCount} records were stored and {_tally.FailedCount} were not; "
+                + $"{_tally.Failures[0]}")
+        {
+            Error = error,
+        };
+    }
+
+    public void OnProduced(long token, in ProduceResult result)
+    {
+        _tally.OnProduced(token, result);
+        _firstError ??= result.IsStored ? null : result.Error;
+    }
+
+    /// <summary>
+    /// A broker stores the first request of a new connection whatever the user's debt is. So that request is
+    /// an empty one, and its response tells how long to wait.
+    /// </summary>
+    private async EngineTask<bool> AwaitQuota(ClusterClient cluster)
+    {
+        foreach (var leader in topic.Partitions.Select(static it => it.Leader).Except([NodeId.None]))
+        {
+            var outcome = await cluster.Send<ProduceResponse>(
+                leader, new ProduceRequest { Acks = 1 }, new RequestOptions(WebCall.TimeoutMs));
+            await cluster.Shard.Delay(outcome.Response?.ThrottleTimeMs ?? 0);
+        }
+        return true;
+    }
+
+    private async EngineTask<bool> Send(ClusterClient cluster)
+    {
+        var (producer, shard) = (_producer!, cluster.Shard);
+        _portion.ForEach(it => producer.Send(it.Record, this, it.Number));
+        var (activeAt, left) = (shard.Now, producer.UnsettledCount);
+        while (!await producer.Flush(shard.Now.PlusMs(CheckMs)))
+        {
+            if (producer.UnsettledCount < left
+                || cluster.Metadata.Brokers.Keys.Any(
+                    it => cluster.ThrottledUntil(new NodeId(it)) > shard.Now))
+            {
+                (activeAt, left) = (shard.Now, producer.UnsettledCount);
+            }
+            else if (shard.Now.MsSince(activeAt) > ProduceLimits.DeliveryTimeoutMs)
+            {
+                throw new CommandException(
+                    $"{_tally.StoredCount} records were stored, {left} may be stored, and the rest is not, "
+                        + $"because '{topic.Name}' accepts no records; check its leaders and its ISR");
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Testbed.Node.Settings;
+using Xunit;
+
+namespace Testbed.Tests.Interop;
+
+/// <summary>Tests that the console says what a result lacks, and how it meets quotas and denials.</summary>
+public sealed class ConsoleRecordTests(BrokerFixture fixture) : IClassFixture<BrokerFixture>
+{
+    [Theory]
+    [InlineData(1, 100, 200_000, true)]
+    [InlineData(12, 1_200, 10_000, false)]
+    public async Task Newest_begins_with_the_last_record_and_has_no_gap(
+        int partitions, int count, int size, bool isCut)
+    {
+        using var http = new NodeHttp(fixture.Broker.HttpUrl);
+        var (text, at) = (new string('x', size), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        await http.Post($"/api/topics?name=n{count}&partitions={partitions}");
+        var lines = Enumerable.Range(0, count).Select(i =>
+            $$"""{"key":"{{i}}","value":"{{text}}","partition":{{i % partitions}},"timestamp":{{at + i}}}""");
+        await http.Post($"/api/messages?topic=n{count}&partitions=keep", string.Join('\n', lines));
+
+        var page = await Page(http, $"n{count}&from=newest");
+
+        var keys = Fields(page, "key");
+        Assert.Equal(Enumerable.Range(1, isCut ? 41 : 100).Select(i => $"{count - i}"), keys);
+        Assert.Equal((isCut, 0), ((bool)page["result"]!["isCut"]!, (int)page["left"]!));
+    }
+
+    [Fact]
+    public async Task Aborted_records_are_hidden_and_an_open_transaction_is_named()
+    {
+        using var http = new NodeHttp(fixture.Broker.HttpUrl);
+        await http.Post("/api/topics?name=paid&partitions=1");
+        using var producer = new ProducerBuilder<Null, string>(
+            new ProducerConfig { BootstrapServers = fixture.Broker.Bootstrap, TransactionalId = "a" })
+                .Build();
+        producer.InitTransactions(TimeSpan.FromMinutes(1));
+        (string, Action?)[] steps =
+            [("aborted", producer.AbortTransaction), ("committed", producer.CommitTransaction),
+             ("open", null)];
+        foreach (var (value, end) in steps)
+        {
+            producer.BeginTransaction();
+            await producer.ProduceAsync("paid", new() { Value = value });
+            end?.Invoke();
+        }
+
+        var page = await Page(http, "paid&from=newest");
+
+        Assert.Equal(["committed"], Fields(page, "value"));
+        Assert.Equal("[0]", page["uncommitted"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Idle_connections_make_room_for_a_health_check()
+    {
+        using var http = new NodeHttp(fixture.Broker.HttpUrl);
+        var url = new Uri(fixture.Broker.HttpUrl);
+        var idle = Enumerable.Range(0, 300).Select(_ => new TcpClient(url.Host, url.Port)).ToList();
+
+        Assert.True(await fixture.Broker.Says("limit of 256 connections", TimeSpan.FromMinutes(1)));
+        Assert.Equal("live\n", await http.Get("/health/live"));
+        idle.ForEach(static it => it.Dispose());
+    }
+
+    [Fact]
+    public async Task Quotas_delay_the_work_without_failing_it_and_a_denial_has_status_403()
+    {
+        await using var broker = await BrokerProcess.Start(
+            $"authorizer.class.name={SecuritySettings.StandardAuthorizer}", "quota.window.num=2",
+            "allow.everyone.if.no.acl.found=true");
+        using var http = new NodeHttp(broker.HttpUrl);
+        await http.Post("/api/topics?name=t&partitions=1");
+        await Run("configs --alter --user ANONYMOUS --add-config "
+            + "producer_byte_rate=100000,consumer_byte_rate=100000");
+
+        // Each record is a debt of two seconds. The producer stamps the second record after its wait.
+        var line = $$"""{"value":"{{new string('x', 300_000)}}"}""";
+        await http.Post("/api/messages?topic=t", line);
+        await http.Post("/api/messages?topic=t", line);
+        var times = (await http.Get("/api/export?topic=t")).Trim().Split('\n')
+            .Select(static it => (long)JsonNode.Parse(it)!["timestamp"]!).ToList();
+        Assert.InRange(times[1] - times[0], 1_900, long.MaxValue);
+
+        await Run("configs --alter --user ANONYMOUS --add-config consumer_byte_rate=100");
+        var slowed = await Page(http, "t");
+        Assert.Equal((1, true), ((int)slowed["left"]!, (long)slowed["throttleMs"]! > 0));
+
+        await Run("acls --add --allow-principal User:ANONYMOUS --operation Describe --topic t");
+        foreach (var page in new[] { "settings", "exportable", "export", "messages" })
+        {
+            Assert.Equal((page, 403), (page, (await http.Send($"/api/{page}?topic=t", null)).Status));
+        }
+        Assert.Equal(403, (await http.Send("/api/messages?topic=t", line, "X-Testbed-Console: 1")).Status);
+
+        async Task Run(string command) => (await ClientProgram.Run(
+            TestbedProgram.Run([.. command.Split(' '), "--bootstrap-server", broker.Bootstrap])))
+                .Succeeded(broker);
+    }
+
+    private static async Task<JsonNode> Page(NodeHttp http, string query) =>
+        JsonNode.Parse(await http.Get($"/api/messages?topic={query}"))!;
+
+    private static IEnumerable<string> Fields(JsonNode page, string name) =>
+        page["result"]!["records"]!.AsArray().Select(it => $"{it![name]}");
+}
