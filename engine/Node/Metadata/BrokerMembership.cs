@@ -25,6 +25,7 @@ public sealed class BrokerMembership(
     private const long SilenceMaxMs = 1_500;       // most controller elections finish within this time
     private const long PatienceMs = 3_000;         // registration wait before warning the operator
     private const long OtherJoinsMs = 1_000;
+    private const int OrdinaryStartSessions = 3;   // nodes that start together find each other in this time
 
     private readonly long _heartbeatMs = self.HeartbeatMs;
     private long _epoch;
@@ -63,7 +64,7 @@ public sealed class BrokerMembership(
     /// </summary>
     public async EngineTask<string?> Register(long previousEpoch)
     {
-        var isTold = false;
+        var (isTold, unusualAt) = (false, shard.Now.PlusMs(OrdinaryStartSessions * self.TimeoutMs));
         if (shard.Trace.IsListening)
         {
             shard.Trace.Emit(new BrokerRegistering(self.Incarnation, previousEpoch));
@@ -77,6 +78,10 @@ public sealed class BrokerMembership(
             {
                 isTold = true;
                 shard.Trace.Emit(new ControllerAwaited(controller.Controllers));
+            }
+            if (response is null && shard.Now >= unusualAt)
+            {
+                unusualAt = Instant.Never;
                 ControllerAwaited?.Invoke();
             }
             if (response is { ErrorCode: ErrorCode.None })

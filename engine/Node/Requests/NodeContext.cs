@@ -131,9 +131,9 @@ public sealed class NodeContext
     {
         var partition = topicId is null ? Find(topic, index) : Partitions.Find(topicId.Value, index);
         error = partition is not null ? ErrorCode.None
-            : topicId is not { } id ? ErrorOfMissing(VisibleTopic(topic), index)
+            : topicId is not { } id ? ErrorOfMissing(Image.Topic(topic), index)
             : Image.Topic(id) is null ? ErrorCode.UnknownTopicId
-            : ErrorOfMissing(VisibleTopic(id), index);
+            : ErrorOfMissing(Image.Topic(id), index);
         return partition;
     }
 
@@ -146,11 +146,20 @@ public sealed class NodeContext
         && (topicId is { IsZero: false } id ? Image.Topic(id)?.Name : topic) is { } name
         && !access.MayUse(AclResource.Topic, name);
 
-    /// <summary>Returns the error for a partition that has no replica on this node.</summary>
+    /// <summary>
+    /// Returns the error for a partition that has no open replica on this node. Pass the topic even while it
+    /// is not visible, because clients take UNKNOWN_TOPIC_OR_PARTITION as final.
+    /// </summary>
     public static ErrorCode ErrorOfMissing(TopicImage? topic, int index) =>
         topic?.Has(index) == true
             ? ErrorCode.NotLeaderOrFollower
             : ErrorCode.UnknownTopicOrPartition;
+
+    /// <summary>Returns the error for a topic that is not visible. Its logs may still be opening.</summary>
+    internal ErrorCode ErrorOfHidden(string topic) =>
+        Image.Topic(topic) is not null ? ErrorCode.LeaderNotAvailable
+        : TopicNames.Problem(topic) is null ? ErrorCode.UnknownTopicOrPartition
+        : ErrorCode.InvalidTopicException;
 
     private bool IsActive(int broker, long epoch) =>
         Image.Broker(new NodeId(broker)) is { IsActive: true } known && (epoch < 0 || known.Epoch == epoch);

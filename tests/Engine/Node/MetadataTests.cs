@@ -25,7 +25,7 @@ public sealed class MetadataTests
 
         var waits = 0;
         var told = Ask(bench, reader);
-        while (told.ErrorCode == ErrorCode.UnknownTopicOrPartition)
+        while (told.ErrorCode is ErrorCode.UnknownTopicOrPartition or ErrorCode.LeaderNotAvailable)
         {
             Assert.Empty(told.Partitions);
             Assert.True(waits++ < 10_000, "the topic never appears");
@@ -71,7 +71,7 @@ public sealed class MetadataTests
 
         var told = bench.Ask<MetadataResponse>(client, request, 12).Topics[0];
         Assert.Equal(ErrorCode.UnknownTopicOrPartition, told.ErrorCode);
-        for (var i = 0; i < 10_000 && told.ErrorCode == ErrorCode.UnknownTopicOrPartition; i++)
+        for (var i = 0; i < 10_000 && told.ErrorCode != ErrorCode.None; i++)
         {
             told = bench.Ask<MetadataResponse>(client, request, 12).Topics[0];
         }

@@ -72,7 +72,7 @@ public sealed class MonitoringTests
             $"log.dirs={folder.Inside("data")}", $"http.listener=http://{host}:19302",
             $"listeners=PLAINTEXT://{host}:19300,CONTROLLER://{host}:19301",
             "process.roles=broker,controller", "controller.listener.names=CONTROLLER",
-            $"controller.quorum.voters=1@{host}:19301,2@{host}:19303",
+            $"controller.quorum.voters=1@{host}:19301,2@{host}:19303", "broker.session.timeout.ms=1000",
         ]));
         Assert.True(await node.Complains(1, TimeSpan.FromSeconds(60)));
         using var http = new NodeHttp($"http://{host}:19302");

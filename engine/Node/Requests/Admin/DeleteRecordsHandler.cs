@@ -84,7 +84,7 @@ public sealed class DeleteRecordsHandler(NodeContext node, PartitionLifecycle pa
             return ErrorCode.InvalidTopicException;
         }
         var error = partition?.CheckAppend()
-            ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), index);
+            ?? NodeContext.ErrorOfMissing(node.Image.Topic(topic), index);
         if (error != ErrorCode.None)
         {
             return error;

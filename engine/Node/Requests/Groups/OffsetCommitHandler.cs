@@ -39,7 +39,7 @@ internal sealed class OffsetCommitHandler
         foreach (var topic in request.Topics)
         {
             var isById = exchange.Version >= FirstVersionWithTopicIds;
-            var known = isById ? _node.VisibleTopic(topic.TopicId) : _node.VisibleTopic(topic.Name);
+            var known = isById ? _node.Image.Topic(topic.TopicId) : _node.Image.Topic(topic.Name);
             var replies = new OffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
             response.Topics.Add(replies);
             var isDenied = _node.IsDenied(exchange.Access, topic.Name, topic.TopicId);

@@ -67,7 +67,7 @@ internal sealed class OffsetDeleteHandler(NodeContext node, GroupCoordinator coo
     /// parsed, so every topic counts as subscribed.
     /// </summary>
     private ErrorCode Refusal(TopicPartition partition, IReadOnlySet<string>? subscribed) =>
-        node.VisibleTopic(partition.Topic)?.Has(partition.Partition) != true
+        node.Image.Topic(partition.Topic)?.Has(partition.Partition) != true
             ? ErrorCode.UnknownTopicOrPartition
         : subscribed?.Contains(partition.Topic) != false ? ErrorCode.GroupSubscribedToTopic
         : ErrorCode.None;

@@ -88,11 +88,9 @@ public sealed class DescribeTopicPartitionsHandler(NodeContext node)
         DescribeTopicPartitionsResponse response, string name, int first, int limit, OnlineReplicas online)
     {
         var topic = node.VisibleTopic(name);
-        var isBad = TopicNames.Problem(name) is not null;
         var described = new DescribeTopicPartitionsResponseTopic
         {
-            ErrorCode = topic is not null ? ErrorCode.None
-                : isBad ? ErrorCode.InvalidTopicException : ErrorCode.UnknownTopicOrPartition,
+            ErrorCode = topic is not null ? ErrorCode.None : node.ErrorOfHidden(name),
             Name = name,
             TopicId = topic?.Id ?? default,
             IsInternal = TopicNames.IsInternal(name),

@@ -83,7 +83,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
             return;
         }
         reply.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
-            ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), part.PartitionIndex);
+            ?? NodeContext.ErrorOfMissing(node.Image.Topic(topic), part.PartitionIndex);
         if (reply.ErrorCode != ErrorCode.None)
         {
             return;

@@ -108,9 +108,10 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
     }
 
     private MetadataResponseTopic ById(Uuid id, Query query) =>
-        _node.VisibleTopic(id) is { } topic
-            ? Describe(topic, query)
-            : new MetadataResponseTopic { ErrorCode = ErrorCode.UnknownTopicId, Name = null, TopicId = id };
+        _node.VisibleTopic(id) is { } topic ? Describe(topic, query)
+        : _node.Image.Topic(id) is { } opening
+            ? new() { ErrorCode = ErrorCode.LeaderNotAvailable, Name = opening.Name, TopicId = id }
+            : new() { ErrorCode = ErrorCode.UnknownTopicId, Name = null, TopicId = id };
 
     private MetadataResponseTopic ByName(string name, Query query)
     {
@@ -118,9 +119,7 @@ internal sealed class MetadataHandler(AdminContext admin, CoordinatorTopic[] coo
         {
             return Describe(topic, query);
         }
-        var error = TopicNames.Problem(name) is null
-            ? ErrorCode.UnknownTopicOrPartition
-            : ErrorCode.InvalidTopicException;
+        var error = _node.ErrorOfHidden(name);
         if (query.Request.AllowAutoTopicCreation && _node.Settings.IsAutoCreateEnabled
             && _node.Image.Topic(name) is null)
         {

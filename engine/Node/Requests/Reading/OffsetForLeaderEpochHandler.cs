@@ -38,7 +38,7 @@ public sealed class OffsetForLeaderEpochHandler(NodeContext node)
         var reply = new OffsetForLeaderEpochResponseEpochEndOffset { Partition = part.Partition };
         var partition = node.Find(topic, part.Partition);
         reply.ErrorCode = partition?.CheckLeader(part.CurrentLeaderEpoch)
-            ?? NodeContext.ErrorOfMissing(node.VisibleTopic(topic), part.Partition);
+            ?? NodeContext.ErrorOfMissing(node.Image.Topic(topic), part.Partition);
         if (reply.ErrorCode == ErrorCode.None)
         {
             var end = partition!.Log.Epochs.EndOffsetForEpoch(

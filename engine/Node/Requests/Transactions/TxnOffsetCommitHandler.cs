@@ -35,7 +35,7 @@ internal sealed class TxnOffsetCommitHandler(
         var isById = access.Version >= FirstVersionWithTopicIds;
         foreach (var topic in request.Topics)
         {
-            var known = isById ? node.VisibleTopic(topic.TopicId) : node.VisibleTopic(topic.Name);
+            var known = isById ? node.Image.Topic(topic.TopicId) : node.Image.Topic(topic.Name);
             var replies = new TxnOffsetCommitResponseTopic { Name = topic.Name, TopicId = topic.TopicId };
             response.Topics.Add(replies);
             var isDenied = node.IsDenied(access, topic.Name, topic.TopicId);
