@@ -58,6 +58,8 @@ public readonly record struct OffsetCommitAccepted(
 {
     public string Name => "offset-commit-accepted";
 
+    internal bool IsTransactional { get; init; }
+
     public void Describe(ITraceFields fields)
     {
         fields.Add("group", Group);

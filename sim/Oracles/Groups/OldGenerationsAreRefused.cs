@@ -16,6 +16,10 @@ internal static class OldGenerationsAreRefused
     /// <summary>Explains why an accepted commit should have been rejected, or returns null.</summary>
     public static string? Judge(LoggedGroup group, in OffsetCommitAccepted accepted)
     {
+        if (accepted is { IsTransactional: true, MemberId: "", Generation: < 0 })
+        {
+            return null;    // a producer from before KIP-447 names no member, and its epoch fences it instead
+        }
         var (id, generation) = (accepted.MemberId, accepted.Generation);
         if (group.Classic is { Members.Count: > 0 } classic)
         {

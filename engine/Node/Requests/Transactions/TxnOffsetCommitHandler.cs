@@ -86,7 +86,10 @@ internal sealed class TxnOffsetCommitHandler(
             return error;
         }
         node.Shard.Trace.Emit(
-            new OffsetCommitAccepted(request.GroupId, commit.MemberId, commit.Generation, commit.Partitions));
+            new OffsetCommitAccepted(request.GroupId, commit.MemberId, commit.Generation, commit.Partitions)
+            {
+                IsTransactional = true,
+            });
         offsets.Reverse();    // of duplicates, the last one wins
         found.WritePending(producer, request.GroupId, [.. offsets.DistinctBy(static one => one.At)]);
         return await found.WhenVisible(groups.CommitTimeoutMs);
