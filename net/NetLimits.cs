@@ -11,6 +11,9 @@ internal static class NetLimits
     /// </summary>
     public const int UnitsPerTurn = 512;
 
+    /// <summary>After this time, long work pauses and the shard looks at its sockets and timers.</summary>
+    public const int UnbrokenWorkMs = 10;
+
     /// <summary>The further units of a turn that may run between sockets, for other shards.</summary>
     public const int UnitsBetweenSockets = 2048;
 
@@ -92,6 +95,9 @@ internal static class NetLimits
     /// lazily loaded libraries keeps two open.
     /// </summary>
     public const int RuntimeDescriptors = 16;
+
+    /// <summary>The file descriptors that logs leave to loaded assemblies and to connections.</summary>
+    public const int DescriptorsBesideLogs = 512;
 
     /// <summary>The delay before a disk retries an operation that found no free file descriptor.</summary>
     public const int DescriptorPauseMs = 100;

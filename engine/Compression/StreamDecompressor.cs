@@ -18,7 +18,6 @@ public unsafe ref struct StreamDecompressor
     public const int HistoryBytes = 32 * 1024;
 
     private const int PieceBytes = 256 * 1024;
-    private const int LengthMax = 1024 * 1024 * 1024;
 
     private readonly CompressionCodec _codec;
     private readonly ByteBuffer _output;
@@ -42,6 +41,9 @@ public unsafe ref struct StreamDecompressor
         _context = codec == CompressionCodec.Zstd ? Methods.ZSTD_createDCtx() : null;
         _isInFrame = codec == CompressionCodec.Lz4 && Lz4Frame.TryBegin(ref _input, out _lz4);
     }
+
+    /// <summary>The most bytes in the output at once, which limits the size of a block.</summary>
+    internal int LengthMax { get; init; } = Limits.StreamedMaxBytes;
 
     /// <summary>
     /// Appends the next chunk to the output. Returns null if more remains, and Ok at the end.

@@ -1,8 +1,8 @@
 namespace Testbed.Foundation;
 
 /// <summary>
-/// All limits that are not configurable. Every queue, batch, loop and length must be bounded either here or
-/// by a setting.
+/// All fixed limits. Every queue, batch, loop and length must be bounded here, by a setting, or by the
+/// <see cref="MemoryBudget"/>, which also lowers some of these limits.
 /// </summary>
 public static class Limits
 {
@@ -26,8 +26,7 @@ public static class Limits
 
     /// <summary>
     /// The maximum decompressed size of a batch. One request must not keep a node so busy that it misses
-    /// heartbeats. The limit also bounds the memory of the log cleaner, which decompresses one whole batch at
-    /// a time. Kafka has no such limit.
+    /// heartbeats. Kafka has no such limit.
     /// </summary>
     public const int StreamedMaxBytes = 1024 * 1024 * 1024;
 
@@ -174,4 +173,19 @@ public static class Limits
     /// Further ones share one allowance.
     /// </summary>
     public const int QuotaAccounts = 100_000;
+
+    /// <summary>The maximum number of tagged fields of one struct. No schema has more than a few.</summary>
+    internal const int TagsPerStruct = 10_000;
+
+    /// <summary>The maximum number of record errors in one Produce response.</summary>
+    internal const int RecordErrorsPerResponse = 10 * RecordErrorsMax;
+
+    /// <summary>The maximum size of the metadata records of one request, as in Kafka.</summary>
+    internal const int MetadataBatchMaxBytes = 8 * 1024 * 1024;
+
+    /// <summary>
+    /// The maximum steps of a search for one request: filters times ACLs, or a pattern's states times the
+    /// letters of all names.
+    /// </summary>
+    internal const long SearchSteps = 30_000_000;
 }

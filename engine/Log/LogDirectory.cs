@@ -20,7 +20,7 @@ public sealed class LogDirectory
         _shard = shard;
         Disk = disk;
         Id = id;
-        Cache = new SegmentCache(disk);
+        Cache = new SegmentCache(disk, long.Min(Limits.IdleIndexMaxBytes, shard.Memory.CacheBytes));
         disk.IdleCloser = Cache;
         Deletions = new FileDeletions(shard, disk);
         RecoveryPoints = new OffsetCheckpointFile(shard, disk, OffsetCheckpoint.RecoveryPointFile, Fail);

@@ -56,7 +56,7 @@ internal sealed class BrokerServer(NodeContext node)
     /// </summary>
     public string? Listen()
     {
-        _server = new RequestServer(node.Shard, _served, node.Settings);
+        _server = new RequestServer(node, _served);
         return ListenerBinding.Bind(node, node.Settings.Listeners, _server, _ports);
     }
 

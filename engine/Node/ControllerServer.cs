@@ -27,7 +27,7 @@ internal sealed class ControllerServer(NodeContext node)
     /// <summary>Binds the controller listeners. Returns an error message, or null on success.</summary>
     public string? Listen()
     {
-        _server = new RequestServer(node.Shard, _served, node.Settings);
+        _server = new RequestServer(node, _served);
         return ListenerBinding.Bind(node, node.Settings.ControllerListeners, _server, _ports);
     }
 

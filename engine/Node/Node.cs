@@ -95,6 +95,7 @@ public sealed class Node
     /// </summary>
     public async EngineTask<BootOutcome> Boot()
     {
+        _context.Bounds.ReportLowered(_context.Settings.Values);
         var storage = new NodeStorage(_context);
         if (await storage.Open() is { } problem)
         {

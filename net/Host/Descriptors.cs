@@ -14,6 +14,11 @@ internal sealed class Descriptors(bool portable)
     /// <summary>Further descriptors that other parts of the process need. Any thread may set it.</summary>
     public int Reserved { get; set; }
 
+    /// <summary>The number of logs that can stay open without locking clients out.</summary>
+    public int LogsMax => portable || ProcessDescriptors.Max is not { } max
+        ? int.MaxValue
+        : Math.Max(max / 2, max - ForFiles(max) - NetLimits.DescriptorsBesideLogs);
+
     public bool MayKeep(Socket accepted) =>
         portable || ProcessDescriptors.Max is not { } max || accepted.Handle < max - ForFiles(max) - Reserved;
 

@@ -15,6 +15,9 @@ internal sealed class NetworkShards(ShardHost main, ShardOptions options)
 
     public bool AreStarted => _shards.Count > 0;
 
+    /// <summary>The size of the shards' buffers. It is an estimate, because they keep running.</summary>
+    public long BufferBytes => _shards.Sum(static shard => ((BufferPool)shard.Buffers).AllocatedBytes);
+
     /// <summary>Returns null if the system refuses a descriptor or a thread.</summary>
     public ShardHost? Start()
     {
@@ -52,7 +55,8 @@ internal sealed class NetworkShards(ShardHost main, ShardOptions options)
         {
             Id = main.Id with { Index = _shards.Count + 1 },
             LogDirectories = [],
-            RetainedBufferBytesMax = NetLimits.NetworkShardRetainedBytes,
+            RetainedBufferBytesMax =
+                Math.Min(NetLimits.NetworkShardRetainedBytes, options.Memory.CacheBytes / main.CoreCount),
             Trace = new ForwardedTrace(main),
         });
         shard.Start(static _ => { });

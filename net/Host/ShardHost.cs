@@ -34,6 +34,8 @@ public sealed class ShardHost : IShard
     private readonly FileDisk[] _disks;
     private readonly BufferPool _buffers;
     private readonly NetworkShards _networkShards;
+    private readonly MemoryBudget _memory;
+    private readonly HeapWatch _heap;
     private Action<IShard>? _boot;         // set once by Start
     private int _threadId;                 // 0 until the shard thread runs
     private volatile bool _isStopping;
@@ -49,12 +51,14 @@ public sealed class ShardHost : IShard
     {
         Id = options.Id;
         Trace = options.Trace;
-        _buffers = new BufferPool(options.RetainedBufferBytesMax, poison: false);
+        _memory = options.Memory;
+        _buffers = new(Math.Min(options.RetainedBufferBytesMax, _memory.CacheBytes), poison: false);
         _seed = BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
         Descriptors = new Descriptors(options.Portable);
         _poller = options.Portable ? new SelectPoller() : new EpollPoller();
         _network = new SocketNetwork(this, _poller, options);
         _networkShards = new NetworkShards(this, options);
+        _heap = new HeapWatch(_memory, () => _buffers.AllocatedBytes + _networkShards.BufferBytes);
         _disks = new FileDisk[options.LogDirectories.Count];
         for (var i = 0; i < _disks.Length; i++)
         {
@@ -172,6 +176,14 @@ public sealed class ShardHost : IShard
         StoreNumbers();    // the other shard may send a response at once
         ((ShardHost)other).Post(message);
     }
+
+    MemoryBudget IShard.Memory => _memory;
+
+    int IShard.OpenLogsMax => Descriptors.LogsMax;
+
+    MemoryPressure IShard.MeasurePressure() => _heap.Measure();
+
+    bool IShard.ShouldYield() => Now.PlusMs(NetLimits.UnbrokenWorkMs).Ticks < ReadWorkClock();
 
     internal Descriptors Descriptors { get; }
 
@@ -298,17 +310,19 @@ public sealed class ShardHost : IShard
         }
     }
 
-    /// <summary>Runs at most this many units of work, and returns the rest of that budget.</summary>
+    /// <summary>Runs at most this many units of work, or fewer long ones. Returns the rest.</summary>
     private int RunQueue(int budget)
     {
         for (var i = 0; i < budget && _inbox.TryTake(out var arrived); i++)
         {
             _queue.Enqueue(arrived);
         }
-        for (; budget > 0 && !_isStopping && _queue.TryDequeue(out var item); budget--)
+        var endMs = Environment.TickCount64 + NetLimits.UnbrokenWorkMs;    // a coarse clock, which is cheap
+        while (budget > 0 && !_isStopping && _queue.TryDequeue(out var item))
         {
             BeginUnit();
             item.Work.Run(item.Token);
+            budget = Environment.TickCount64 > endMs ? 0 : budget - 1;
         }
         return budget;
     }

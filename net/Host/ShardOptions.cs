@@ -25,4 +25,7 @@ public sealed record ShardOptions
 
     /// <summary>True to send and receive with Pipelines.Sockets.Unofficial, on the thread pool.</summary>
     public bool UsesPipelines { get; init; }
+
+    /// <summary>The heap's limit, from the runtime's settings, the container or the machine.</summary>
+    internal MemoryBudget Memory { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 }

@@ -96,7 +96,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
         PartitionsOpening => ("storage", LogLevel.Information),
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
-        AcceptingPaused => ("network", LogLevel.Warning),
+        AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
         TransactionTimedOut or CoordinatorFailed => ("coordinator", LogLevel.Warning),
         _ => ("storage", LogLevel.Warning),
     };
@@ -148,6 +148,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + "raise its transaction.timeout.ms.",
             CoordinatorFailed it => $"{Name(it.Partition)} cannot be loaded, because {it.Reason}. Its groups "
                 + "or transactional ids have no coordinator until another replica leads it.",
+            SettingLowered it => $"{it.Setting} is lowered to {it.Value}, {it.Reason}.",
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",
             QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, but the "

@@ -27,7 +27,7 @@ public sealed class SimNode : IWork
     {
         _world = world;
         _boot = boot;
-        Id = id;
+        (Id, YieldPercent) = (id, options.YieldPercent);
         Host = options.Host.Length > 0 ? options.Host : HostOf(id);
         var chance = world.Stream("node-clock", id.Value);
         var offsetMs = chance.Between(-world.Options.WallOffsetMsMax, world.Options.WallOffsetMsMax);
@@ -43,6 +43,14 @@ public sealed class SimNode : IWork
     }
 
     public NodeId Id { get; }
+
+    /// <inheritdoc cref="NodeOptions.YieldPercent"/>
+    internal int YieldPercent { get; set; }
+
+    /// <summary>The limits of the node's next start. Its use of memory is not simulated.</summary>
+    internal MemoryBudget Memory { get; set; } = MemoryBudget.Ample;
+
+    internal MemoryPressure Pressure { get; set; }
 
     public string Host { get; }
 
@@ -168,4 +176,7 @@ public sealed record NodeOptions
 
     /// <summary>How much too fast the clock runs, in parts per million; random if null.</summary>
     public long? DriftPpm { get; init; }
+
+    /// <summary>How often long work pauses where it can, in percent.</summary>
+    internal int YieldPercent { get; init; }
 }

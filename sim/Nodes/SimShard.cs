@@ -101,6 +101,12 @@ public sealed class SimShard : IShard
     /// <summary>Simulated work takes no time, so each reading adds a fixed cost.</summary>
     public long ReadWorkClock() => _workTicks += WorkTicks;
 
+    MemoryBudget IShard.Memory => _node.Memory;
+
+    MemoryPressure IShard.MeasurePressure() => _node.Pressure;
+
+    bool IShard.ShouldYield() => _node.YieldPercent > 0 && Random("yield").Below(100) < _node.YieldPercent;
+
     public void Post(IWork work, long token)
     {
         if (!MayAct())

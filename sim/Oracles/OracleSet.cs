@@ -60,7 +60,7 @@ public sealed class OracleSet
             new DamageIsNotTruncated(identities, isSyncedTopic),
             new ControllersBegin(), new VotersChangeInTurn(replicas), new LeaderIsReached(voters), _decisions,
             _stops, new EpochStateStays(), _steps, _groups, _losses, new VoteIsDurable(),
-            new UnsyncedIsLimited(unsyncedLimit), epochs,
+            new UnsyncedIsLimited(unsyncedLimit), epochs, new RequestsDoNotFail(),
         ];
         IReadOnlyList<IDiskWatcher> watchers =
         [

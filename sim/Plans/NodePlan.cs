@@ -29,4 +29,10 @@ public sealed record NodePlan
 
     /// <summary>How much too fast the machine's clock runs, in parts per million.</summary>
     public long DriftPpm { get; init; }
+
+    /// <summary>
+    /// How often the node pauses where a real one pauses long work, from 0 to 100. An example is between the
+    /// batches of a Produce request.
+    /// </summary>
+    public int YieldPercent { get; init; }
 }

@@ -78,6 +78,10 @@ internal static class PlanCheck
         {
             yield return $"nodes: driftPpm must be at most {NodeClock.DriftPpmMax}.";
         }
+        if (plan.Nodes.Any(static node => node.YieldPercent is < 0 or > 100))
+        {
+            yield return "nodes: yieldPercent must be from 0 to 100.";
+        }
     }
 
     private static bool HasWrongDisks(NodePlan node) => node.Disks.Count == 0

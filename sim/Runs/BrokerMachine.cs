@@ -36,6 +36,7 @@ internal sealed class BrokerMachine : IWork
             DiskNames = own.Disks,
             WallOffsetMs = own.WallOffsetMs,
             DriftPpm = own.DriftPpm,
+            YieldPercent = own.YieldPercent,
         };
         Node = _world.AddNode(new NodeId(own.Id), shard => _ = Run(shard), options);
         var settings = Settings();    // reports invalid settings as a plan error before the run starts

@@ -19,6 +19,7 @@ public static class RequiredMarks
     private static ImmutableArray<RequiredMark> Always { get; } =
     [
         new("slice-checked", 500),
+        new("produce-paused", 500),
         new("retention-deleted", 500),
         new("broker-fenced", 500),
         new("quorum-snapshot-taken", 500),

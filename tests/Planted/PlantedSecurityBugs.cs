@@ -10,7 +10,7 @@ internal static class PlantedSecurityBugs
     private const string IsDenied = "node.IsDenied(access, topic, topicId)";
     private const string IsConsumer = "request is { ReplicaId: < 0, ReplicaState.ReplicaId: < 0 }";
     private const string IsProof = "scram.IsProof(proof, _credential!.StoredKey.Span, messages)";
-    private const string MutesLonger = "!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil";
+    private const string MutesLonger = "!IsOn || shard.Now.PlusMs(ms) > _until";
 
     public static IReadOnlyList<PlantedBug> All => [.. Bugs.Select(bug => bug with { NeedsSecurity = true })];
 
@@ -56,7 +56,7 @@ internal static class PlantedSecurityBugs
 
         // The response has a throttle time, but a client that ignores it is served at once (KIP-219).
         new("throttled-not-muted", ["Q1"], [
-            new(Requests + "ServerConnection.cs", MutesLonger, "ms < 0"),
+            new(Requests + "Quotas/ConnectionMute.cs", MutesLonger, "ms < 0"),
         ]),
     ];
 }

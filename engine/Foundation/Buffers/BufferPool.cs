@@ -23,6 +23,9 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
     /// <summary>The size of the free buffers that the pool keeps.</summary>
     public long RetainedBytes { get; private set; }
 
+    /// <summary>The size of all rented and free buffers.</summary>
+    internal long AllocatedBytes { get; private set; }
+
     public Lease Rent(int sizeBytes)
     {
         Invariant.Assert(sizeBytes >= 0);
@@ -39,6 +42,7 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
                 bytes.AsSpan().Fill(RentedPoison);
             }
             lease = new Lease(this, bytes);
+            AllocatedBytes += bytes.Length;
         }
         OutstandingCount++;
         lease.Handed();
@@ -57,6 +61,10 @@ public sealed class BufferPool(long retainedBytesMax, bool poison) : IBuffers
         {
             RetainedBytes += bytes.Length;
             _free[BucketOf(bytes.Length)].Push(lease);
+        }
+        else
+        {
+            AllocatedBytes -= bytes.Length;
         }
     }
 

@@ -11,6 +11,14 @@ public static class ShardWaiting
         return elapsed;
     }
 
+    /// <summary>Completes after the work that is already queued.</summary>
+    internal static EngineOp<bool> Yield(this IShard shard)
+    {
+        var turn = new EngineOp<bool>(shard);
+        turn.Complete(true);
+        return turn;
+    }
+
     private sealed class Alarm(EngineOp<bool> elapsed) : IWork
     {
         public void Run(long token) => elapsed.Complete(true);

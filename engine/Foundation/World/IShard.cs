@@ -43,6 +43,20 @@ public interface IShard
 
     ITrace Trace { get; }
 
+    internal MemoryBudget Memory => MemoryBudget.Ample;
+
+    /// <summary>The number of logs for which the process has file descriptors.</summary>
+    internal int OpenLogsMax => int.MaxValue;
+
+    /// <summary>Called before a client adds lasting state. It may run the garbage collector.</summary>
+    internal MemoryPressure MeasurePressure() => MemoryPressure.None;
+
+    /// <summary>
+    /// Called between the steps of long work. True if the rest must continue in another unit of work, so that
+    /// other clients are served. The unit's time starts at its first use of <see cref="Now"/> or this method.
+    /// </summary>
+    internal bool ShouldYield() => false;
+
     /// <summary>
     /// Returns the random generator for a named purpose. Calls with the same name return the same instance.
     /// </summary>

@@ -31,6 +31,8 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
     /// <summary>The cost of filtering the last batch: its stored plus its uncompressed size.</summary>
     public int WorkBytes { get; private set; }
 
+    internal MemoryBudget Memory { get; init; } = MemoryBudget.Ample;
+
     /// <summary>Filters one batch. The caller must have verified its CRC.</summary>
     public FilteredBatch Filter(RecordBatch batch, in BatchDecision keeping)
     {
@@ -40,10 +42,10 @@ public sealed class BatchFilter(IBuffers buffers, OffsetMap map, RemovalRule rul
         {
             return WithoutRecords(batch, keeping.KeepsHeader);
         }
-        var status = RecordBody.Open(batch, _unpacked, Limits.StreamedMaxBytes, out var records);
+        var status = RecordBody.Open(batch, _unpacked, Memory.WholeBatchBytes, out var records);
         if (status != DecompressStatus.Ok)
         {
-            return FilteredBatch.Unreadable(RecordProblem.FailureOf(status));
+            return FilteredBatch.Unreadable(RecordProblem.FailureOf(status, Memory));
         }
         WorkBytes += records.Length;
         if (SelectRecords(batch, records) is { } problem)

@@ -13,7 +13,8 @@ internal sealed class GroupFilter(
     IShard shard, CleanTask task, OffsetMap map, CleanedTransactions transactions, CleanSettings settings)
     : IBatchVisitor
 {
-    private readonly BatchFilter _filter = new(shard.Buffers, map, task.Removal, settings.DeleteRetentionMs);
+    private readonly BatchFilter _filter =
+        new(shard.Buffers, map, task.Removal, settings.DeleteRetentionMs) { Memory = shard.Memory };
     private readonly ByteBuffer _scratch = new(shard.Buffers);
     private CleanedWriter _output = null!;    // set by Begin
     private bool _isLastSource;

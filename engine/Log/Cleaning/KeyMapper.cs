@@ -9,9 +9,9 @@ namespace Testbed.Log;
 /// never supersedes a committed one.
 /// </summary>
 internal sealed class KeyMapper(
-    IBuffers buffers, OffsetMap map, CleanedTransactions transactions, Offset firstDirty) : IBatchVisitor
+    IShard shard, OffsetMap map, CleanedTransactions transactions, Offset firstDirty) : IBatchVisitor
 {
-    private readonly ByteBuffer _unpacked = new(buffers);
+    private readonly ByteBuffer _unpacked = new(shard.Buffers);
 
     /// <summary>True once the map is full. Keys from the current batch onward may be missing.</summary>
     public bool IsDone { get; private set; }
@@ -49,10 +49,10 @@ internal sealed class KeyMapper(
 
     private CleanFailure? Map(RecordBatch batch)
     {
-        var status = RecordBody.Open(batch, _unpacked, Limits.StreamedMaxBytes, out var records);
+        var status = RecordBody.Open(batch, _unpacked, shard.Memory.WholeBatchBytes, out var records);
         if (status != DecompressStatus.Ok)
         {
-            return RecordProblem.FailureOf(status);
+            return RecordProblem.FailureOf(status, shard.Memory);
         }
         WorkBytes += records.Length;
         var reader = new RecordReader(records, batch.RecordsCount);

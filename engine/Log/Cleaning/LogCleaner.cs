@@ -68,7 +68,7 @@ public sealed class LogCleaner
             _shard.Buffers,
             new KeyHash(_shard.Random("log-cleaner")),
             keysMax,
-            _settings.DedupeBufferBytes);
+            int.Min(_settings.DedupeBufferBytes, _shard.Memory.OffsetMapBytes));
         var failure = await MapKeys(task, map);
         failure ??= await CleanGroups(task, map);
         map.Release();
@@ -79,7 +79,7 @@ public sealed class LogCleaner
     private async EngineTask<CleanFailure?> MapKeys(CleanTask task, OffsetMap map)
     {
         var transactions = new CleanedTransactions(AbortedOf(task));
-        var mapper = new KeyMapper(_shard.Buffers, map, transactions, task.FirstDirty);
+        var mapper = new KeyMapper(_shard, map, transactions, task.FirstDirty);
         map.MoveMappedEnd(task.FirstDirty);
         CleanFailure? failure = null;
         for (var i = 0; i < task.Sources.Count && failure is null && !mapper.IsDone; i++)

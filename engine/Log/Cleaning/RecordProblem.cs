@@ -11,14 +11,15 @@ internal static class RecordProblem
 
     public static string Of(RecordFault fault) => $"has a malformed record: {fault}";
 
-    public static CleanFailure FailureOf(DecompressStatus status) => CleanFailure.Of(
-        status == DecompressStatus.Corrupt ? CleanStatus.Damaged : CleanStatus.Uncleanable, Of(status));
+    public static CleanFailure FailureOf(DecompressStatus status, MemoryBudget memory) => CleanFailure.Of(
+        status == DecompressStatus.Corrupt ? CleanStatus.Damaged : CleanStatus.Uncleanable,
+        Of(status, memory));
 
-    public static string Of(DecompressStatus status) => status switch
+    private static string Of(DecompressStatus status, MemoryBudget memory) => status switch
     {
         DecompressStatus.Corrupt => "has compressed records that are damaged",
         DecompressStatus.TooLarge =>
-            $"has records that decompress to more than {Limits.StreamedMaxBytes} bytes",
+            $"has records that decompress to more than {memory.WholeBatchBytes} bytes, {memory.Origin}",
         DecompressStatus.Unavailable => "has an unknown compression codec",
         _ => throw new InvariantException($"{status} is no problem"),
     };

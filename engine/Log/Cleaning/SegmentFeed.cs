@@ -80,7 +80,7 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
         var wanted = WantedBytes();
         if (wanted <= _count - _taken)
         {
-            await Yield();
+            await shard.Yield();
             return null;
         }
         if (wanted > _piece.Capacity)
@@ -169,13 +169,6 @@ internal sealed class SegmentFeed(IShard shard, IDisk disk)
     }
 
     private string Location() => $"file {_source.File.Path} in {disk.Name} at {_position}";
-
-    private EngineOp<bool> Yield()
-    {
-        var turn = new EngineOp<bool>(shard);
-        turn.Complete(true);
-        return turn;
-    }
 }
 
 /// <summary>Receives the validated batches of a segment from <see cref="SegmentFeed"/>, in order.</summary>

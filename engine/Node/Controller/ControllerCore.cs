@@ -48,6 +48,10 @@ public sealed class ControllerCore
     {
         var draft = new MetadataDraft(Image, _settings, Sessions, logEnd);
         var response = rule(draft);
+        if (draft.IsDiscarded)
+        {
+            return new Decision<T>(response, []);
+        }
         Image = draft.Image;
         return new Decision<T>(response, draft.Records);
     }

@@ -31,6 +31,9 @@ public sealed class MetadataDraft(
     /// <summary>Offset in the metadata log that the next record will have.</summary>
     public Offset NextOffset => firstOffset + _records.Count;
 
+    /// <summary>True if the operation is refused after all, so that its records must not be used.</summary>
+    internal bool IsDiscarded { get; set; }
+
     public void Add(IEnumerable<IMetadataRecord> records)
     {
         foreach (var record in records)

@@ -49,9 +49,10 @@ internal static class Envelopes
     }
 
     /// <summary>Returns the inner request; null if its API or version is unsupported.</summary>
-    public static IRequest? Unwrap(EnvelopeRequest envelope, Authorizer? authorizer, out RequestAccess access)
+    public static IRequest? Unwrap(
+        EnvelopeRequest envelope, Authorizer? authorizer, long entriesMax, out RequestAccess access)
     {
-        var reader = new WireReader(envelope.RequestData);
+        var reader = new WireReader(envelope.RequestData) { EntriesMax = entriesMax };
         var header = RequestFrame.ReadHeader(ref reader);
         var (key, version, who) = (header.RequestApiKey, header.RequestApiVersion, SenderOf(envelope));
         access =
@@ -62,9 +63,12 @@ internal static class Envelopes
     }
 
     /// <summary>Wraps a response, which must use the version of the inner request.</summary>
-    public static EnvelopeResponse Wrap(IBuffers buffers, IResponse response, short version) => new()
+    public static EnvelopeResponse Wrap(IShard shard, IResponse response, short version) => new()
     {
-        ResponseData = Written(buffers, writer => ResponseFrame.Write(writer, 0, response, version)),
+        ResponseData = Written(
+            shard.Buffers,
+            writer => ResponseFrame.Write(writer, 0, response, version),
+            shard.Memory.ResponseBytes / 2),
     };
 
     public static IResponse Unwrap(ApiKey api, EnvelopeResponse envelope, short version)
@@ -94,12 +98,17 @@ internal static class Envelopes
         return new($"{principal.Type}:{principal.Name}", host) { IsByToken = principal.TokenAuthenticated };
     }
 
-    private static byte[] Written(IBuffers buffers, Action<WireWriter> write)
+    private static byte[] Written(IBuffers buffers, Action<WireWriter> write, int maxBytes = int.MaxValue)
     {
-        var writer = new WireWriter(buffers);
-        write(writer);
-        var bytes = writer.Written[FrameSizeBytes..].ToArray();
-        writer.Release();
-        return bytes;
+        var writer = new WireWriter(buffers) { BufferMaxBytes = maxBytes };
+        try
+        {
+            write(writer);
+            return writer.Written[FrameSizeBytes..].ToArray();
+        }
+        finally
+        {
+            writer.Release();
+        }
     }
 }

@@ -1,6 +1,7 @@
 using System;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
+using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
@@ -22,6 +23,7 @@ public sealed class Exchange
     private IAbandonable? _waiter;
     private bool _isForgotten;
     private int _throttleMs;
+    private long _decodedBytes;
 
     internal Exchange(ServerConnection connection, WireWriter writer, in Frame frame, in RequestHead head)
     {
@@ -29,6 +31,7 @@ public sealed class Exchange
         _writer = writer;
         _frame = frame;
         Head = head;
+        connection.Memory.Add(frame.SizeBytes);
         IsMeasured = Shard.Trace.WantsTraffic;
         _beganTicks = IsMeasured ? Shard.Now.Ticks : 0;
     }
@@ -84,6 +87,56 @@ public sealed class Exchange
     /// <summary>The request's bytes after the header.</summary>
     internal ReadOnlyMemory<byte> Body => _frame.Memory[Head.SizeBytes..];
 
+    internal RequestBounds Bounds => _connection.Bounds;
+
+    /// <summary>The sender's quota of request time; null if it has none.</summary>
+    internal TokenBucket? TimeQuota { get; set; }
+
+    /// <inheritdoc cref="ServerConnection.Report"/>
+    internal void Report(string why) => _connection.Report(why);
+
+    /// <summary>Decodes the body. Returns null after a failure that has ended the exchange.</summary>
+    /// <exception cref="MalformedMessageException">The body is malformed or exceeds a limit.</exception>
+    internal IRequest? Decode()
+    {
+        var reader = new WireReader(Body) { EntriesMax = Bounds.EntriesMax };
+        IRequest request;
+        try
+        {
+            request = ApiCatalogue.ReadRequest(Head.Api.Key, ref reader, Version);
+        }
+        catch (Exception error) when (error is not MalformedMessageException)
+        {
+            Fail("request", error);
+            return null;
+        }
+        _decodedBytes = reader.EntryCount * MemoryBudget.EntryBytes;
+        _connection.Memory.Add(_decodedBytes);
+        RepeatedNames.Remove(request);
+        return request;
+    }
+
+    /// <summary>
+    /// Ends the connection after a failure in decoding or encoding. Neither changes stored state, so the node
+    /// can go on. The close is posted, because its callbacks must not run inside the responding coordinator.
+    /// </summary>
+    internal void Fail(string part, Exception error)
+    {
+        var message = $"a {Head.Api.Key} {part} of version {Version}";
+        if (error is OutputTooLargeException or OutOfMemoryException)
+        {
+            var size = error is OutputTooLargeException ? $"{error.Message}," : "more memory than";
+            Report($"{message} takes {size} {Shard.Memory.Origin}; ask for less at a time");
+        }
+        else
+        {
+            Shard.Trace.Emit(new RequestFailed($"{message} has failed: {error.Message}"));
+            Report($"{message} has failed, which is a bug in Testbed: {error.Message}");
+        }
+        _writer.Release();
+        _ = DisconnectLater();
+    }
+
     /// <summary>Sets the object to notify if the connection closes before the response.</summary>
     public void SetWaiter(IAbandonable waiter) => _waiter = waiter;
 
@@ -119,6 +172,7 @@ public sealed class Exchange
         {
             _isForgotten = true;
             _frame.Buffer.Release();
+            _connection.Memory.Add(-RequestBytes);
         }
     }
 
@@ -133,9 +187,17 @@ public sealed class Exchange
         {
             response.ThrottleTimeMs = _throttleMs;
         }
-        if (!IsAbandoned)
+        try
         {
-            ResponseFrame.Write(_writer, Head.CorrelationId, response, version);
+            if (!IsAbandoned)
+            {
+                ResponseFrame.Write(_writer, Head.CorrelationId, response, version);
+            }
+        }
+        catch (Exception error)
+        {
+            Fail("response", error);
+            return;
         }
         Finish();
     }
@@ -172,11 +234,20 @@ public sealed class Exchange
     /// <summary>Completes without a response, because the request body was malformed.</summary>
     internal void Discard() => Finish();
 
+    private async EngineTask DisconnectLater()
+    {
+        _waiter = null;
+        await Shard.Yield();
+        _connection.Close(CloseReason.Local);    // first, so that no later response takes this one's place
+        Finish();
+    }
+
     private void Finish()
     {
         Invariant.Assert(!IsCompleted);
         IsCompleted = true;
         _waiter = null;
+        _connection.Memory.Add(-_decodedBytes);
         ReleaseRequest();
         if (IsMeasured)
         {

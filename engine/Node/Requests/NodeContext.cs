@@ -9,6 +9,7 @@ using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
 using Testbed.Node.Quorum;
 using Testbed.Node.Replication;
+using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Monitoring;
 using Testbed.Node.Requests.Reading;
 using Testbed.Node.Requests.Security;
@@ -37,6 +38,7 @@ public sealed class NodeContext
         LeaderThrottle = new ReplicationThrottle(this, "leader.replication.throttled.rate");
         FollowerThrottle = new ReplicationThrottle(this, "follower.replication.throttled.rate");
         Security = new NodeSecurity(this, provider);
+        Bounds = new RequestBounds(shard, Metadata);
         Loggers = new BrokerLoggers(this);
     }
 
@@ -52,6 +54,8 @@ public sealed class NodeContext
     public short KRaftVersion => Quorum?.KRaftVersion ?? 0;
 
     internal NodeSecurity Security { get; }
+
+    internal RequestBounds Bounds { get; }
 
     internal BrokerLoggers Loggers { get; }
 
@@ -99,7 +103,7 @@ public sealed class NodeContext
     {
         if (!_topicSettings.TryGetValue(topic, out var settings))
         {
-            settings = new TopicSettings(ConfigsOf(topic), Values.InForce);
+            settings = new TopicSettings(ConfigsOf(topic), Values.InForce, Shard.Memory);
             _topicSettings.Add(topic, settings);
         }
         return settings;

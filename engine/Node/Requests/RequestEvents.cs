@@ -45,3 +45,23 @@ public readonly record struct ClientThrottled(string Principal, string ClientId,
         fields.Add("throttle-ms", ThrottleMs);
     }
 }
+
+/// <summary>Trace event: a bug has prevented decoding a request or writing its response.</summary>
+internal readonly record struct RequestFailed(string Problem) : ITraceEvent
+{
+    public string Name => "request-failed";
+
+    public void Describe(ITraceFields fields) => fields.Add("problem", Problem);
+}
+
+/// <summary>Trace event: the node has too little memory for a setting, and uses a lower value.</summary>
+internal readonly record struct SettingLowered(string Setting, int Value, string Reason) : ITraceEvent
+{
+    public string Name => "setting-lowered";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("setting", Setting);
+        fields.Add("value", Value);
+    }
+}

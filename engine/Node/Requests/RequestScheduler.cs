@@ -23,6 +23,7 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     private readonly Stack<WireWriter> _writers = new();
     private readonly Queue<Ticket> _toResume = new();
     private readonly SortedDictionary<long, Ticket> _heldBack = [];    // by ProduceTurn
+    private readonly long _backlogMaxBytes = shard.Memory.UnwrittenProduceBytes;
     private long _produceTurns;
     private long _backlogBytes;
     private bool _isBacklogFull;
@@ -87,7 +88,7 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     public void AddToBacklog(int requestBytes)
     {
         _backlogBytes += requestBytes + ProduceOverheadBytes;
-        _isBacklogFull |= _backlogBytes > Limits.UnwrittenProduceMaxBytes;
+        _isBacklogFull |= _backlogBytes > _backlogMaxBytes;
     }
 
     /// <summary>Called when all batches of a Produce request are written or have failed.</summary>
@@ -95,7 +96,7 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     {
         _backlogBytes -= requestBytes + ProduceOverheadBytes;
         Invariant.Assert(_backlogBytes >= 0);
-        if (_isBacklogFull && _backlogBytes <= Limits.UnwrittenProduceMaxBytes / 2)
+        if (_isBacklogFull && _backlogBytes <= _backlogMaxBytes / 2)
         {
             _isBacklogFull = false;
             foreach (var ticket in _heldBack.Values)
@@ -106,8 +107,9 @@ internal sealed class RequestScheduler(IShard shard) : IWork
         }
     }
 
-    public WireWriter RentWriter() =>
-        _writers.TryPop(out var writer) ? writer : new WireWriter(shard.Buffers);
+    public WireWriter RentWriter() => _writers.TryPop(out var writer)
+        ? writer
+        : new WireWriter(shard.Buffers) { BufferMaxBytes = shard.Memory.ResponseBytes };
 
     public void Return(WireWriter writer)
     {

@@ -1,8 +1,8 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Security;
-using Testbed.Node.Settings;
 
 namespace Testbed.Node.Requests;
 
@@ -19,6 +19,7 @@ public sealed class RequestServer : IDeadlineSink<long>
     private readonly DeadlineQueue<long> _idle;
     private readonly PendingLogins _logins;
     private readonly PartialRequests? _partials;
+    private readonly RequestBounds _bounds;
     private readonly int _requestMaxBytes;
     private readonly long _idleMaxMs;
     private long _acceptedCount;
@@ -30,16 +31,18 @@ public sealed class RequestServer : IDeadlineSink<long>
         _served = served;
         _scheduler = new RequestScheduler(shard);
         _logins = new PendingLogins(shard);
-        _requestMaxBytes = requestMaxBytes;
+        _requestMaxBytes = int.Min(requestMaxBytes, shard.Memory.RequestBytes);
+        _bounds = new RequestBounds(shard, null);
         _idleMaxMs = idleMaxMs;
         _idle = new DeadlineQueue<long>(shard, this);
     }
 
-    internal RequestServer(IShard shard, ServedApis served, NodeSettings settings)
-        : this(shard, served, settings.RequestMaxBytes, settings.IdleMaxMs)
+    internal RequestServer(NodeContext node, ServedApis served)
+        : this(node.Shard, served, node.Settings.RequestMaxBytes, node.Settings.IdleMaxMs)
     {
-        var partialMaxBytes = settings.Values.Long("queued.max.request.bytes");
-        _partials = partialMaxBytes > 0 ? new PartialRequests(shard, partialMaxBytes) : null;
+        _bounds = node.Bounds;
+        var partialMaxBytes = node.Settings.Values.Long("queued.max.request.bytes");
+        _partials = partialMaxBytes > 0 ? new PartialRequests(_shard, partialMaxBytes) : null;
     }
 
     public bool IsReady => _scheduler.IsReady;
@@ -113,6 +116,7 @@ public sealed class RequestServer : IDeadlineSink<long>
             ListenerIndex = listenerIndex,
             Policy = policy,
             Partials = _partials,
+            Bounds = _bounds,
             Closed = () => Remove(number),
         };
         var accepted = new Accepted(connection);

@@ -2,11 +2,12 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Requests.Quotas;
 using Testbed.Node.Requests.Relaying;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
-using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Requests;
 
@@ -22,8 +23,6 @@ namespace Testbed.Node.Requests;
 /// </remarks>
 internal sealed class ServerConnection : IConnectionSink, IWork
 {
-    private const long UnmuteToken = 1;
-
     private readonly IShard _shard;
     private readonly ServedApis _served;
     private readonly RequestScheduler.Ticket _ticket;
@@ -32,8 +31,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     private readonly Queue<Exchange> _started = new();      // response not sent yet; in request order
     private IConnection _connection;    // the socket, or its stand-in while a network shard has it
     private ConnectionMover? _mover;
-    private TimerId _unmute;        // set while a quota mutes the connection
-    private Instant _mutedUntil;
+    private ConnectionMute? _mute;
     private long _waitingBytes;
     private bool _isReadingPaused;
     private bool _waitsForDrain;    // the next request waits until the send buffer has drained
@@ -59,6 +57,10 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     /// <summary>Null if unfinished requests have no limit.</summary>
     public required PartialRequests? Partials { get; init; }
+
+    public required RequestBounds Bounds { get; init; }
+
+    public ConnectionMemory.Account Memory => field ??= Bounds.Connections.Open(this);
 
     public ConnectionLogin Login { get; }
 
@@ -91,7 +93,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     private PartialRequests.Share Share => field ??= new(this);
 
-    private bool IsMuted => _unmute != default;
+    private bool IsMuted => _mute is { IsOn: true };
 
     private bool IsMoving => _mover is { IsMoving: true };
 
@@ -103,11 +105,9 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     /// <summary>Neither reads nor starts requests for this time. Running requests continue.</summary>
     public void Mute(int ms)
     {
-        if (!IsClosed && (!IsMuted || _shard.Now.PlusMs(ms) > _mutedUntil))
+        if (!IsClosed)
         {
-            _shard.Cancel(_unmute);
-            _mutedUntil = _shard.Now.PlusMs(ms);
-            _unmute = _shard.SetTimer(_mutedUntil, this, UnmuteToken);
+            (_mute ??= new(_shard, OnUnmuted)).Extend(ms);
             Throttle();
         }
     }
@@ -135,6 +135,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public void OnDrained()
     {
+        Memory.OnOutput(0, 0);
         if (_isEnding)
         {
             Close(CloseReason.Local);
@@ -151,7 +152,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     {
         if (reason == CloseReason.Authentication && _connection.TlsProblem is { } problem)
         {
-            _shard.Trace.Emit(new LoginRefused(Policy.Name, Remote.Host, problem));
+            Report(problem);
         }
         Drop();
     }
@@ -159,12 +160,14 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     /// <summary>Starts queued requests and resumes reading in a later turn of the event loop.</summary>
     public void ResumeLater() => Scheduler.ResumeLater(_ticket);
 
-    void IWork.Run(long token)
+    private void OnUnmuted()
     {
-        if (token == UnmuteToken)
-        {
-            (_unmute, LastActive) = (default, _shard.Now);
-        }
+        LastActive = _shard.Now;
+        Run(0);
+    }
+
+    public void Run(long token)
+    {
         if (IsMoving && _started.Count == 0 && !IsClosed && !_isEnding)
         {
             _waitsForDrain = !_mover!.TryContinue();
@@ -188,41 +191,22 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             {
                 Enqueue(frame);
             }
-            Partials?.OnGrown(Share, _connection is MainEnd end ? end.PartialBytes : _frames.PartialBytes);
+            var relay = _connection as MainEnd;
+            Partials?.OnGrown(Share, relay?.PartialBytes ?? _frames.PartialBytes);
             _frames.ReleaseIfIdle();
-            RefuseIfNotStarting();
+            if (Scheduler.IsRefusing && !IsClosed && !_isEnding && _waiting.TryPeek(out var next))
+            {
+                StartRefusal.Send(this, next);
+            }
             StartWaiting();
+            Memory.SetInput(_waitingBytes + (relay?.ReservedBytes ?? _frames.ReservedBytes));
+            Bounds.Connections.Enforce();
         }
         catch (MalformedMessageException malformed)
         {
             CloseMalformed(malformed.Reason);
         }
         Throttle();
-    }
-
-    /// <summary>
-    /// Closes the connection of a node that waits for its quorum. ApiVersions first gets an error that all
-    /// clients retry.
-    /// </summary>
-    private void RefuseIfNotStarting()
-    {
-        if (!Scheduler.IsRefusing || IsClosed || _isEnding || !_waiting.TryPeek(out var frame))
-        {
-            return;
-        }
-        _shard.Trace.Mark("server-refused-without-quorum");
-        if (ServedApis.ReadApiVersionsHead(frame.Memory) is not { } head)
-        {
-            Close(CloseReason.Local);
-            return;
-        }
-        var exchange = new Exchange(this, Scheduler.RentWriter(), _waiting.Dequeue(), head);
-        _waitingBytes -= frame.SizeBytes;
-        _started.Enqueue(exchange);
-        CloseWhenSent();
-        exchange.RespondAs(
-            new ApiVersionsResponse { ErrorCode = ErrorCode.LeaderNotAvailable },
-            head.Api.Has(head.Version) ? head.Version : (short)0);
     }
 
     /// <summary>
@@ -254,9 +238,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
                 {
                     break;
                 }
-                _waiting.Dequeue();
-                _waitingBytes -= frame.SizeBytes;
-                Start(frame, head);
+                left = _waiting.Count > 1 && _shard.ShouldYield() ? 0 : left;
+                Start(TakeNext(head));
             }
         }
         finally
@@ -277,6 +260,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             {
                 _mover?.OnServed(exchange.RequestBytes + exchange.Writer.SizeBytes);
                 exchange.Writer.SendTo(_connection);
+                Memory.OnOutput(exchange.Writer.BufferBytes, _connection.UnsentBytes);
             }
             Scheduler.Return(exchange.Writer);
         }
@@ -301,8 +285,20 @@ internal sealed class ServerConnection : IConnectionSink, IWork
     public void CloseMalformed(MalformedReason reason)
     {
         _shard.Trace.EmitIfListening(new MalformedRequestReceived(Remote, reason));
-        Close(CloseReason.Malformed);
+        TurnAway(Bounds.Explain(reason, _frames.FrameMaxBytes), CloseReason.Malformed);
     }
+
+    public void TurnAway(string? problem, CloseReason reason = CloseReason.Local)
+    {
+        if (problem is not null)
+        {
+            Report(problem);
+        }
+        Close(reason);
+    }
+
+    /// <summary>Tells the operator why the peer or its request is refused.</summary>
+    public void Report(string why) => _shard.Trace.Emit(new LoginRefused(Policy.Name, Remote.Host, why));
 
     /// <summary>Pauses reading while the connection exceeds a limit, and resumes it afterwards.</summary>
     private void Throttle()
@@ -311,7 +307,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         {
             return;
         }
-        var isTooMuch = IsMuted || (IsMoving && _waiting.Count > 0)
+        var isTooMuch = IsMuted || (_waiting.Count > 0 && (IsMoving || Bounds.Connections.IsTight))
             || _waiting.Count + _started.Count >= Limits.RequestsInFlightPerConnection
             || _waitingBytes > Limits.ReadAheadMaxBytes
             || _connection.UnsentBytes > Limits.UnsentMaxBytes
@@ -346,15 +342,21 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         return next != ApiKey.Produce || Scheduler.TryAdmitProduce(_ticket);
     }
 
-    private void Start(in Frame frame, in RequestHead head)
+    public Exchange TakeNext(in RequestHead head)
     {
-        var exchange = new Exchange(this, Scheduler.RentWriter(), frame, head);
+        var exchange = new Exchange(this, Scheduler.RentWriter(), _waiting.Dequeue(), head);
+        _waitingBytes -= exchange.RequestBytes;
         _started.Enqueue(exchange);
+        return exchange;
+    }
+
+    private void Start(Exchange exchange)
+    {
         try
         {
             if (Login.Sasl?.TryTake(exchange) != true)
             {
-                _served.HandlerOf(head.Api.Key).Handle(exchange);
+                _served.HandlerOf(exchange.Head.Api.Key).Handle(exchange);
             }
         }
         catch (MalformedMessageException)
@@ -375,10 +377,8 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         Closed();
         Login.End();
         Partials?.OnEnded(Share);
-        if (IsMuted)
-        {
-            _shard.Cancel(_unmute);
-        }
+        Memory.Close();
+        _mute?.Cancel();
         Scheduler.Cancel(_ticket);
         _frames.Release();
         while (_waiting.TryDequeue(out var frame))

@@ -19,6 +19,11 @@ public sealed class TopicSettings
     private readonly SettingValues _node;
 
     public TopicSettings(IReadOnlyDictionary<string, string> own, SettingValues node)
+        : this(own, node, MemoryBudget.Ample)
+    {
+    }
+
+    internal TopicSettings(IReadOnlyDictionary<string, string> own, SettingValues node, MemoryBudget memory)
     {
         _own = own;
         _node = node;
@@ -28,7 +33,7 @@ public sealed class TopicSettings
         ThrottledLeaders = new ThrottledReplicas(Value(TopicSettingTable.ThrottledLeaders));
         ThrottledFollowers = new ThrottledReplicas(Value(TopicSettingTable.ThrottledFollowers));
         Log = ReadLogSettings();
-        Produce = ReadProduceRules();
+        Produce = ReadProduceRules(memory);
     }
 
     public LogSettings Log { get; }
@@ -132,7 +137,7 @@ public sealed class TopicSettings
         return IsCompacted ? long.Min(segmentMs, Duration("max.compaction.lag.ms")) : segmentMs;
     }
 
-    private ProduceRules ReadProduceRules()
+    private ProduceRules ReadProduceRules(MemoryBudget memory)
     {
         var codec = Value("compression.type") switch
         {
@@ -153,6 +158,8 @@ public sealed class TopicSettings
             TimestampBeforeMaxMs = Number("message.timestamp.before.max.ms"),
             TimestampAfterMaxMs = Number("message.timestamp.after.max.ms"),
             IsCompacted = IsCompacted,
+            UncompressedMaxBytes = IsCompacted ? memory.CompactedBatchBytes : memory.StreamedBatchBytes,
+            UnpackedAtOnceMaxBytes = int.Min(Limits.UncompressedMaxBytes, memory.WholeBatchBytes),
             Codec = codec,
             CompressionLevel = hasLevel
                 ? (int)Number($"compression.{Value("compression.type")}.level")

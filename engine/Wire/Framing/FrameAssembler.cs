@@ -40,6 +40,15 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// <summary>The bytes received so far of the partial frame.</summary>
     public int PartialBytes => _filled - _start;
 
+    /// <summary>
+    /// The memory for the partial frame. It includes the next buffer as soon as the current one is full.
+    /// </summary>
+    internal long ReservedBytes => PartialBytes == 0 ? 0
+        : NeedsNextBuffer ? BitOperations.RoundUpToPowerOf2((uint)NextBufferBytes())
+        : _buffer!.Capacity;
+
+    private bool NeedsNextBuffer => _buffer!.Capacity - _filled < Math.Min(RoomMinBytes, MissingBytes());
+
     private bool IsLarge => _buffer!.Capacity > FreshMaxBytes;
 
     /// <summary>
@@ -61,7 +70,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
             _start = 0;
             _filled = 0;
         }
-        if (_buffer.Capacity - _filled < Math.Min(RoomMinBytes, MissingBytes()))
+        if (NeedsNextBuffer)
         {
             MoveOn();
         }
@@ -152,16 +161,21 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// <summary>Returns the bytes missing from the partial frame, or a default if that is unknown.</summary>
     private int MissingBytes() => TryLength(out var size) ? LengthBytes + size - PartialBytes : RoomMinBytes;
 
-    private void MoveOn()
+    private int NextBufferBytes()
     {
-        var begun = PartialBytes;
-        LearnUsualBytes();
-        var wanted = Math.Max(_usualBytes, GrowthFactor * (long)begun);
+        var wanted = Math.Max(_usualBytes, GrowthFactor * (long)PartialBytes);
         if (TryLength(out var size))
         {
             wanted = Math.Min(wanted, Math.Max(_usualBytes, LengthBytes + size));
         }
-        var next = buffers.Rent((int)Math.Max(wanted, begun + RoomMinBytes));
+        return (int)Math.Max(wanted, PartialBytes + RoomMinBytes);
+    }
+
+    private void MoveOn()
+    {
+        var begun = PartialBytes;
+        LearnUsualBytes();
+        var next = buffers.Rent(NextBufferBytes());
         _buffer!.Span.Slice(_start, begun).CopyTo(next.Span);
         _buffer.Release();
         _buffer = next;

@@ -47,4 +47,7 @@ public enum MalformedReason
 
     /// <summary>Bytes after the end of the message.</summary>
     TrailingBytes,
+
+    /// <summary>More list entries, tagged fields or text than the reader has memory for.</summary>
+    TooManyEntries,
 }

@@ -21,12 +21,22 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     private readonly ReadOnlySpan<byte> _span = bytes.Span;
     private int _position;              // next byte to read, 0 <= _position <= _end
     private int _end = bytes.Length;    // end of the frame, or of the current tagged field
+    private int _nameBytes;             // of the last string, which usually names the topic of the next list
 
     /// <summary>Bytes read so far.</summary>
     public readonly int Position => _position;
 
     /// <summary>Bytes left to read.</summary>
     public readonly int Remaining => _end - _position;
+
+    /// <summary>
+    /// The list entries and tagged fields read so far. A long string counts as several. So does each entry of
+    /// a list after an overlong name, because handlers compare or quote that name for each entry.
+    /// </summary>
+    internal long EntryCount { get; private set; }
+
+    /// <summary>Limits <see cref="EntryCount"/>, because one byte can decode to a whole object.</summary>
+    internal long EntriesMax { get; init; } = long.MaxValue;
 
     public readonly MalformedMessageException Malformed(MalformedReason reason) => new(reason, _position);
 
@@ -92,6 +102,8 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         {
             return NullOf(length);
         }
+        _nameBytes = length;
+        CountEntries(length / MemoryBudget.TextBytesPerEntry);
         var text = Encoding.UTF8.GetString(Take(length));
         return IsWritable(text, length) ? text : throw Malformed(MalformedReason.StringTooLong);
     }
@@ -136,7 +148,9 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         {
             throw Malformed(MalformedReason.NegativeLength);
         }
-        return count <= Remaining / smallest ? count : throw Malformed(MalformedReason.Truncated);
+        return count <= Remaining / smallest
+            ? CountEntries(count, each: 1 + (_nameBytes / MemoryBudget.EntryBytes))
+            : throw Malformed(MalformedReason.Truncated);
     }
 
     /// <summary>Reads the int8 before a nullable struct. Returns false for null (-1).</summary>
@@ -159,7 +173,9 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
     {
         var count = ReadUVarInt();
         var most = (uint)Remaining / TagMinBytes;
-        return count <= most ? (int)count : throw Malformed(MalformedReason.Truncated);
+        return count > most ? throw Malformed(MalformedReason.Truncated)
+            : count > Limits.TagsPerStruct ? throw Malformed(MalformedReason.TooManyEntries)
+            : CountEntries((int)count);
     }
 
     /// <summary>
@@ -224,6 +240,11 @@ public ref struct WireReader(ReadOnlyMemory<byte> bytes)
         }
         return tags;
     }
+
+    private int CountEntries(int count, long each = 1) =>
+        count <= 0 || (EntryCount += count * each) <= EntriesMax
+            ? count
+            : throw Malformed(MalformedReason.TooManyEntries);
 
     /// <summary>A length or count of flexible versions; -1 for null.</summary>
     private int ReadCompactLength()

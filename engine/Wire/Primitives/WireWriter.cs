@@ -35,6 +35,12 @@ public sealed class WireWriter(IBuffers buffers)
     /// <summary>The size of the output, including record data that was not copied.</summary>
     public long SizeBytes => _position + _splicedBytes;
 
+    /// <summary>The memory that the output takes.</summary>
+    internal int BufferBytes => _bytes.Length;
+
+    /// <summary>Writing more than this throws <see cref="OutputTooLargeException"/>.</summary>
+    internal int BufferMaxBytes { get; init; } = int.MaxValue;
+
     /// <summary>The output, in order. Valid until the next write, reset or release.</summary>
     public OutgoingPieces Pieces => new(_bytes.AsMemory(0, _position), CollectionsMarshal.AsSpan(_splices));
 
@@ -346,6 +352,10 @@ public sealed class WireWriter(IBuffers buffers)
 
     private void Grow(int sizeBytes)
     {
+        if (sizeBytes > BufferMaxBytes)
+        {
+            throw new OutputTooLargeException(BufferMaxBytes);
+        }
         var larger = buffers.Rent(
             Math.Max(FirstCapacity, Math.Max(sizeBytes, (int)Math.Min(2L * _bytes.Length, 1 << 30))));
         var isArray = MemoryMarshal.TryGetArray<byte>(larger.Memory, out var segment);
@@ -367,3 +377,6 @@ public sealed class WireWriter(IBuffers buffers)
         return size;
     }
 }
+
+/// <summary>Thrown when a message does not fit the limit of its <see cref="WireWriter"/>.</summary>
+internal sealed class OutputTooLargeException(int maxBytes) : Exception($"more than {maxBytes} bytes");

@@ -12,6 +12,12 @@ namespace Testbed.Wire.Records;
 public static class BatchReencoder
 {
     /// <summary>
+    /// Larger records get the codec's default level. The highest levels would take seconds and hundreds of
+    /// megabytes for them.
+    /// </summary>
+    private const int AnyLevelMaxBytes = 2 * 1024 * 1024;
+
+    /// <summary>
     /// Overwrites <paramref name="output"/> with the recompressed batch, including its final timestamps. Does
     /// not set the base offset or leader epoch. <paramref name="facts"/> and <paramref name="unpacked"/> must
     /// be the result and the scratch buffer from validating this batch with these rules.
@@ -29,7 +35,8 @@ public static class BatchReencoder
         Invariant.Assert(!records.IsEmpty);
         output.Clear();
         output.Append(batch[..BatchLayout.Records]);
-        Codecs.Compress(facts.StoredCodec, rules.CompressionLevel, records, output);
+        var level = records.Length <= AnyLevelMaxBytes ? rules.CompressionLevel : null;
+        Codecs.Compress(facts.StoredCodec, level, records, output);
         if (output.Length > rules.MaxMessageBytes)
         {
             return ErrorCode.MessageTooLarge;

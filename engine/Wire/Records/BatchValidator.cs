@@ -92,7 +92,8 @@ public static class BatchValidator
                 ErrorCode.CorruptMessage, "The compressed records are damaged"),
             DecompressStatus.TooLarge => BatchRefusal.OfContent(
                 ErrorCode.MessageTooLarge,
-                $"The records decompress to more than {rules.UncompressedMaxBytes} bytes"),
+                $"The records decompress to more than {rules.UncompressedMaxBytes} bytes, the limit for "
+                    + "this topic and the node's memory; send smaller batches"),
             DecompressStatus.Unavailable => BatchRefusal.OfContent(
                 ErrorCode.UnsupportedCompressionType,
                 $"Codec {batch.Attributes.CodecId} is not supported here"),

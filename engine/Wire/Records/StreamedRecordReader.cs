@@ -16,6 +16,9 @@ public ref struct StreamedRecordReader : IRecordSource
 {
     private const int LargeRecordBytes = 1024 * 1024;
 
+    // Skipping a header takes as long as decompressing this many bytes, so it counts toward the size limit.
+    private const int SkippedHeaderBytes = 64;
+
     private readonly int _recordsCount;
     private readonly long _unpackedMaxBytes;
     private readonly int _wholeMaxBytes;
@@ -55,7 +58,10 @@ public ref struct StreamedRecordReader : IRecordSource
         }
         else
         {
-            _packed = new StreamDecompressor(codec, batch.Body, window);
+            _packed = new StreamDecompressor(codec, batch.Body, window)
+            {
+                LengthMax = (int)Math.Min(unpackedMaxBytes, Limits.StreamedMaxBytes),
+            };
         }
     }
 
@@ -221,8 +227,9 @@ public ref struct StreamedRecordReader : IRecordSource
         {
             Fail(RecordFault.HeaderCount);
         }
-        for (var i = 0; i < count && Fault == RecordFault.None; i++)
+        for (var i = 0; i < count && Fault == RecordFault.None && Status == DecompressStatus.Ok; i++)
         {
+            _unpackedBytes += SkippedHeaderBytes;
             var keyLength = Number();
             if (keyLength < 0)
             {

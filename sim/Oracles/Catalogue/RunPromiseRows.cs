@@ -15,7 +15,10 @@ internal static class RunPromiseRows
         PromiseRow.Tests("H3", "Oracles report no violations for a correct engine.", "OracleSetTests"),
         PromiseRow.Tests("H4", "Runs reach the important rare branches.", "PlanRunTests"),
         PromiseRow.Oracle("assertion", "No assertion in the code fails.", "World"),
-        PromiseRow.Oracle("no-exception", "No exception escapes a unit of work.", "World"),
+        PromiseRow.Oracle(
+            "no-exception",
+            "No exception escapes a unit of work, or ends a connection.",
+            "World, RequestsDoNotFail"),
         PromiseRow.Oracle(
             "time-goes-on",
             "No unit of work reposts itself endlessly without simulated time advancing.",

@@ -70,6 +70,7 @@ internal static class ClusterDraw
             Settings = BrokerSettings.Draw(random),
             WallOffsetMs = random.Between(-500, 500),
             DriftPpm = random.Between(-300, 300),
+            YieldPercent = random.Chance(1, 4) ? 50 : 0,
         };
     }
 

@@ -18,6 +18,10 @@ internal static class AclRequests
     private static AdminError TooMany { get; } = new(
         ErrorCode.PolicyViolation, $"one request may change at most {Limits.AclsPerRequest} ACLs; split it");
 
+    private static AdminError TooBroad { get; } = new(
+        ErrorCode.PolicyViolation,
+        $"the filters of one request may take at most {Limits.SearchSteps} comparisons; split it");
+
     private static AdminError UnknownValue { get; } = new(
         ErrorCode.InvalidRequest, "the resource type, pattern type, operation or permission is unknown");
 
@@ -60,13 +64,14 @@ internal static class AclRequests
     /// <summary>Matches every filter against the ACLs as they were before the request.</summary>
     public static DeleteAclsResponse Respond(MetadataDraft draft, DeleteAclsRequest request)
     {
-        var (before, left) = (draft.Image.Security, Limits.AclsPerRequest);
+        var (before, left) = (new AclSearch(draft.Image.Security), Limits.AclsPerRequest);
         var response = new DeleteAclsResponse();
         foreach (var one in request.Filters)
         {
             var filter = Filter(one);
-            var found = left > 0 ? Matching(before, filter).ToList() : null;
+            var found = left > 0 && !before.IsExhausted ? before.Find(filter) : null;
             var error = !IsKnown(filter) ? UnknownValue
+                : found is null && left > 0 ? TooBroad
                 : found is null || found.Count > left ? TooMany
                 : null;
             left -= Math.Max(1, found?.Count ?? 0);
@@ -91,7 +96,7 @@ internal static class AclRequests
         {
             return new() { ErrorCode = UnknownValue.Code, ErrorMessage = UnknownValue.Message };
         }
-        var resources = Matching(image.Security, filter)
+        var resources = new AclSearch(image.Security).Find(filter)
             .GroupBy(static acl => (acl.ResourceType, acl.ResourceName, acl.PatternType));
         return new()
         {
@@ -133,19 +138,6 @@ internal static class AclRequests
         _ when !acl.Principal.Contains(':') => $"the principal has no type; write User:{acl.Principal}",
         _ => null,
     };
-
-    private static IEnumerable<AccessControlEntryRecord> Matching(SecurityImage image, AclFilter filter) =>
-        image.AccessControlEntries.Values.Where(record => AclIndex.Read(record) is var acl
-            && (filter.Resource == AclResource.Any || filter.Resource == acl.Resource)
-            && (filter.Pattern is AclPattern.Any or AclPattern.Match || filter.Pattern == acl.Pattern)
-            && (filter.Operation == AclOperation.Any || filter.Operation == acl.Operation)
-            && (filter.Permission == AclPermission.Any || filter.Permission == acl.Permission)
-            && (filter.Principal ?? acl.Principal) == acl.Principal
-            && (filter.Host ?? acl.Host) == acl.Host
-            && (filter.Name is not { } name || name == acl.Name || (filter.Pattern == AclPattern.Match
-                && (acl.Pattern == AclPattern.Literal
-                    ? acl.Name == Acl.Wildcard
-                    : name.StartsWith(acl.Name, StringComparison.Ordinal)))));
 
     private static DescribeAclsResponseResource Described(List<AccessControlEntryRecord> acls) => new()
     {

@@ -38,7 +38,13 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
             ? $"{request.OwnerPrincipalType}:{name}"
             : requester;
         var error = CreationRefusal(draft, request, owner);
-        var response = Failure(draft.Access, owner, error);
+        var response = Failure(draft.Access, requester, error);
+        if (owner != requester)
+        {
+            // The fields stay apart, because the type may contain the separator.
+            response.PrincipalType = request.OwnerPrincipalType ?? "";
+            response.PrincipalName = request.OwnerPrincipalName!;
+        }
         if (error != ErrorCode.None)
         {
             return response;
@@ -139,6 +145,7 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
             return ErrorCode.DelegationTokenAuthorizationFailed;
         }
         if (Split(owner).Type != Requester.UserType
+            || request is { OwnerPrincipalName.Length: > 0, OwnerPrincipalType: not Requester.UserType }
             || request.Renewers.Exists(static one => one.PrincipalType != Requester.UserType))
         {
             return ErrorCode.InvalidPrincipalType;

@@ -12,19 +12,28 @@ namespace Testbed.Node.Controller;
 /// </summary>
 public static class ScramAlteration
 {
+    private const int UsersMax = 10_000;
+
+    private static AdminError TooMany { get; } =
+        new(ErrorCode.PolicyViolation, $"one request may set at most {UsersMax} credentials; split it");
+
     public static AlterUserScramCredentialsResponse Respond(
         MetadataDraft draft, AlterUserScramCredentialsRequest request)
     {
         var response = new AlterUserScramCredentialsResponse();
+        var deletions = request.Deletions.ToLookup(static entry => entry.Name);
+        var upsertions = request.Upsertions.ToLookup(static entry => entry.Name);
         var names = request.Deletions.Select(static entry => entry.Name)
             .Concat(request.Upsertions.Select(static entry => entry.Name));
         foreach (var user in names.GroupBy(static name => name))
         {
-            var error = user.Count() > 1
+            var error = upsertions.Count > UsersMax ? TooMany : user.Count() > 1
                 ? new AdminError(
                     ErrorCode.DuplicateResource,
                     "A user credential cannot be altered twice in the same request")
-                : Alter(draft, request, user.Key);
+                : deletions[user.Key].FirstOrDefault() is { } deletion
+                    ? Delete(draft, new ScramUser(user.Key, deletion.Mechanism))
+                    : Set(draft, upsertions[user.Key].Single());
             response.Results.Add(new AlterUserScramCredentialsResponseResult
             {
                 User = user.Key,
@@ -46,15 +55,6 @@ public static class ScramAlteration
         ServerKey = credential.Mechanism.ServerKey(saltedPassword),
         Iterations = credential.Iterations,
     };
-
-    private static AdminError? Alter(
-        MetadataDraft draft, AlterUserScramCredentialsRequest request, string user)
-    {
-        var deletion = request.Deletions.Find(entry => entry.Name == user);
-        return deletion is not null
-            ? Delete(draft, new ScramUser(user, deletion.Mechanism))
-            : Set(draft, request.Upsertions.Find(entry => entry.Name == user)!);
-    }
 
     private static AdminError? Delete(MetadataDraft draft, ScramUser user)
     {

@@ -26,6 +26,8 @@ internal sealed class ImageIndex<T>
         }
     }
 
+    public int Count => Entries.Count;
+
     public ImageIndex<T> Copy() => new() { _sorted = Entries.ToImmutable().ToBuilder() };
 
     public void Add(T entry)
@@ -40,12 +42,13 @@ internal sealed class ImageIndex<T>
 
     public void Remove(T entry) => Entries.Remove(entry);
 
+    public int CountBelow(T entry) => Entries.IndexOf(entry) is var found && found < 0 ? ~found : found;
+
     /// <summary>Returns the entries that are not below <paramref name="first"/>, in order.</summary>
     public IEnumerable<T> From(T first)
     {
         var entries = Entries;
-        var found = entries.IndexOf(first);
-        for (var i = found < 0 ? ~found : found; i < entries.Count; i++)
+        for (var i = CountBelow(first); i < entries.Count; i++)
         {
             yield return entries[i];
         }

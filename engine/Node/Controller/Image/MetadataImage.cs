@@ -113,6 +113,11 @@ public sealed class MetadataImage
     /// <summary>The finalized level of a feature; 0 when it is off.</summary>
     public short FeatureLevel(string name) => Features.Find(name);
 
+    internal int ReplicaCount => _replicas.Count;
+
+    internal int ReplicaCountOn(int broker) =>
+        _replicas.CountBelow(new(broker, "\uFFFF", 0)) - _replicas.CountBelow(new(broker, "", 0));
+
     /// <summary>Returns those partitions of a current topic that have a replica on the broker.</summary>
     internal IEnumerable<PartitionImage> PartitionsOn(NodeId broker, TopicImage topic) =>
         _replicas.From(new(broker.Value, topic.Name, 0))

@@ -1,4 +1,6 @@
 using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
 
 namespace Testbed.Node.Groups;
 
@@ -14,6 +16,7 @@ public sealed class TopicPattern
     private readonly Stack<int> _open = new();
     private List<int> _now = [];
     private List<int> _then = [];
+    private long _stepsLeft = long.MaxValue;
     private long _position;    // keeps counting across names, so _seen never needs clearing
 
     private TopicPattern(IReadOnlyList<PatternStep> steps, int start)
@@ -44,13 +47,25 @@ public sealed class TopicPattern
         return new TopicPattern(program.Steps, start);
     }
 
+    /// <summary>Whether matching all these names takes at most <see cref="Limits.SearchSteps"/>.</summary>
+    internal bool IsAffordable(IEnumerable<string> names)
+    {
+        _stepsLeft = Limits.SearchSteps;
+        foreach (var name in names.TakeWhile(_ => _stepsLeft >= 0))
+        {
+            IsMatch(name);
+        }
+        (var isAffordable, _stepsLeft) = (_stepsLeft >= 0, long.MaxValue);
+        return isAffordable;
+    }
+
     public bool IsMatch(string name)
     {
         _position++;
         _then.Clear();
         Reach(_start, name, 0);
         (_now, _then) = (_then, _now);
-        for (var i = 0; i < name.Length && _now.Count > 0; i++)
+        for (var i = 0; i < name.Length && _now.Count > 0 && _stepsLeft >= 0; i++)
         {
             _position++;
             _then.Clear();
@@ -80,6 +95,7 @@ public sealed class TopicPattern
                 continue;
             }
             _seen[next] = _position;
+            _stepsLeft--;
             var step = _steps[next];
             if (next == 0 || step.Kind == PatternStep.Letter)
             {

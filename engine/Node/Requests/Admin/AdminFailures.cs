@@ -55,7 +55,7 @@ internal sealed class AdminFailures(ErrorCode error, string message)
             FilterResults = acls.Filters.ConvertAll<DeleteAclsResponseFilterResult>(
                 _ => new() { ErrorCode = error, ErrorMessage = message }),
         },
-        CreateDelegationTokenRequest => DelegationTokens.Failure(access, access.Who!.Principal, error),
+        CreateDelegationTokenRequest => DelegationTokens.Failure(access, access.Who?.Principal ?? "", error),
         RenewDelegationTokenRequest => new RenewDelegationTokenResponse { ErrorCode = error },
         ExpireDelegationTokenRequest => new ExpireDelegationTokenResponse { ErrorCode = error },
         _ => throw new ArgumentException($"{request.ApiKey} is not for the controller", nameof(request)),

@@ -16,7 +16,11 @@ public sealed class AutoCreation(AdminContext admin)
 {
     private const int TimeoutMs = 30_000;
 
+    // Creations that commit together are applied without a pause, and each one visits all consumer groups.
+    private const int RunningMax = 16;
+
     private readonly SortedSet<string> _waiting = new(StringComparer.Ordinal);
+    private readonly Queue<(string Name, RequestAccess Access)> _unstarted = new();    // some of _waiting
 
     /// <summary>Creates the topic on behalf of the client, so that its quota applies.</summary>
     public void Ask(string name, in RequestAccess access)
@@ -24,7 +28,19 @@ public sealed class AutoCreation(AdminContext admin)
         if (_waiting.Count < Limits.AutoCreationsWaiting && _waiting.Add(name))
         {
             var version = ApiCatalogue.Of(ApiKey.CreateTopics).HighestStableVersion;
-            _ = Create(name, access with { Api = ApiKey.CreateTopics, Version = version });
+            _unstarted.Enqueue((name, access with { Api = ApiKey.CreateTopics, Version = version }));
+            if (_waiting.Count - _unstarted.Count < RunningMax)
+            {
+                _ = CreateUnstarted();
+            }
+        }
+    }
+
+    private async EngineTask CreateUnstarted()
+    {
+        while (_unstarted.TryDequeue(out var next))
+        {
+            await Create(next.Name, next.Access);
         }
     }
 

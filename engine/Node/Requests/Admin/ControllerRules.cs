@@ -2,6 +2,7 @@ using System;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Metadata;
+using Testbed.Node.Requests.Bounds;
 using Testbed.Node.Requests.Quorum;
 using Testbed.Node.Requests.Security;
 using Testbed.Wire;
@@ -13,6 +14,7 @@ namespace Testbed.Node.Requests.Admin;
 internal sealed class ControllerRules(NodeContext node, ActiveController controller, QuorumAdmin quorum)
 {
     private readonly IShard _shard = node.Shard;
+    private readonly MetadataRoom _room = new(node.Shard, node.Settings.NodeId);
 
     public void Add()
     {
@@ -66,8 +68,8 @@ internal sealed class ControllerRules(NodeContext node, ActiveController control
 
     private void AddBrokers()
     {
-        controller.Add(ApiKey.BrokerRegistration, (core, draft, request) => BrokerRegistration.Respond(
-            draft, core.Sessions, (BrokerRegistrationRequest)request, _shard.Now));
+        Add<BrokerRegistrationRequest>(
+            (draft, request) => BrokerRegistration.Respond(draft, draft.Sessions, request, _shard.Now));
         controller.Add(ApiKey.BrokerHeartbeat, (core, draft, request) => BrokerHeartbeat.Respond(
             draft, core.Sessions, (BrokerHeartbeatRequest)request, _shard.Now));
         controller.Add(ApiKey.UnregisterBroker, static (core, draft, request) => BrokerRemoval.Respond(
@@ -106,7 +108,10 @@ internal sealed class ControllerRules(NodeContext node, ActiveController control
 
     private void Add<TRequest>(Func<MetadataDraft, TRequest, IResponse> rule)
         where TRequest : class, IRequest<TRequest> =>
-        controller.Add(TRequest.Api, (_, draft, request) => rule(draft, (TRequest)request));
+        controller.Add(TRequest.Api, Bounded(rule));
+
+    private ControllerRule Bounded<TRequest>(Func<MetadataDraft, TRequest, IResponse> rule) =>
+        _room.Bound((_, draft, request) => rule(draft, (TRequest)request));
 
     /// <summary>
     /// Registers an API with a ValidateOnly flag. A request with that flag gets its response, but its
@@ -119,7 +124,7 @@ internal sealed class ControllerRules(NodeContext node, ActiveController control
             ? core.Preview(draft.NextOffset, trial =>
             {
                 trial.Access = draft.Access;
-                return rule(trial, (TRequest)request);
+                return Bounded(rule)(core, trial, request);
             })
-            : rule(draft, (TRequest)request));
+            : Bounded(rule)(core, draft, request));
 }

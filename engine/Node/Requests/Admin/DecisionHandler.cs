@@ -15,9 +15,7 @@ public sealed class DecisionHandler(ApiKey api, ActiveController controller) : I
 
     public void Handle(Exchange exchange)
     {
-        var reader = new WireReader(exchange.Body);
-        var request = ApiCatalogue.ReadRequest(api, ref reader, exchange.Version);
-        if (RequestGate.Admit(exchange, request))
+        if (exchange.Decode() is { } request && RequestGate.Admit(exchange, request))
         {
             _ = Respond(exchange, request);
         }

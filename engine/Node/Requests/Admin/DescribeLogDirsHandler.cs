@@ -20,6 +20,10 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
     private async EngineTask Respond(Exchange exchange, DescribeLogDirsRequest request)
     {
         var response = new DescribeLogDirsResponse();
+        var wanted = request.Topics?
+            .Where(topic => admin.Node.Image.Topic(topic.Topic) is not null)
+            .SelectMany(static topic => topic.Partitions.Select(one => new TopicPartition(topic.Topic, one)))
+            .ToHashSet();
         foreach (var directory in admin.Directories)
         {
             var space = directory.IsOffline ? DiskSpace.Unknown : await directory.Disk.Space();
@@ -27,7 +31,7 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
             {
                 ErrorCode = directory.IsOffline ? ErrorCode.KafkaStorageError : ErrorCode.None,
                 LogDir = directory.Disk.Name,
-                Topics = directory.IsOffline ? [] : TopicsOf(directory, request.Topics),
+                Topics = directory.IsOffline ? [] : TopicsOf(directory, wanted),
                 TotalBytes = space.TotalBytes,
                 UsableBytes = space.UsableBytes,
             });
@@ -36,10 +40,10 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
     }
 
     private List<DescribeLogDirsResponseTopic> TopicsOf(
-        LogDirectory directory, List<DescribeLogDirsRequestDescribableLogDirTopic>? wanted)
+        LogDirectory directory, HashSet<TopicPartition>? wanted)
     {
         var topics = new List<DescribeLogDirsResponseTopic>();
-        foreach (var partition in admin.Node.Partitions.All.Where(partition => IsWanted(partition, wanted)))
+        foreach (var partition in admin.Node.Partitions.All.Where(one => wanted?.Contains(one.Name) != false))
         {
             if (Describe(partition, directory) is { } found)
             {
@@ -77,9 +81,4 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
             }
             : null;
     }
-
-    private static bool IsWanted(
-        Partition partition, List<DescribeLogDirsRequestDescribableLogDirTopic>? wanted) =>
-        wanted is null || wanted.Exists(topic => topic.Topic == partition.Name.Topic
-            && topic.Partitions.Contains(partition.Name.Partition));
 }

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 using Testbed.Node.Authorization;
 using Testbed.Node.Metadata;
@@ -19,7 +20,8 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
 {
     protected override void Handle(Exchange exchange, EnvelopeRequest request)
     {
-        if (Envelopes.Unwrap(request, exchange.Policy.Authorizer, out var access) is { } inner
+        var entriesMax = exchange.Bounds.EntriesMax;
+        if (Envelopes.Unwrap(request, exchange.Policy.Authorizer, entriesMax, out var access) is { } inner
             && controller.Takes(inner.ApiKey))
         {
             _ = Respond(exchange, inner, access);
@@ -38,8 +40,18 @@ public sealed class EnvelopeHandler(IShard shard, ActiveController controller)
         {
             DescribeQuorumHandler.Fit(quorum, access.Version);
         }
-        exchange.Respond(response is null
-            ? new EnvelopeResponse { ErrorCode = ErrorCode.NotController }
-            : Envelopes.Wrap(shard.Buffers, response, access.Version));
+        EnvelopeResponse envelope;
+        try
+        {
+            envelope = response is null
+                ? new EnvelopeResponse { ErrorCode = ErrorCode.NotController }
+                : Envelopes.Wrap(shard, response, access.Version);
+        }
+        catch (Exception error)
+        {
+            exchange.Fail($"response to {request.ApiKey}", error);
+            return;
+        }
+        exchange.Respond(envelope);
     }
 }

@@ -19,6 +19,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
     public CreateTopicsResponse Respond(MetadataDraft draft, CreateTopicsRequest request, MutationQuota quota)
     {
         var response = new CreateTopicsResponse();
+        var broker = BrokerConfigs.ValuesOf(node.NodeId, node.Values, draft.Image);
         var allowance = new PartitionAllowance();
         var isExcessive = !request.Topics.TrueForAll(topic => allowance.TryTake(PartitionCount(topic)));
         foreach (var group in request.Topics.GroupBy(static topic => topic.Name))
@@ -30,7 +31,7 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
                     ? new AdminError(ErrorCode.InvalidRequest, $"topic '{group.Key}' is named twice")
                     : Denial(draft, group.Key) ?? quota.Refusal();
             response.Topics.Add(
-                error is null ? CreateOne(draft, entries[0], quota) : Refused(group.Key, error));
+                error is null ? CreateOne(draft, entries[0], quota, broker) : Refused(group.Key, error));
         }
         return response;
     }
@@ -47,14 +48,14 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         : Math.Max(0, spec.NumPartitions);
 
     private CreateTopicsResponseCreatableTopicResult CreateOne(
-        MetadataDraft draft, CreateTopicsRequestCreatableTopic spec, MutationQuota quota)
+        MetadataDraft draft, CreateTopicsRequestCreatableTopic spec, MutationQuota quota, BrokerValues broker)
     {
         var id = ids.NextUuid();
         var plan = TopicCreation.Make(draft, spec, id);
         quota.Spend(plan.PartitionCount);
         return plan.Error is { } error ? Refused(spec.Name, error)
             : draft.Access.Has(AclOperation.DescribeConfigs, AclResource.Topic, spec.Name)
-                ? Created(draft.Image, plan, id, spec)
+                ? Created(broker, plan, id, spec)
             : new()
             {
                 Name = spec.Name,
@@ -65,8 +66,8 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
             };
     }
 
-    private CreateTopicsResponseCreatableTopicResult Created(
-        MetadataImage image, TopicCreationPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
+    private static CreateTopicsResponseCreatableTopicResult Created(
+        BrokerValues broker, TopicCreationPlan plan, Uuid id, CreateTopicsRequestCreatableTopic spec)
     {
         var result = new CreateTopicsResponseCreatableTopicResult
         {
@@ -82,7 +83,6 @@ internal sealed class TopicsCreated(Prng ids, NodeSettings node)
         {
             own[config.Name] = config.Value!;    // the last duplicate wins, as in the metadata log
         }
-        var broker = BrokerConfigs.ValuesOf(node.NodeId, node.Values, image);
         foreach (var entry in ConfigEntries.OfTopic(own, broker))
         {
             result.Configs.Add(new CreateTopicsResponseCreatableTopicConfigs

@@ -18,7 +18,10 @@ public sealed class FetchHandler : RequestHandler<FetchRequest>, IDeadlineSink<F
     public FetchHandler(NodeContext node)
     {
         _node = node;
-        _sessions = new FetchSessions(node.Settings.FetchSessionSlots, node.Shard.Random("fetch-sessions"));
+        _sessions = new FetchSessions(node.Settings.FetchSessionSlots, node.Shard.Random("fetch-sessions"))
+        {
+            Memory = node.Shard.Memory,
+        };
         _waiting = new DeadlineQueue<FetchRun>(node.Shard, this);
     }
 

@@ -18,8 +18,12 @@ public sealed class FetchSessions(int slots, Prng random)
     private const short FirstVersionWithTopicIds = 13;
 
     private readonly OrderedMap<int, Session> _byId = [];
+    private long _entryCount;    // of all sessions
 
     public int Count => _byId.Count;
+
+    /// <summary>Limits the size of all sessions. A client without room sends full fetch requests.</summary>
+    internal MemoryBudget Memory { get; init; } = MemoryBudget.Ample;
 
     /// <summary>
     /// Creates, updates or closes the request's session, and returns the partitions to read.
@@ -42,16 +46,11 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             return FetchContext.Refused(ErrorCode.FetchSessionTopicIdError);
         }
-        Put(session, request);
-        foreach (var topic in request.ForgottenTopicsData)
+        if (!TryUpdate(session, request.Topics, request.ForgottenTopicsData, now))
         {
-            foreach (var partition in topic.Partitions)
-            {
-                session.Forget(new FetchKey(topic.Topic, topic.TopicId, partition));
-            }
+            return FetchContext.Refused(ErrorCode.FetchSessionIdNotFound);
         }
         session.AdvanceEpoch();
-        session.LastUsed = now;
         return FetchContext.Of(session, isFull: false);
     }
 
@@ -60,16 +59,19 @@ public sealed class FetchSessions(int slots, Prng random)
 
     private FetchContext BeginFull(FetchRequest request, short version, Instant now)
     {
-        if (request.SessionId != 0)
+        if (_byId.TryGetValue(request.SessionId, out var closed))
         {
-            _byId.Remove(request.SessionId);
+            Remove(closed);
         }
-        if (request.SessionEpoch == NewSession && request.Topics.Count > 0 && MakeRoom(now))
+        if (request.SessionEpoch == NewSession && request.Topics.Count > 0
+            && (Count < slots || TryEvict(now)))
         {
-            var session = new Session(FreeId(), version >= FirstVersionWithTopicIds) { LastUsed = now };
+            var session = new Session(FreeId(), version >= FirstVersionWithTopicIds);
             _byId.Add(session.Id, session);
-            Put(session, request);
-            return FetchContext.Of(session, isFull: true);
+            if (TryUpdate(session, request.Topics, [], now))
+            {
+                return FetchContext.Of(session, isFull: true);
+            }
         }
         var parts = new List<FetchPart>();
         foreach (var topic in request.Topics)
@@ -82,15 +84,36 @@ public sealed class FetchSessions(int slots, Prng random)
         return FetchContext.WithoutSession(parts);
     }
 
-    private static void Put(Session session, FetchRequest request)
+    /// <summary>Applies a request. Without room, closes the session and returns false.</summary>
+    private bool TryUpdate(
+        Session session, List<FetchRequestTopic> topics, List<FetchRequestForgottenTopic> left, Instant now)
     {
-        foreach (var topic in request.Topics)
+        _entryCount -= session.EntryCount;
+        foreach (var topic in topics)
         {
             foreach (var partition in topic.Partitions)
             {
                 session.Put(Key(topic, partition), SpecOf(partition));
             }
         }
+        foreach (var topic in left)
+        {
+            foreach (var partition in topic.Partitions)
+            {
+                session.Forget(new FetchKey(topic.Topic, topic.TopicId, partition));
+            }
+        }
+        (_entryCount, session.LastUsed) = (_entryCount + session.EntryCount, now);
+        var fits = session.EntryCount <= Memory.RequestEntries;
+        while (fits && _entryCount > Memory.SessionEntries)
+        {
+            fits = TryEvict(now);
+        }
+        if (!fits)
+        {
+            Remove(session);
+        }
+        return fits;
     }
 
     private static FetchKey Key(FetchRequestTopic topic, FetchRequestPartition partition) =>
@@ -104,12 +127,8 @@ public sealed class FetchSessions(int slots, Prng random)
         partition.LogStartOffset,
         partition.CompactedEnd);
 
-    private bool MakeRoom(Instant now)
+    private bool TryEvict(Instant now)
     {
-        if (_byId.Count < slots)
-        {
-            return true;
-        }
         Session? oldest = null;
         foreach (var session in _byId.Values)
         {
@@ -119,8 +138,14 @@ public sealed class FetchSessions(int slots, Prng random)
         {
             return false;
         }
-        _byId.Remove(oldest.Id);
+        Remove(oldest);
         return true;
+    }
+
+    private void Remove(Session session)
+    {
+        _byId.Remove(session.Id);
+        _entryCount -= session.EntryCount;
     }
 
     private int FreeId()
@@ -158,6 +183,9 @@ public sealed class FetchSessions(int slots, Prng random)
 
         public int Count => _byKey.Count;
 
+        /// <summary>The partitions, of which each with a long topic name counts as several.</summary>
+        public long EntryCount { get; private set; }
+
         public IEnumerable<SessionPart> InOrder => _order;
 
         /// <summary>Adds a partition or updates its fetch parameters.</summary>
@@ -167,6 +195,7 @@ public sealed class FetchSessions(int slots, Prng random)
             {
                 node = _order.AddLast(new SessionPart(key));
                 _byKey.Add(key, node);
+                EntryCount += EntriesOf(key);
             }
             node.Value.Spec = spec;
             return node.Value;
@@ -178,6 +207,7 @@ public sealed class FetchSessions(int slots, Prng random)
             {
                 node.Value.IsForgotten = true;
                 _order.Remove(node);
+                EntryCount -= EntriesOf(key);
             }
         }
 
@@ -191,6 +221,8 @@ public sealed class FetchSessions(int slots, Prng random)
         }
 
         public void AdvanceEpoch() => NextEpoch = EpochAfter(NextEpoch);
+
+        private static int EntriesOf(FetchKey key) => 1 + (key.Topic.Length / MemoryBudget.TextBytesPerEntry);
     }
 
     /// <summary>One partition of a fetch session: its fetch parameters and the offsets last sent.</summary>

@@ -33,7 +33,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(NodeContext node, GroupCoord
         {
             Respond(later, new(ErrorCode.TopicAuthorizationFailed, access.Lacks(AclResource.Topic, topic)));
         }
-        else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config) is { } refusal)
+        else if (ConsumerHeartbeatRules.Refusal(request, coordinator.Config, node.Image) is { } refusal)
         {
             Respond(later, refusal);
         }

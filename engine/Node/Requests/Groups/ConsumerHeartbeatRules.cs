@@ -1,5 +1,6 @@
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Groups;
 using Testbed.Wire;
 using Testbed.Wire.Messages;
@@ -11,7 +12,7 @@ internal static class ConsumerHeartbeatRules
 {
     /// <summary>Returns the error response for an invalid request, or null for a valid one.</summary>
     public static HeartbeatResult? Refusal(
-        ConsumerGroupHeartbeatRequest request, GroupCoordinatorConfig terms)
+        ConsumerGroupHeartbeatRequest request, GroupCoordinatorConfig terms, MetadataImage image)
     {
         if (Problem(request) is { } problem)
         {
@@ -24,14 +25,19 @@ internal static class ConsumerHeartbeatRules
                 $"this broker has no assignor '{Quoted(assignor)}', only "
                 + string.Join(", ", terms.Assignors));
         }
-        if (request.SubscribedTopicRegex is { Length: > 0 } pattern
-            && TopicPattern.Parse(pattern, out var reason) is null)
+        if (request.SubscribedTopicRegex is not { Length: > 0 } pattern)
+        {
+            return null;
+        }
+        if (TopicPattern.Parse(pattern, out var reason) is not { } parsed)
         {
             return new HeartbeatResult(
                 ErrorCode.InvalidRegularExpression,
                 $"'{Quoted(pattern)}' is not a valid RE2 regular expression: {reason}");
         }
-        return null;
+        return parsed.IsAffordable(image.Topics.Select(static topic => topic.Name)) ? null : new(
+            ErrorCode.InvalidRegularExpression,
+            $"matching '{Quoted(pattern)}' takes more than {Limits.SearchSteps} steps; simplify it");
     }
 
     private static string Quoted(string text) =>

@@ -18,11 +18,13 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
         {
             ErrorCode = coordinator.IsLoading ? ErrorCode.CoordinatorLoadInProgress : ErrorCode.None,
         };
+        var states = request.StatesFilter.ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var types = request.TypesFilter.ToHashSet(StringComparer.OrdinalIgnoreCase);
         var seesAll = exchange.Access.Covers(AclResource.Cluster);
         foreach (var group in coordinator.Loaded.SelectMany(static one => one.Groups.All))
         {
-            if (Matches(request.StatesFilter, group.Members.StateName)
-                && Matches(request.TypesFilter, group.Members.GroupType)
+            if (Matches(states, group.Members.StateName)
+                && Matches(types, group.Members.GroupType)
                 && (seesAll || exchange.Access.Covers(AclResource.Group, group.Id)))
             {
                 response.Groups.Add(Describe(group));
@@ -40,7 +42,6 @@ internal sealed class ListGroupsHandler(GroupCoordinator coordinator) : RequestH
     };
 
     /// <summary>Whether the value matches the filter. An empty filter matches every value.</summary>
-    private static bool Matches(List<string> filter, string value) =>
-        filter.Count == 0
-        || filter.Exists(wanted => wanted.Equals(value, StringComparison.OrdinalIgnoreCase));
+    private static bool Matches(HashSet<string> filter, string value) =>
+        filter.Count == 0 || filter.Contains(value);
 }

@@ -34,6 +34,7 @@ internal sealed class PendingProduce(
     private readonly List<ProduceResponsePartitionProduceResponse?> _waiting = [];
     private int _missing;                 // the number of appends without a result
     private int _unwritten;
+    private int _recordErrorsLeft = Limits.RecordErrorsPerResponse;
     private bool _isComplete;             // all partitions of the request have been added
     private bool _hasResponse;
     private bool _hasError;
@@ -63,8 +64,9 @@ internal sealed class PendingProduce(
             return;
         }
         Fail(reply, outcome.Error, outcome.Message);
-        foreach (var flaw in outcome.RecordErrors)
+        foreach (var flaw in outcome.RecordErrors.Take(_recordErrorsLeft))
         {
+            _recordErrorsLeft--;
             reply.RecordErrors.Add(new ProduceResponseBatchIndexAndErrorMessage
             {
                 BatchIndex = flaw.BatchIndex,

@@ -28,6 +28,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
     private const short FirstVersionWithTopicIds = 13;
     private const string NotAdded = "the partition is not part of the producer's ongoing transaction";
     private const string NotVerified = "the transaction coordinator has not confirmed the write yet";
+    private const string NoRoom = "the broker has no memory left for the state of a new producer";
     private const string OutsideTransaction = "the batch is not transactional, but a transaction is open";
 
     private readonly NodeContext _node;
@@ -56,7 +57,7 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         }
         else
         {
-            AppendAll(exchange, request, null);
+            _ = AppendAll(exchange, request, null);
         }
     }
 
@@ -96,15 +97,17 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         }
         else
         {
-            AppendAll(exchange, request, first);
+            _ = AppendAll(exchange, request, first);
         }
     }
 
-    private void AppendAll(Exchange exchange, ProduceRequest request, Verification? first)
+    /// <summary>Pauses between batches, because a small request can take minutes to decompress.</summary>
+    private async EngineTask AppendAll(Exchange exchange, ProduceRequest request, Verification? first)
     {
         var pending = new PendingProduce(_node, exchange, _waiting, request.Acks);
         var access = exchange.Access;
         var refusal = RequestRefusal(request, access);
+        var (isFirst, resumedTicks) = (true, (long?)null);
         foreach (var topic in request.TopicData)
         {
             pending.AddTopic(topic.Name, topic.TopicId);
@@ -112,6 +115,18 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             var isDenied = refusal == ErrorCode.None && _node.IsDenied(access, topic.Name, topicId);
             foreach (var part in topic.PartitionData)
             {
+                if (!isFirst && _node.Shard.ShouldYield())
+                {
+                    Charge(exchange, resumedTicks);
+                    _node.Shard.Trace.Mark("produce-paused");
+                    exchange.HoldLaterBack();
+                    await _node.Shard.Yield();
+                    exchange.LetLaterStart();
+                    resumedTicks = _node.Shard.ReadWorkClock();
+                    refusal = exchange.Scheduler.IsReady ? refusal : ErrorCode.NotLeaderOrFollower;
+                    isDenied = refusal == ErrorCode.None && _node.IsDenied(access, topic.Name, topicId);
+                }
+                isFirst = false;
                 var error = isDenied ? ErrorCode.TopicAuthorizationFailed : refusal;
                 var partition = error == ErrorCode.None
                     ? _node.Find(topic.Name, topicId, part.Index, out error)
@@ -122,7 +137,17 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                 pending.AddPartition(part.Index, partition, outcome);
             }
         }
+        Charge(exchange, resumedTicks);
         pending.Complete(request.TimeoutMs);
+    }
+
+    /// <summary>Counts the time since a pause for the request quota.</summary>
+    private void Charge(Exchange exchange, long? resumedTicks)
+    {
+        if (resumedTicks is { } began)
+        {
+            exchange.TimeQuota?.Spend(_node.Shard.Now, _node.Shard.ReadWorkClock() - began);
+        }
     }
 
     private static Uuid? IdOf(ProduceRequestTopicProduceData topic, short version) =>
@@ -248,6 +273,8 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
         }
         return verdict.Kind switch
         {
+            SequenceVerdictKind.Append when !HasRoomFor(new ProducerId(batch.ProducerId), partition) =>
+                ProduceOutcome.Refused(ErrorCode.NotEnoughReplicas, NoRoom, Offset.None),
             SequenceVerdictKind.Append => Write(attempt.Exchange, partition, records, facts),
             SequenceVerdictKind.Duplicate => Known(partition, verdict),
             SequenceVerdictKind.OutOfOrder => ProduceOutcome.Refused(
@@ -255,6 +282,11 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
             _ => ProduceOutcome.Refused(ErrorCode.InvalidProducerEpoch, null, partition.Log.StartOffset),
         };
     }
+
+    private bool HasRoomFor(ProducerId producer, Partition partition) =>
+        producer.Value < 0
+        || partition.Log.Producers.Find(producer) is not null
+        || _node.Shard.MeasurePressure() < MemoryPressure.Critical;
 
     /// <summary>Checks a batch against its producer's transaction. Returns null if it may pass.</summary>
     private ProduceOutcome? TransactionRefusal(in Attempt attempt, Partition partition, RecordBatch batch)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Settings;
@@ -14,25 +15,26 @@ namespace Testbed.Node.Requests.Reading;
 /// </summary>
 public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<DescribeConfigsRequest>
 {
-    private static AdminError TooMany { get; } = new(
+    private int EntriesMax => (int)long.Min(
+        Limits.ConfigEntriesPerResponse, node.Shard.Memory.CacheBytes / MemoryBudget.EntryBytes);
+
+    private AdminError TooMany => field ??= new(
         ErrorCode.PolicyViolation,
-        $"one response has at most {Limits.ConfigEntriesPerResponse} settings of groups "
+        $"one response has at most {EntriesMax} settings of groups "
             + "and of resources that are named repeatedly; name each once, and fewer groups at a time");
 
     protected override void Handle(Exchange exchange, DescribeConfigsRequest request)
     {
         var response = new DescribeConfigsResponse();
-        var allowance = new ConfigAllowance(Limits.ConfigEntriesPerResponse);
+        var allowance = new ConfigAllowance(EntriesMax);
         foreach (var resource in request.Resources)
         {
             var named = new ConfigResource((ConfigResourceType)resource.ResourceType, resource.ResourceName);
             var error = AdminError.Denial(exchange.Access, named)
                 ?? (allowance.Admits(named) ? null : TooMany);
-            var result = error is null
-                ? Describe(resource, exchange.Version, request)
-                : Refused(resource, error);
-            allowance.OnDescribed(result.Configs.Count);
-            response.Results.Add(result);
+            response.Results.Add(error is null
+                ? Describe(resource, exchange.Version, request, allowance)
+                : Refused(resource, error));
         }
         exchange.Respond(response);
     }
@@ -47,7 +49,10 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
     };
 
     private DescribeConfigsResponseResult Describe(
-        DescribeConfigsRequestResource resource, short version, DescribeConfigsRequest request)
+        DescribeConfigsRequestResource resource,
+        short version,
+        DescribeConfigsRequest request,
+        ConfigAllowance allowance)
     {
         var result = new DescribeConfigsResponseResult
         {
@@ -62,10 +67,13 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             result.ErrorMessage = error.Code == ErrorCode.UnknownTopicOrPartition ? null : error.Message;
             return result;
         }
+        var keys = resource.ConfigurationKeys?.ToHashSet(StringComparer.Ordinal);
         foreach (var entry in entries)
         {
+            allowance.OnDescribed(1);    // an entry that the keys leave out has taken its time too
+
             // A null or empty key list requests all configs.
-            if (resource.ConfigurationKeys is not { Count: > 0 } keys || keys.Contains(entry.Name))
+            if (keys is not { Count: > 0 } || keys.Contains(entry.Name))
             {
                 result.Configs.Add(ToResponse(entry, version, request));
             }

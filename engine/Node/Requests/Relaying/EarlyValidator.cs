@@ -16,6 +16,7 @@ namespace Testbed.Node.Requests.Relaying;
 internal sealed class EarlyValidator(IShard shard, IShard mainShard)
 {
     private const int TopicsMax = 1_024;
+    private const int EntriesMax = 10_000;
     private const int UnpackedAtOnceMaxBytes = 4 * 1024 * 1024;    // each shard keeps such a buffer
 
     private readonly Dictionary<(string Name, Uuid Id), (ProduceRules Given, ProduceRules Own)> _rules = [];
@@ -63,7 +64,7 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
         }
         try
         {
-            var reader = new WireReader(frame);
+            var reader = new WireReader(frame) { EntriesMax = EntriesMax };
             var version = RequestFrame.ReadHeader(ref reader).RequestApiVersion;
             return ApiCatalogue.Of(ApiKey.Produce).Has(version)
                 ? (ProduceRequest.Read(ref reader, version), version)
@@ -71,14 +72,15 @@ internal sealed class EarlyValidator(IShard shard, IShard mainShard)
         }
         catch (MalformedMessageException)
         {
-            return null;    // the main shard reports it
+            return null;    // the main shard decides
         }
     }
 
     private BatchFacts? FactsOf(ReadOnlySpan<byte> records, ProduceRules? rules, short version)
     {
         // The main shard rewrites the batches of other topics, with its clock or the decompressed records.
-        if (rules is not { TimestampType: TimestampType.CreateTime, Codec: null })
+        // It also takes the rest of a long validation, because it can pause between batches.
+        if (rules is not { TimestampType: TimestampType.CreateTime, Codec: null } || shard.ShouldYield())
         {
             return null;
         }

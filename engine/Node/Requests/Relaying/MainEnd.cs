@@ -49,6 +49,9 @@ internal sealed class MainEnd : IConnection, IWork
     /// <summary>The size of the unfinished request, as last reported.</summary>
     public int PartialBytes { get => _close is null ? field : 0; private set; }
 
+    /// <summary>The memory for the unfinished request, as last reported.</summary>
+    public long ReservedBytes { get; private set; }
+
     public void Send(Lease lease, int start, int count) => Add(new(lease, null, start, count));
 
     public void SendFile(FileRange range) => Add(new(null, range.File.Lend(), range.Offset, range.Count));
@@ -87,7 +90,7 @@ internal sealed class MainEnd : IConnection, IWork
 
     public void OnReport(SocketReport report)
     {
-        (_closed, PartialBytes) = (report.Closed, report.PartialBytes);
+        (_closed, PartialBytes, ReservedBytes) = (report.Closed, report.PartialBytes, report.ReservedBytes);
         var hadOutput = UnsentBytes > 0;
         ReleaseUpTo(report.Closed is null ? report.SentBytes : _queuedBytes);
         if (hadOutput && UnsentBytes == 0 && _close is null)

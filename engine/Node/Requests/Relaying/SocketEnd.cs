@@ -14,6 +14,7 @@ internal sealed class SocketEnd(
     : IConnectionSink, IWork
 {
     private const int QuietMaxMs = 100;    // a slow request must not look like an idle connection
+    private const int UnreportedMaxBytes = 1024 * 1024;    // the main shard learns of a larger buffer at once
 
     private readonly FrameAssembler _frames = new(shard.Buffers, frameMaxBytes);
     private readonly EarlyValidator _validator = new(shard, mainShard);
@@ -22,6 +23,7 @@ internal sealed class SocketEnd(
     private long _lentBytes;
     private long _queuedBytes;
     private long _sentBytes;
+    private long _reservedBytes;
     private Instant _quietUntil;
     private CloseReason? _closed;
     private MalformedReason? _malformed;
@@ -55,6 +57,7 @@ internal sealed class SocketEnd(
     {
         _frames.OnReceived(count);
         _hasReceived = true;
+        var reportAbove = Math.Max(_reservedBytes, UnreportedMaxBytes);
         try
         {
             while (_frames.TryTake(out var frame))
@@ -64,12 +67,14 @@ internal sealed class SocketEnd(
                 _lentBytes += frame.SizeBytes;
             }
             _frames.ReleaseIfIdle();
+            _reservedBytes = _frames.ReservedBytes;
         }
         catch (MalformedMessageException malformed)
         {
             _malformed = malformed.Reason;
         }
-        if (_unreported.Count > 0 || _malformed is not null || ReportsEachReceive || shard.Now >= _quietUntil)
+        if (_unreported.Count > 0 || _malformed is not null || ReportsEachReceive || shard.Now >= _quietUntil
+            || _reservedBytes > reportAbove)
         {
             _quietUntil = shard.Now.PlusMs(QuietMaxMs);
             ReportLater();
@@ -128,6 +133,7 @@ internal sealed class SocketEnd(
         {
             HasReceived = _hasReceived,
             PartialBytes = _frames.PartialBytes,
+            ReservedBytes = _reservedBytes,
             Malformed = _malformed,
         };
         (_isReportDue, _hasReceived) = (false, false);
@@ -186,6 +192,8 @@ internal readonly record struct SocketReport(RelayedRequest[] Requests, long Sen
     public bool HasReceived { get; init; }
 
     public int PartialBytes { get; init; }
+
+    public long ReservedBytes { get; init; }
 
     public MalformedReason? Malformed { get; init; }
 }

@@ -23,7 +23,8 @@ internal sealed class ListTransactionsHandler(NodeContext node, TransactionCoord
     {
         var hasPattern = request.TransactionalIdPattern is { Length: > 0 };
         var pattern = hasPattern ? TopicPattern.Parse(request.TransactionalIdPattern!, out _) : null;
-        if (coordinator.IsLoading || (hasPattern && pattern is null))
+        var ids = coordinator.Loaded.SelectMany(static one => one.Table.All, static (_, one) => one.Key);
+        if (coordinator.IsLoading || (hasPattern && pattern?.IsAffordable(ids) != true))
         {
             return new ListTransactionsResponse
             {

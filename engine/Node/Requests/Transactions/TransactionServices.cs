@@ -1,5 +1,6 @@
 using Testbed.Node.Coordinators;
 using Testbed.Node.Requests.Admin;
+using Testbed.Node.Requests.Bounds;
 
 namespace Testbed.Node.Requests.Transactions;
 
@@ -20,6 +21,7 @@ internal sealed class TransactionServices
         _coordinator = new TransactionCoordinator(node, ids, _markers);
         var adding = new AddPartitionsHandler(node, _coordinator);
         Verifier = new WriteVerifier(node, adding, guards);
+        node.Bounds.Coordinators = new CoordinatorRoom(node, groups, _coordinator);
 
         served.Add(new InitProducerIdHandler(node, ids, _coordinator));
         served.Add(adding);

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
 
-namespace Testbed.Node.Requests;
+namespace Testbed.Node.Requests.Bounds;
 
 /// <summary>
 /// Bounds the bytes of the requests that have arrived only in part (queued.max.request.bytes). At the limit
@@ -27,10 +27,8 @@ internal sealed class PartialRequests(IShard shard, long maxBytes)
         // One request may exceed the limit, because it could otherwise never arrive.
         while (_bytes > maxBytes && _oldestFirst.Count > 1)
         {
-            var oldest = _oldestFirst.First!.Value.Connection;
             shard.Trace.Mark("server-partial-request-dropped");
-            shard.Trace.Emit(new LoginRefused(oldest.Policy.Name, oldest.Remote.Host, Problem));
-            oldest.Close(CloseReason.Local);
+            _oldestFirst.First!.Value.Connection.TurnAway(Problem);
         }
     }
 

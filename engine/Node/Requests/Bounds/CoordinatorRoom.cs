@@ -1,0 +1,119 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Text;
+using Testbed.Foundation;
+using Testbed.Node.Controller;
+using Testbed.Node.Coordinators;
+using Testbed.Node.Groups;
+using Testbed.Node.Requests.Security;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
+
+namespace Testbed.Node.Requests.Bounds;
+
+/// <summary>
+/// Refuses a request if the coordinators have no memory for the state that it would add. Such state outlives
+/// the connection and a restart. Existing members and producers keep working.
+/// </summary>
+internal sealed class CoordinatorRoom(
+    NodeContext node, GroupCoordinator groups, TransactionCoordinator transactions)
+{
+    /// <summary>A larger request counts as new state, even if it replaces older state.</summary>
+    private const int SmallRequestBytes = 64 * 1024;
+
+    /// <summary>The coordinator compares each protocol with each protocol of each other member.</summary>
+    private const int ProtocolsMax = 100;
+
+    private readonly MemoryBudget _memory = node.Shard.Memory;
+
+    /// <summary>Returns true if the request may run. Otherwise responds with the refusal.</summary>
+    public bool Admit(Exchange exchange, IRequest request)
+    {
+        if (Refusal(request, exchange.RequestBytes) is not { } refusal)
+        {
+            return true;
+        }
+        exchange.Report($"{request.ApiKey}: {refusal.Message}");    // most of these responses have no message
+        var denials = new Denials(exchange.Access, refusal.Code, refusal.Message, isOfController: false);
+        exchange.Respond(denials.Respond(request));
+        return false;
+    }
+
+    private AdminError? Refusal(IRequest request, int bytes) => request switch
+    {
+        JoinGroupRequest { Protocols.Count: > ProtocolsMax } => new(
+            ErrorCode.InconsistentGroupProtocol, $"a member may offer at most {ProtocolsMax} protocols"),
+        JoinGroupRequest join => OfMember(join.GroupId, bytes, isNew: join.MemberId.Length == 0),
+        ConsumerGroupHeartbeatRequest { MemberEpoch: HeartbeatCommand.Joins } beat =>
+            OfMember(beat.GroupId, bytes, isNew: true),
+        ConsumerGroupHeartbeatRequest { MemberEpoch: > 0, SubscribedTopicNames: not null } beat =>
+            OfMember(beat.GroupId, bytes, isNew: false),
+        SyncGroupRequest when bytes > _memory.GroupBytes => TooLarge(ErrorCode.GroupMaxSizeReached),
+        SyncGroupRequest when bytes > SmallRequestBytes => From(MemoryPressure.Critical),
+        OffsetCommitRequest commit => OfOffsets(commit.GroupId, bytes, commit.Topics.SelectMany(
+            static topic => topic.Partitions,
+            (topic, part) => At(topic.Name, topic.TopicId, part.PartitionIndex))),
+        TxnOffsetCommitRequest commit => OfOffsets(commit.GroupId, bytes, commit.Topics.SelectMany(
+            static topic => topic.Partitions,
+            (topic, part) => At(topic.Name, topic.TopicId, part.PartitionIndex))),
+        InitProducerIdRequest { TransactionalId: { } id }
+            when transactions.Find(id, out _) is { } found && found.Table.Find(id) is null =>
+            From(MemoryPressure.High),
+        _ => null,
+    };
+
+    /// <summary>Assumes that each member's records are as large as this member's request.</summary>
+    private AdminError? OfMember(string groupId, int bytes, bool isNew)
+    {
+        if (groups.Find(groupId, out _) is not { } found)
+        {
+            return null;
+        }
+        var group = found.Groups.Find(groupId);
+        var count = (isNew ? 1L : 0) + group?.Members switch
+        {
+            ClassicMembers classic => classic.Group.Members.Count,
+            ConsumerMembers consumers => consumers.Group.Members.Count,
+            _ => 0,
+        };
+        return long.Max(count, 1) * bytes > _memory.GroupBytes ? TooLarge(ErrorCode.GroupMaxSizeReached)
+            : group is null ? From(MemoryPressure.High)
+            : isNew || bytes > SmallRequestBytes ? From(MemoryPressure.Critical)
+            : null;
+    }
+
+    /// <summary>Each offset's record repeats the group id, as does its tombstone.</summary>
+    private AdminError? OfOffsets(string groupId, int bytes, IEnumerable<TopicPartition> partitions)
+    {
+        if (groups.Find(groupId, out _) is not { } found)
+        {
+            return null;
+        }
+        var stored = found.Groups.Find(groupId)?.Offsets;
+        var (count, newCount) = (0L, 0L);
+        foreach (var partition in partitions)
+        {
+            count++;
+            newCount += stored?.Find(partition) is null ? 1 : 0;
+        }
+        if (newCount > 0)
+        {
+            count = long.Max(count, newCount + (stored?.Count ?? 0) + found.Groups.Pending.Of(groupId).Count);
+        }
+        return bytes + (count * Encoding.UTF8.GetByteCount(groupId)) > _memory.GroupBytes
+                ? TooLarge(ErrorCode.InvalidCommitOffsetSize)
+            : stored is null ? From(MemoryPressure.High)
+            : newCount > 0 || bytes > SmallRequestBytes ? From(MemoryPressure.Critical)
+            : null;
+    }
+
+    private TopicPartition At(string topic, Uuid id, int index) =>
+        new(id.IsZero ? topic : node.Image.Topic(id)?.Name ?? "", index);
+
+    private AdminError TooLarge(ErrorCode error) =>
+        new(error, $"the group's records would exceed {_memory.GroupBytes} bytes, {_memory.Origin}");
+
+    private AdminError? From(MemoryPressure level) => node.Shard.MeasurePressure() < level ? null : new(
+        ErrorCode.CoordinatorNotAvailable,
+        $"the stored state has reached {_memory.Origin}; delete unused groups or topics, or add memory");
+}
