@@ -72,6 +72,16 @@ internal sealed class NodeBench
 
     public long ClientWallMs => _clientShard.WallMs;
 
+    public SimNode Machine => World.Node(Broker);
+
+    /// <summary>Restarts the node with the limits of this heap.</summary>
+    public NodeBench WithHeap(int mebibytes)
+    {
+        Machine.Memory = new MemoryBudget(mebibytes * 1024L * 1024);
+        Restart();
+        return this;
+    }
+
     public RawClient Connect(int port = BrokerPort)
     {
         var client = new RawClient(_clientShard, new NetworkAddress("n1", port));

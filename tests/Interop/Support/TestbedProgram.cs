@@ -11,7 +11,7 @@ internal static class TestbedProgram
 {
     public const string AnyPort = "listeners=PLAINTEXT://127.0.0.1:0";
 
-    public static string Assembly { get; } = Find();
+    public static string Assembly { get; } = Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Find();
 
     /// <summary>`testbed start` with these settings, each as name=value. HTTP gets a free port.</summary>
     public static CommandLine Start(IEnumerable<string> settings) =>
