@@ -7,6 +7,15 @@ namespace Testbed.Runner;
 /// <summary>Validates combinations of flags, with the same error messages for all commands.</summary>
 internal static class FlagRules
 {
+    /// <summary>Prints a warning on standard error of the running command.</summary>
+    public static void Warn(this ParseResult parsed, string? warning)
+    {
+        if (warning is not null)
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"warning: {warning}");
+        }
+    }
+
     /// <summary>Returns true if the user gave the flag. A boolean flag set to false does not count.</summary>
     public static bool IsGiven(CommandResult result, Option flag) =>
         result.GetResult(flag) is not (null or OptionResult { Implicit: true })

@@ -16,6 +16,7 @@ internal sealed class ConfigsCommand
 {
     private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
+    private readonly ParseResult _parsed;
     private readonly ClusterTarget _target;
     private readonly ConfigsPrinter _printer;
     private readonly ConfigEntity _entity;
@@ -24,6 +25,7 @@ internal sealed class ConfigsCommand
 
     private ConfigsCommand(ConfigsFlags flags, Output output, ParseResult parsed)
     {
+        _parsed = parsed;
         _target = flags.Client.Target(parsed);
         _printer = new ConfigsPrinter(output, parsed.GetValue(flags.Json), parsed.GetValue(flags.All));
         _entity = flags.Entity(parsed);
@@ -78,6 +80,13 @@ internal sealed class ConfigsCommand
             await ThrowIfMissing(session, name, cancel);
         }
         _printer.Print(_entity.Kind, described);
+        var missing = new MissingBrokers(session, cancel);
+        _parsed.Warn(_entity switch
+        {
+            (ConfigResourceKind.Broker, null) => await missing.Warning("their settings are left out"),
+            (ConfigResourceKind.Group, null) => await missing.OfGroups(),
+            _ => null,
+        });
     }
 
     /// <summary>

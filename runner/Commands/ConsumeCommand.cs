@@ -121,6 +121,12 @@ internal sealed class ConsumeCommand
             if (_timeoutMs is { } timeoutMs)
             {
                 waitMs = Math.Min(PollMs, timeoutMs - sinceRecord.ElapsedMilliseconds);
+                if (waitMs <= 0 && _exitsAtEnd)
+                {
+                    _output.Flush();
+                    throw new CommandException($"--timeout-ms has passed after {_count} records, before the "
+                        + "end of all partitions. Raise it, or see testbed health");
+                }
                 if (waitMs <= 0)
                 {
                     return;

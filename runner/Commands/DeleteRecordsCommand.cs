@@ -34,8 +34,11 @@ internal sealed class DeleteRecordsCommand
 
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
-        var file = new PartitionListFile(_file.Name, parsed.GetValue(_file)!, Example);
-        var offsets = file.Partitions(entry => file.Field(entry, "offset", static it => it.GetInt64()));
+        var file = new PartitionListFile(parsed, _file, Example);
+        var offsets = file.Partitions(
+            entry => file.Field(
+                entry, "offset", static it => it.GetInt64() is >= -1 and var at ? at : (long?)null)!.Value,
+            "offset");
         await using var session = new ClientSession(_client.Target(parsed));
         await session.FindBrokers(cancel);
         var results = await Task.WhenAll(offsets.Select(one => session.Run(

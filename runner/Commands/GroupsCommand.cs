@@ -22,6 +22,7 @@ internal sealed class GroupsCommand
     private readonly GroupsPrinter _printer;
     private readonly GroupsJson? _json;    // null without --json
     private readonly long _timeoutMs;
+    private readonly List<string> _problems = [];    // reported after the other groups are done
 
     private GroupsCommand(GroupsFlags flags, Output output, ParseResult parsed)
     {
@@ -57,7 +58,10 @@ internal sealed class GroupsCommand
             _ => Delete(session, queries, cancel),
         };
         await work;
-        return ExitCode.Ok;
+        _output.Flush();
+        return _problems.Count == 0
+            ? ExitCode.Ok
+            : throw new CommandException(string.Join(Environment.NewLine, _problems));
     }
 
     private async Task<IReadOnlyList<string>> Names(GroupAdminQueries queries) =>
@@ -68,11 +72,32 @@ internal sealed class GroupsCommand
     private async Task<IReadOnlyList<GroupListing>> All(GroupAdminQueries queries)
     {
         var groups = await queries.List();
-        if (await queries.ListWarning() is { } warning)
+        var warning = await queries.ListWarning();
+        if (warning is not null && _parsed.GetValue(_flags.AllGroups))
         {
-            await _output.Error.WriteLineAsync($"warning: {warning}");
+            _problems.Add($"{warning}. Start the brokers, and repeat the command");
+        }
+        else
+        {
+            _parsed.Warn(warning);
         }
         return groups;
+    }
+
+    /// <summary>Works on each group, also after another group has failed.</summary>
+    private async Task ForEach(IEnumerable<string> names, Func<string, Task> work)
+    {
+        foreach (var name in names)
+        {
+            try
+            {
+                await work(name);
+            }
+            catch (CommandException failure)
+            {
+                _problems.Add(failure.Message);
+            }
+        }
     }
 
     /// <summary>
@@ -104,11 +129,21 @@ internal sealed class GroupsCommand
         var withState = FlagRules.IsGiven(_parsed.CommandResult, _flags.State);
         var isVerbose = _parsed.GetValue(_flags.Verbose);
         var described = new List<(GroupDescription, IReadOnlyList<GroupProgress>)>();
-        foreach (var name in await Names(queries))
+        await ForEach(await Names(queries), async name =>
         {
             var group = await queries.Describe(name);
             var needsProgress = _json is not null || (!withMembers && !withState);
-            described.Add((group, needsProgress ? await queries.Progress(group) : []));
+            var progress = needsProgress ? await queries.Progress(group) : [];
+            described.Add((group, progress));
+            if (progress.FirstOrDefault(static one => one.End is null) is { } unknown)
+            {
+                _parsed.Warn($"the lag of group '{name}' is incomplete, because the end of partitions such "
+                    + $"as {unknown.Partition} cannot be read; testbed health shows offline partitions");
+            }
+        });
+        if (described.Count == 0 && _problems.Count > 0)
+        {
+            return;
         }
         if (_json is not null)
         {
@@ -139,25 +174,46 @@ internal sealed class GroupsCommand
     private async Task Reset(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var nowMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
-        var reset = new OffsetsReset(
-            queries, _flags.Reset.Target(_parsed, nowMs), _flags.Reset.File(_parsed), _output.Error);
+        var (file, isDone) = (_flags.Reset.File(_parsed), _parsed.GetValue(_flags.Reset.Execute));
+        var reset = new OffsetsReset(queries, _flags.Reset.Target(_parsed, nowMs), file, _output.Error);
         var plans = new List<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)>();
-        foreach (var name in await Names(queries))
+        var names = await Names(queries);
+        names = file is not null && _parsed.GetValue(_flags.AllGroups) ? NamedBy(file, names) : names;
+        await ForEach(names, async name =>
         {
             if (await queries.Find(name) is { Members.Count: > 0 } group)
             {
-                throw new CommandException($"group '{name}' is {group.State}: offsets can be reset only when "
-                    + "it has no active members. To list them: "
+                throw new CommandException($"Assignments can only be reset if the group '{name}' is "
+                    + $"inactive, but the current state is {group.State}. Stop its members. To list them: "
                     + $"testbed groups --describe --members --group {name}");
             }
-            plans.Add((name, await reset.Plan(name, _flags.Topics(_parsed))));
-        }
-        var isDone = _parsed.GetValue(_flags.Reset.Execute);
-        foreach (var (name, offsets) in plans.Where(_ => isDone))
+            var offsets = await reset.Plan(name, _flags.Topics(_parsed));
+            if (isDone)
+            {
+                await Set(session, name, offsets, cancel);
+            }
+            plans.Add((name, offsets));
+        });
+        if (plans.Count > 0 || _problems.Count == 0)
         {
-            await Set(session, name, offsets, cancel);
+            Print(plans, isDone);
         }
-        Print(plans, isDone);
+    }
+
+    /// <summary>Returns those of the cluster's groups that have lines in the file.</summary>
+    private List<string> NamedBy(OffsetsFile file, IReadOnlyList<string> all)
+    {
+        if (all.Count != 1 && !file.Groups.Any())
+        {
+            throw file.Mistake("no line names its group; give --group instead of --all-groups");
+        }
+        _problems.AddRange(file.Groups.Except(all).Select(static name =>
+            $"group '{name}' of the file does not exist; name it with --group to create it"));
+        foreach (var name in all.Where(name => file.Of(name) is null))
+        {
+            _parsed.Warn($"no line is for group '{name}', so it keeps its offsets");
+        }
+        return [.. all.Where(name => file.Of(name) is not null)];
     }
 
     private async Task Set(
@@ -182,7 +238,7 @@ internal sealed class GroupsCommand
     {
         if (_parsed.GetValue(_flags.Reset.Export))
         {
-            _printer.PrintExport(plans);
+            _printer.PrintExport(plans, withGroup: _parsed.GetValue(_flags.Groups)!.Distinct().Count() != 1);
         }
         else if (_json is not null)
         {
@@ -204,7 +260,6 @@ internal sealed class GroupsCommand
     {
         var partitions = await queries.Partitions(_flags.Topics(_parsed));
         var done = new List<string>();
-        var problems = new List<string>();
         foreach (var name in await Names(queries))
         {
             var result = await session.Run(
@@ -218,25 +273,21 @@ internal sealed class GroupsCommand
                 }
                 continue;
             }
-            problems.AddRange(result.Refused.Select(one =>
+            _problems.AddRange(result.Refused.Select(one =>
                 $"group '{name}': the offset of {one.Key} was not deleted: {ClientErrors.Words(one.Value)}"));
             if (result.Refused.Count == 0)
             {
-                problems.Add(GroupAdminQueries.Failure(name, result.Error).Message);
+                _problems.Add(GroupAdminQueries.Failure(name, result.Error).Message);
             }
             else if (result.Refused.Count < partitions.Count)
             {
-                problems.Add($"group '{name}': the other offsets are deleted");
+                _problems.Add($"group '{name}': the other offsets are deleted");
             }
         }
         _json?.PrintDeleted(done);
-        if (problems.Count > 0)
-        {
-            throw new CommandException(string.Join(Environment.NewLine, problems));
-        }
     }
 
-    /// <summary>Deletes as many of the groups as possible, then reports the first failure.</summary>
+    /// <summary>Deletes as many of the groups as possible, then reports all failures.</summary>
     private async Task Delete(ClientSession session, GroupAdminQueries queries, CancellationToken cancel)
     {
         var deleted = new List<string>();
@@ -265,9 +316,7 @@ internal sealed class GroupsCommand
                 ? $"Deletion of requested consumer groups ({names}) was successful."
                 : $"These consumer groups were deleted successfully: {names}");
         }
-        if (failures.Count > 0)
-        {
-            throw GroupAdminQueries.Failure(failures[0].Id, failures[0].Error, failures[0].Message);
-        }
+        _problems.AddRange(
+            failures.Select(static one => GroupAdminQueries.Failure(one.Id, one.Error, one.Message).Message));
     }
 }

@@ -66,8 +66,8 @@ internal sealed class LeaderElectionCommand
     private async Task<int> Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
         var kind = Enum.Parse<LeaderElectionType>(parsed.GetRequiredValue(_kind), ignoreCase: true);
-        List<TopicPartition>? partitions = parsed.GetValue(_file) is { } path
-            ? [.. new PartitionListFile(_file.Name, path, Example).Partitions(static _ => 0).Keys]
+        List<TopicPartition>? partitions = parsed.GetValue(_file) is not null
+            ? [.. new PartitionListFile(parsed, _file, Example).Partitions(static _ => 0).Keys]
             : parsed.GetValue(_topic) is { } topic ? [new(topic, parsed.GetValue(_partition)!.Value)]
             : null;
         await using var session = new ClientSession(_client.Target(parsed));

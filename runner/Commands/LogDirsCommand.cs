@@ -55,6 +55,10 @@ internal sealed class LogDirsCommand
         var brokers = parsed.GetValue(_brokers) is [_, ..] ids
             ? await queries.Brokers(ids)
             : await queries.Brokers();
+        if (parsed.GetValue(_brokers) is not [_, ..])
+        {
+            parsed.Warn(await new MissingBrokers(session, cancel).Warning("their directories are left out"));
+        }
         var topics = (parsed.GetValue(_topics) ?? "")
             .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         var results =

@@ -51,7 +51,8 @@ internal sealed class QuorumDescribeCommand
         await using var session = new ClientSession(client.Target(parsed));
         var cluster =
             await session.Query(admin => admin.DescribeCluster(ClientSession.QueryTimeoutMs), cancel);
-        var quorum = await session.Query(admin => admin.DescribeQuorum(ClientSession.QueryTimeoutMs), cancel);
+        var quorum = await session.Query(
+            it => it.DescribeQuorum(ClientSession.QueryTimeoutMs), ClientSession.QueryTimeoutMs, cancel);
         if (!quorum.Voters.Any(voter => voter.Id == quorum.Leader))
         {
             throw new CommandException("the controllers have no leader at the moment; try again, and if that "

@@ -218,6 +218,8 @@ internal sealed class ReassignCommand(
         Say($"Clearing topic-level throttles on topic{(topics.Count == 1 ? "" : "s")} "
             + $"{string.Join(',', topics)}");
         await _throttles.Remove(brokers, topics);
+        parsed.Warn(await new MissingBrokers(session, cancel)
+            .Warning("their throttles stay until you repeat --verify after their start"));
     }
 
     private async Task<int> List()

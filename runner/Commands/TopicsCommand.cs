@@ -18,6 +18,7 @@ internal sealed class TopicsCommand
 {
     private const long TimeoutMs = ClientSession.ChangeTimeoutMs;
 
+    private readonly Output _output;
     private readonly ClusterTarget _target;
     private readonly TopicsPrinter _printer;
     private readonly TopicsVerb _verb;
@@ -34,6 +35,7 @@ internal sealed class TopicsCommand
 
     private TopicsCommand(TopicsFlags flags, Output output, ParseResult parsed)
     {
+        _output = output;
         _target = flags.Client.Target(parsed);
         _printer = new TopicsPrinter(output, parsed.GetValue(flags.Json));
         _verb = flags.Verb(parsed);
@@ -123,6 +125,11 @@ internal sealed class TopicsCommand
     {
         var known = await Known(queries);
         var configs = await queries.Configs(known);
+        foreach (var failed in configs.Where(static one => one.Error != ErrorCode.None).Take(1))
+        {
+            await _output.Error.WriteLineAsync($"warning: the settings of topics such as '{failed.Name}' are "
+                + $"left out: {ClientErrors.Words(failed.Error, failed.Message)}");
+        }
         var whole = known;
         try
         {

@@ -48,11 +48,14 @@ internal sealed class TransactionsCommand(Output output)
             duration, pattern,
         };
         return WithAction(command, async (parsed, queries, printer) =>
+        {
             printer.PrintList(await queries.List(new TransactionListFilter
             {
                 DurationMs = parsed.GetValue(duration) is >= 0 and var ms ? ms : null,
                 IdPattern = parsed.GetValue(pattern),
-            })));
+            }));
+            parsed.Warn(await queries.ListWarning());
+        });
     }
 
     private Command Describe()

@@ -14,23 +14,10 @@ namespace Testbed.Runner;
 internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, CancellationToken cancel)
 {
     public Task<IReadOnlyList<GroupListing>> List() =>
-        session.Query(admin => admin.ListGroups(timeoutMs), cancel);
+        session.Query(admin => admin.ListGroups(timeoutMs), timeoutMs, cancel);
 
     /// <summary>Returns why <see cref="List"/> may lack groups, or null if it has all.</summary>
-    public async Task<string?> ListWarning()
-    {
-        var cluster = await session.Run(
-            client => new Admin(client).DescribeCluster(timeoutMs, withFenced: true), cancel);
-        if (cluster.Value?.Brokers.Any(static it => it.IsFenced) != true)
-        {
-            return null;
-        }
-        var topics = await new TopicAdminQueries(session, cancel).List();
-        return topics.FirstOrDefault(static it => it.Name == "__consumer_offsets") is { } offsets
-            && offsets.Partitions.All(static it => it.Leader != NodeId.None)
-                ? null
-                : "brokers are down, and groups whose coordinator is among them are left out";
-    }
+    public Task<string?> ListWarning() => new MissingBrokers(session, cancel).OfGroups();
 
     /// <summary>Describes a group. Returns null if the group does not exist.</summary>
     public async Task<GroupDescription?> Find(string id)
@@ -69,9 +56,9 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
             }
         }
         var progress = new List<GroupProgress>();
-        foreach (var partition in readers.Keys.Union(committed.Keys).Order())
+        var partitions = readers.Keys.Union(committed.Keys).Order().ToList();
+        foreach (var (partition, end) in partitions.Zip(await FindAll(partitions, OffsetFinder.Latest)))
         {
-            var end = await Find(partition, OffsetFinder.Latest);
             progress.Add(new GroupProgress(
                 partition,
                 committed.TryGetValue(partition, out var offset) ? offset : null,
@@ -108,6 +95,18 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
         return [.. partitions];
     }
 
+    /// <summary>Looks up many offsets at once, so that offline partitions share their timeout.</summary>
+    public async Task<List<OffsetLookupResult>> FindAll(List<TopicPartition> partitions, long timestampMs)
+    {
+        const int ConcurrentMax = 256;
+        var found = new List<OffsetLookupResult>();
+        foreach (var some in partitions.Chunk(ConcurrentMax))
+        {
+            found.AddRange(await Task.WhenAll(some.Select(partition => Find(partition, timestampMs))));
+        }
+        return found;
+    }
+
     /// <summary>Looks up an offset by timestamp; see <see cref="OffsetFinder.Find"/>.</summary>
     public Task<OffsetLookupResult> Find(TopicPartition partition, long timestampMs) => session.Run(
         cluster => new Admin(cluster).ListOffset(
@@ -120,7 +119,7 @@ internal sealed class GroupAdminQueries(ClientSession session, long timeoutMs, C
             : new CommandException($"group '{id}': {ClientErrors.Words(error, message)}") { Error = error };
 
     public static CommandException NoSuchGroup(string id) =>
-        new($"group '{id}' does not exist. To list the groups: testbed groups --list");
+        new($"Consumer group '{id}' does not exist. To list the groups: testbed groups --list");
 }
 
 /// <summary>A group's committed offset and lag in one partition.</summary>

@@ -121,13 +121,13 @@ internal sealed class GroupsPrinter(Output output)
 
     /// <summary>Prints the new offsets in the format of <see cref="OffsetsFile"/>.</summary>
     public void PrintExport(
-        IReadOnlyList<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)> plans)
+        IReadOnlyList<(string Group, SortedDictionary<TopicPartition, Offset> Offsets)> plans, bool withGroup)
     {
         foreach (var (group, offsets) in plans)
         {
             foreach (var (partition, offset) in offsets)
             {
-                output.WriteLine(OffsetsFile.Write(plans.Count > 1 ? group : null, partition, offset));
+                output.WriteLine(OffsetsFile.Write(withGroup ? group : null, partition, offset));
             }
         }
     }

@@ -13,10 +13,10 @@ namespace Testbed.Runner;
 /// </summary>
 /// <param name="queries">Queries the cluster.</param>
 /// <param name="target">The position to reset to.</param>
-/// <param name="file">The path given with --from-file, or null.</param>
+/// <param name="file">The file given with --from-file, or null.</param>
 /// <param name="warnings">Receives a warning for each clamped offset.</param>
 internal sealed class OffsetsReset(
-    GroupAdminQueries queries, ResetTarget target, string? file, TextWriter warnings)
+    GroupAdminQueries queries, ResetTarget target, OffsetsFile? file, TextWriter warnings)
 {
     /// <param name="group">The group id. The group need not exist.</param>
     /// <param name="scopes">The partitions to reset; empty for all that have a committed offset.</param>
@@ -24,11 +24,9 @@ internal sealed class OffsetsReset(
         string group, IReadOnlyList<TopicScope> scopes)
     {
         var committed = await queries.Committed(group);
-        var wanted = file is null ? null : OffsetsFile.Read(file, group);
-        if (wanted is { Count: 0 })
-        {
-            throw new CommandException($"--from-file {file}: no line is for group '{group}'");
-        }
+        var wanted = file is null
+            ? null
+            : file.Of(group) ?? throw file.Mistake($"no line is for group '{group}'");
         var partitions = wanted is not null ? await Check([.. wanted.Keys])
             : scopes.Count > 0 ? await queries.Partitions(scopes)
             : [.. committed.Keys];

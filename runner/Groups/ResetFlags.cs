@@ -88,8 +88,8 @@ internal sealed class ResetFlags
         }
     }
 
-    /// <summary>The path of --from-file; null without it.</summary>
-    public string? File(ParseResult parsed) => parsed.GetValue(_file);
+    /// <summary>Reads --from-file; null without it.</summary>
+    public OffsetsFile? File(ParseResult parsed) => parsed.GetValue(_file) is { } path ? new(path) : null;
 
     /// <summary>Returns the target position. Validation ensures that exactly one flag sets it.</summary>
     /// <param name="parsed">The command line.</param>
@@ -127,10 +127,11 @@ internal sealed class ResetFlags
         }
         Option[] scopes = [AllTopics, topics];
         var isFile = FlagRules.IsGiven(result, _file);
-        if (scopes.Count(scope => FlagRules.IsGiven(result, scope)) != (isFile ? 0 : 1))
+        var count = scopes.Count(scope => FlagRules.IsGiven(result, scope));
+        if (isFile ? FlagRules.IsGiven(result, topics) : count != 1)
         {
             result.AddError(isFile
-                ? "--from-file says which partitions: leave out --topic and --all-topics."
+                ? "--from-file says which partitions: leave out --topic."
                 : "say which partitions: --topic or --all-topics.");
         }
         ValidateTimes(result);

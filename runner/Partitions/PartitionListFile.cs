@@ -12,24 +12,27 @@ namespace Testbed.Runner;
 /// Reads the JSON files in which Kafka's tools list partitions or topics. An error names the file and the
 /// entry, and shows an example.
 /// </summary>
+/// <param name="parsed">The command line.</param>
 /// <param name="flag">The flag that names the file.</param>
-/// <param name="path">The file.</param>
 /// <param name="example">The contents of a correct file.</param>
-internal sealed class PartitionListFile(string flag, string path, string example)
+internal sealed class PartitionListFile(ParseResult parsed, Option<string?> flag, string example)
 {
     private static readonly JsonDocumentOptions Lenient =
         new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+
+    private readonly string _path = parsed.GetValue(flag)!;
+    private readonly HashSet<string> _ignored = [];
 
     public static Option<string?> Flag(string name, string example) =>
         new(name) { Description = $"A file such as {example}", HelpName = "file" };
 
     /// <summary>
-    /// Reads the array "partitions". <paramref name="read"/> takes the other fields of an entry.
+    /// Reads the array "partitions". <paramref name="read"/> takes the named other fields of an entry.
     /// </summary>
-    public SortedDictionary<TopicPartition, T> Partitions<T>(Func<JsonElement, T> read)
+    public SortedDictionary<TopicPartition, T> Partitions<T>(Func<JsonElement, T> read, params string[] names)
     {
         var partitions = new SortedDictionary<TopicPartition, T>();
-        foreach (var entry in Entries("partitions"))
+        foreach (var entry in Entries("partitions", ["topic", "partition", .. names]))
         {
             var partition =
                 new TopicPartition(Topic(entry), Field(entry, "partition", static it => it.GetInt32()));
@@ -41,7 +44,7 @@ internal sealed class PartitionListFile(string flag, string path, string example
         return partitions;
     }
 
-    public List<string> Topics() => [.. Entries("topics").Select(Topic).Distinct()];
+    public List<string> Topics() => [.. Entries("topics", ["topic"]).Select(Topic).Distinct()];
 
     /// <param name="entry">An element of the file's array.</param>
     /// <param name="name">The field's name.</param>
@@ -63,23 +66,45 @@ internal sealed class PartitionListFile(string flag, string path, string example
     }
 
     public CommandException Mistake(string words) =>
-        new($"{flag} {path}: {words}. A correct file is {example}");
+        new($"{flag.Name} {_path}: {words}. A correct file is {example}");
 
     private string Topic(JsonElement entry) =>
         Field(entry, "topic", static it => it.GetString() is { Length: > 0 and < 250 } name ? name : null);
 
-    private List<JsonElement> Entries(string name)
+    private void CheckMembers(JsonElement owner, string[] known)
+    {
+        if (owner.ValueKind != JsonValueKind.Object)
+        {
+            return;    // Field reports that
+        }
+        if (JsonMembers.Mistake(owner, known) is { } mistake)
+        {
+            throw Mistake(mistake);
+        }
+        foreach (var name in JsonMembers.Unknown(owner, known).Where(_ignored.Add))
+        {
+            parsed.Warn($"{flag.Name} {_path}: \"{name}\" is ignored");
+        }
+    }
+
+    private List<JsonElement> Entries(string name, string[] members)
     {
         try
         {
-            var root = JsonElement.Parse(TextFile.Read(path), Lenient);
+            var root = JsonElement.Parse(TextFile.Read(_path), Lenient);
             if (Field(root, name, static it => it.EnumerateArray().ToList()) is not [_, ..] entries)
             {
                 throw Mistake($"\"{name}\" is empty");
             }
+            CheckMembers(root, [name, "version"]);
+            entries.ForEach(entry => CheckMembers(entry, members));
             return root.TryGetProperty("version", out var version) && $"{version}" != "1"
                 ? throw Mistake("\"version\" must be 1")
                 : entries;
+        }
+        catch (InvalidOperationException)
+        {
+            throw Mistake("a \\u escape is an unpaired surrogate");
         }
         catch (JsonException error)
         {
@@ -87,7 +112,7 @@ internal sealed class PartitionListFile(string flag, string path, string example
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new CommandException($"{flag} {path} cannot be read: {error.Message}");
+            throw new CommandException($"{flag.Name} {_path} cannot be read: {error.Message}");
         }
     }
 }

@@ -82,22 +82,22 @@ internal sealed class ReassignFlags
     }
 
     /// <summary>Returns null for all topics.</summary>
-    public List<string>? Topics(ParseResult parsed) => parsed.GetValue(_topics) is { } path
-        ? new PartitionListFile(_topics.Name, path, TopicsExample).Topics()
+    public List<string>? Topics(ParseResult parsed) => parsed.GetValue(_topics) is not null
+        ? new PartitionListFile(parsed, _topics, TopicsExample).Topics()
         : null;
 
     public SortedDictionary<TopicPartition, ReplicaList> Targets(ParseResult parsed) =>
-        ReplicaList.Read(
-            new PartitionListFile(_targets.Name, parsed.GetValue(_targets)!, ReplicaList.Example));
+        ReplicaList.Read(new PartitionListFile(parsed, _targets, ReplicaList.Example));
 
     private static Option<bool> Switch(string name, string description) =>
         new(name) { Description = description };
 
     private static Option<long?> Rate(string name, string subject) => new(name)
     {
-        Description = $"Limits {subject}.",
+        Description = $"Limits {subject}. The default -1 means no limit.",
         HelpName = "bytes/s",
-        CustomParser = NumberFlag.Between(1, long.MaxValue),
+        CustomParser = static result =>
+            result.Tokens[0].Value == "-1" ? null : NumberFlag.Between(1, long.MaxValue)(result),
     };
 
     private void Validate(CommandResult result)

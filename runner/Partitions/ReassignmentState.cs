@@ -48,11 +48,16 @@ internal sealed record ReassignmentState(
             var misplaced = target.Placed
                 .Where(one => At(one.Broker).All(it => it.Replica.IsFuture || it.Path != one.Path))
                 .Select(static one => $"the replica of broker {one.Broker} is not in {one.Path}");
+            var replicas = partitions.GetValueOrDefault(partition)?.Replicas ?? [];
+
+            // A broker that is down or starting reports no replica, and may still have to move its own.
+            var isCopying = target.Placed.Any(one => At(one.Broker).Any(it => it.Replica.IsFuture)
+                || (replicas.Contains(one.Broker) && !At(one.Broker).Any()));
             return new(
                 partition,
                 target,
-                partitions.GetValueOrDefault(partition)?.Replicas ?? [],
-                move is not null || target.Placed.Any(one => At(one.Broker).Any(it => it.Replica.IsFuture)),
+                replicas,
+                move is not null || isCopying,
                 misplaced.FirstOrDefault(),
                 move?.Adding.Sum(broker => Math.Max(0, sizeBytes - SizeAt(broker))) ?? 0);
 

@@ -23,7 +23,7 @@ internal sealed record ReplicaList(IReadOnlyList<int> Replicas, IReadOnlyList<st
         Replicas.Zip(Directories).Where(static one => one.Second != AnyDirectory);
 
     public static SortedDictionary<TopicPartition, ReplicaList> Read(PartitionListFile file) =>
-        file.Partitions(entry => Read(file, entry));
+        file.Partitions(entry => Read(file, entry), "replicas", "log_dirs");
 
     public static void Write(Utf8JsonWriter json, SortedDictionary<TopicPartition, ReplicaList> assignments)
     {

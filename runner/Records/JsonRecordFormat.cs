@@ -1,5 +1,7 @@
 using System;
 using System.Collections.Generic;
+using System.IO;
+using System.Linq;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -9,15 +11,31 @@ using Testbed.Wire.Records;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Parses each line as a JSON object, as `testbed consume --json` prints it. Reads key and value (strings or
-/// null), keyBase64, valueBase64, headers, partition and timestamp. Ignores other properties.
+/// Parses each line as a JSON object, as `testbed consume --json` or `kcat -J` prints it. Reads key and value
+/// (strings or null), keyBase64, valueBase64, headers, partition and timestamp.
 /// </summary>
 /// <remarks>
 /// Headers are an object of strings or nulls. For repeated names or binary values they are an array of
-/// objects with "key" and either "value" or "valueBase64". A record without a value is a tombstone.
+/// objects with "key" and either "value" or "valueBase64". A record without a value is a tombstone,
+/// unless an unknown member may hold its value.
 /// </remarks>
 public sealed class JsonRecordFormat(string topic) : IRecordFormat
 {
+    private static readonly string[] ValueNames = ["value", "valueBase64", "payload"];
+    private static readonly string[] HeaderNames = ["key", "value", "valueBase64"];
+
+    private static readonly string[] ReadNames =
+        ["key", "keyBase64", .. ValueNames, "headers", "partition", "timestamp", "ts"];
+
+    /// <summary>Also has the members that only say where a record was read.</summary>
+    private static readonly string[] KnownNames =
+        [.. ReadNames, "topic", "offset", "timestampType", "tstype", "broker"];
+
+    private bool _hasWarned;
+
+    /// <summary>Receives one warning about the first line with ignored members.</summary>
+    internal TextWriter Warnings { get; init; } = TextWriter.Null;
+
     public bool IsBlank(ReadOnlyMemory<byte> line) => line.Span.Trim(" \t\r"u8).IsEmpty;
 
     public ProducerRecord Read(ReadOnlyMemory<byte> line, long number)
@@ -51,12 +69,50 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
         {
             throw new CommandException($"line {number} is not a JSON object");
         }
-        return new ProducerRecord(topic, Bytes(record, "key", number), Bytes(record, "value", number))
+        CheckMembers(record, ReadNames, KnownNames, number);
+        var value = Bytes(record, "value", number) ?? Bytes(record, "payload", number);
+        return new ProducerRecord(topic, Bytes(record, "key", number), value)
         {
             Partition = (int?)Number(record, "partition", int.MaxValue, number),
-            TimestampMs = Number(record, "timestamp", long.MaxValue, number),
+            TimestampMs = Timestamp(record, number),
             Headers = record.TryGetProperty("headers", out var headers) ? Headers(headers, number) : default,
         };
+    }
+
+    private void CheckMembers(JsonElement owner, string[] read, string[] known, long number)
+    {
+        if (JsonMembers.Mistake(owner, read) is { } mistake)
+        {
+            throw new CommandException($"line {number}: {mistake}");
+        }
+        if (JsonMembers.Unknown(owner, known).ToList() is not [var first, ..] unknown)
+        {
+            return;
+        }
+        if (unknown.Find(static name => name is "payload_error" or "key_error") is { } failure)
+        {
+            throw new CommandException($"line {number} has \"{failure}\"; export it without kcat's -s");
+        }
+        if (!ValueNames.Intersect(read).Any(name => owner.TryGetProperty(name, out _)))
+        {
+            throw new CommandException($"line {number} has the unknown member \"{first}\" and no \"value\". "
+                + "Put the data into \"value\" as a string, or write \"value\":null for a tombstone");
+        }
+        if (!_hasWarned)
+        {
+            _hasWarned = true;
+            Warnings.WriteLine($"warning: line {number}: unknown members such as \"{first}\" are not sent");
+        }
+    }
+
+    /// <summary>Both tools print -1 for a record without a timestamp.</summary>
+    private static long? Timestamp(JsonElement record, long number)
+    {
+        var isOfKcat = record.TryGetProperty("payload", out _) && !record.TryGetProperty("timestamp", out _);
+        var name = isOfKcat ? "ts" : "timestamp";
+        return record.TryGetProperty(name, out var member) && member.GetRawText() == "-1"
+            ? null
+            : Number(record, name, long.MaxValue, number);
     }
 
     /// <summary>
@@ -65,9 +121,11 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     /// </summary>
     private static ReadOnlyMemory<byte>? Bytes(JsonElement owner, string name, long number)
     {
-        if (owner.TryGetProperty(name + "Base64", out var packed) && packed.ValueKind == JsonValueKind.String)
+        if (owner.TryGetProperty(name + "Base64", out var packed) && packed.ValueKind != JsonValueKind.Null)
         {
-            return packed.GetBytesFromBase64();
+            return packed.ValueKind == JsonValueKind.String
+                ? packed.GetBytesFromBase64()
+                : throw new FormatException();
         }
         return owner.TryGetProperty(name, out var text) ? Text(text, name, number) : null;
     }
@@ -94,7 +152,7 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
                 $"line {number}: \"{name}\" is not a whole number from 0 to {largest}");
     }
 
-    private static RecordHeader[] Headers(JsonElement headers, long number)
+    private RecordHeader[] Headers(JsonElement headers, long number)
     {
         var read = new List<RecordHeader>();
         switch (headers.ValueKind)
@@ -107,10 +165,19 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
                     read.Add(new RecordHeader(member.Name, Text(member.Value, member.Name, number)));
                 }
                 break;
+            case JsonValueKind.Array when headers.EnumerateArray().FirstOrDefault().ValueKind
+                == JsonValueKind.String:
+                // kcat alternates names and values.
+                read.AddRange(headers.EnumerateArray().Chunk(2).Select(pair =>
+                    pair is [{ ValueKind: JsonValueKind.String } name, var value]
+                        ? new RecordHeader(name.GetString()!, Text(value, "headers", number))
+                        : throw new CommandException($"line {number}: \"headers\" lacks a name or a value")));
+                break;
             case JsonValueKind.Array:
                 foreach (var header in headers.EnumerateArray())
                 {
                     read.Add(new RecordHeader(HeaderName(header, number), Bytes(header, "value", number)));
+                    CheckMembers(header, HeaderNames, HeaderNames, number);
                 }
                 break;
             default:

@@ -98,8 +98,38 @@ internal sealed class ClientSession : IAsyncDisposable
             : throw ClientErrors.Of(result, cluster),
         cancel);
 
+    /// <summary>Like <see cref="Retry"/>, but throws a <see cref="CommandException"/> on failure.</summary>
+    public async Task<T> Query<T>(
+        Func<Admin, EngineTask<AdminResult<T>>> query, long retryMs, CancellationToken cancel)
+        where T : class
+    {
+        var result = await Retry(query, retryMs, cancel);
+        return await Query<T>(async _ => result, cancel);
+    }
+
     /// <summary>
-    /// Like <see cref="Query"/>, for requests that change the cluster. Connects first, so that an unreachable
+    /// Runs a query that changes nothing. Repeats it after a retriable error, as during an election or while
+    /// the metadata still lists a stopped broker.
+    /// </summary>
+    public Task<AdminResult<T>> Retry<T>(
+        Func<Admin, EngineTask<AdminResult<T>>> query, long retryMs, CancellationToken cancel)
+        where T : class => Run(
+        async cluster =>
+        {
+            var (deadline, backoff) = (cluster.Shard.Now.PlusMs(retryMs), cluster.NewBackoff("command"));
+            var result = await query(new Admin(cluster));
+            while (cluster.LoginProblem is null && !_isOfControllers
+                && await cluster.PauseToRetry(result.Error, backoff, deadline)
+                && await cluster.Refresh(deadline))
+            {
+                result = await query(new Admin(cluster));
+            }
+            return result;
+        },
+        cancel);
+
+    /// <summary>
+    /// Runs an admin request that changes the cluster. Connects first, so that an unreachable
     /// cluster is reported quickly although the change has a long timeout.
     /// </summary>
     public async Task<T> Change<T>(Func<Admin, EngineTask<AdminResult<T>>> change, CancellationToken cancel)

@@ -21,6 +21,11 @@ internal static class TopicRegex
         {
             // Commas separate alternatives, as in Kafka, except in a count such as {1,3}.
             var pattern = text.Contains('{') ? text : text.Replace(',', '|');
+            pattern = pattern.Replace(" ", "", StringComparison.Ordinal).Trim('"', '\'');
+            if (!pattern.Any(@"*+?()[]{}^$\".Contains))
+            {
+                pattern = pattern.Replace(".", @"\.", StringComparison.Ordinal);    // a list of names
+            }
             return new Regex($@"\A(?:{pattern})\z", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10));
         }
         catch (ArgumentException)

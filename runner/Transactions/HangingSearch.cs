@@ -26,6 +26,11 @@ internal sealed class HangingSearch(TransactionQueries queries)
         }
         var known = await Coordinated([.. open.Select(static one => one.Identity.Id).Distinct()]);
         var suspects = open.FindAll(one => !known.Contains((one.Identity.Id, one.Partition)));
+        if (suspects.Count > 0 && await queries.ListWarning() is { } warning)
+        {
+            throw new CommandException(
+                $"{warning}. Their transactions would seem to hang, so start all brokers first");
+        }
 
         // A transaction that ended normally between the two queries is no longer open now.
         var stillOpen = suspects.Count == 0 ? [] : (await Producers(scope)).ToHashSet();

@@ -17,7 +17,12 @@ internal sealed class TransactionQueries(ClientSession session, CancellationToke
     private const long TimeoutMs = ClientSession.QueryTimeoutMs;
 
     public async Task<IReadOnlyList<TransactionListing>> List(TransactionListFilter filter) =>
-        Value(await Ask(admin => admin.ListTransactions(filter, TimeoutMs)), "listing transactions");
+        Value(
+            await session.Retry(admin => admin.ListTransactions(filter, TimeoutMs), TimeoutMs, cancel),
+            "listing transactions");
+
+    /// <summary>Returns why <see cref="List"/> may lack transactions, or null if it has all.</summary>
+    public Task<string?> ListWarning() => new MissingBrokers(session, cancel).OfTransactions();
 
     /// <summary>Describes a transactional id. Returns null if no coordinator knows the id.</summary>
     public async Task<TransactionDescription?> Find(string id)
