@@ -39,6 +39,7 @@ internal sealed class ClusterCommand(ClusterFlags flags, Output output, ParseRes
             CountNodes(folder), parsed.GetValue(flags.BasePort) ?? folder.BasePort ?? UsualPort);
         using var restarts = await RestartSocket.Listen(_data);
         folder.Create();
+        new ClusterSettings(flags, parsed).Save(folder, shape);
         using var cluster = new LocalCluster(shape, folder, output);
         await cluster.Start();
         folder.BasePort = shape.BasePort;

@@ -23,6 +23,12 @@ public sealed class PropertyFlag
 
     public Option<string[]> Option { get; }
 
+    /// <summary>Splits name=value, or throws a <see cref="CommandException"/>.</summary>
+    internal static KeyValuePair<string, string> Split(string text) =>
+        text.Split('=', 2) is [[_, ..] name, var value]
+            ? KeyValuePair.Create(name.Trim(), value)
+            : throw new CommandException("a setting lacks its name or '=': write name=value", ExitCode.Usage);
+
     /// <summary>The value given last for a name, or null.</summary>
     public string? Find(ParseResult parsed, string name)
     {

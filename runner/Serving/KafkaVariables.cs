@@ -31,24 +31,30 @@ public static class KafkaVariables
     ];
 
     /// <summary>
-    /// Returns true in the image, or if KAFKA_PROCESS_ROLES or KAFKA_ZOOKEEPER_CONNECT is set. Otherwise the
-    /// KAFKA_ variables may be meant for other programs and must not configure the broker.
+    /// Returns true in the image, or if KAFKA_PROCESS_ROLES or KAFKA_ZOOKEEPER_CONNECT is set, also in
+    /// Bitnami's form. Otherwise the KAFKA_ variables may be meant for other programs.
     /// </summary>
     public static bool AreForNode(IReadOnlyDictionary<string, string> environment) =>
         environment.ContainsKey("KAFKA_PROCESS_ROLES") || environment.ContainsKey("KAFKA_ZOOKEEPER_CONNECT")
-        || environment.ContainsKey(ImageConfig);
+        || environment.ContainsKey("KAFKA_CFG_PROCESS_ROLES")
+        || environment.ContainsKey("KAFKA_CFG_ZOOKEEPER_CONNECT") || IsImage(environment);
+
+    internal static bool IsImage(IReadOnlyDictionary<string, string> environment) =>
+        environment.ContainsKey(ImageConfig);
 
     /// <summary>Returns the server.properties that is mounted into the image, or null.</summary>
     public static string? MountedFile(IReadOnlyDictionary<string, string> environment) =>
-        environment.GetValueOrDefault(ImageConfig) is [_, ..] file && !IsAbsent(file) ? file : null;
+        environment.GetValueOrDefault(ImageConfig) is [_, ..] file
+            ? BitnamiVariables.ConfigFolders.Select(static folder => $"{folder}/server.properties")
+                .Prepend(file).FirstOrDefault(static path => !IsAbsent(path))
+            : null;
 
     /// <summary>Returns the variables' settings, completed by the mounted file and the defaults.</summary>
     /// <exception cref="CommandException">A file cannot be read.</exception>
     public static IReadOnlyList<KeyValuePair<string, string>> ReadForNode(
         IReadOnlyDictionary<string, string> environment)
     {
-        var settings = new SortedDictionary<string, string>(
-            Read(environment).ToDictionary(), StringComparer.Ordinal);
+        var settings = Read(environment, out var isOfBitnami);
         ReadSecrets(settings);
         if (MountedFile(environment) is { } file)
         {
@@ -57,7 +63,7 @@ public static class KafkaVariables
                 settings.TryAdd(name, value);
             }
         }
-        if (environment.ContainsKey(ImageConfig))
+        if (IsImage(environment))
         {
             AddImageDefaults(settings);
         }
@@ -65,18 +71,27 @@ public static class KafkaVariables
         {
             settings[Listeners] = OnEveryAddress(advertised);
         }
+        if (isOfBitnami || settings.ContainsKey("tls.client.auth"))
+        {
+            var options = environment.GetValueOrDefault("KAFKA_OPTS", "");
+            BitnamiVariables.Secure(settings, options.Contains("login.config=", StringComparison.Ordinal));
+        }
         return [.. settings];
     }
 
     public static IReadOnlyList<KeyValuePair<string, string>> Read(
-        IReadOnlyDictionary<string, string> environment)
+        IReadOnlyDictionary<string, string> environment) => [.. Read(environment, out _)];
+
+    private static SortedDictionary<string, string> Read(
+        IReadOnlyDictionary<string, string> environment, out bool isOfBitnami)
     {
         var settings = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (name, value) in environment)
         {
-            if (name.StartsWith(Prefix, StringComparison.Ordinal) && !OfScripts.Contains(name))
+            if (name.StartsWith(Prefix, StringComparison.Ordinal) && !OfScripts.Contains(name)
+                && (name, value) is not ("KAFKA_LISTENERS" or "KAFKA_ADVERTISED_LISTENERS", ""))
             {
-                settings[SettingOf(name)] = value;
+                settings[SettingOf(name)] = JoinLines(value);
             }
         }
         if (environment.GetValueOrDefault("KAFKA_LOG4J_ROOT_LOGLEVEL")?.Trim().ToUpperInvariant()
@@ -84,12 +99,18 @@ public static class KafkaVariables
         {
             settings.TryAdd("logging.level", environment["KAFKA_LOG4J_ROOT_LOGLEVEL"].ToUpperInvariant());
         }
-        if (environment.TryGetValue("CLUSTER_ID", out var cluster))
+        if (environment.TryGetValue("CLUSTER_ID", out var cluster) && cluster.Length > 0)
         {
             settings["cluster.id"] = cluster;
         }
-        return [.. settings];
+        isOfBitnami = BitnamiVariables.TryApply(settings, environment);
+        return settings;
     }
+
+    /// <summary>The images paste values into a properties file, where a backslash continues a line.</summary>
+    private static string JoinLines(string value) => string.Concat(
+        value.Split(["\\\r\n", "\\\n"], StringSplitOptions.None)
+            .Select(static (line, index) => index == 0 ? line : line.TrimStart(' ', '\t')));
 
     /// <summary>False in an unreadable folder, because the file may hold security settings.</summary>
     private static bool IsAbsent(string file)
@@ -110,7 +131,9 @@ public static class KafkaVariables
         settings.TryAdd("process.roles", "broker,controller");
         if (!settings.ContainsKey("log.dir"))
         {
-            settings.TryAdd("log.dirs", "/var/lib/kafka/data");
+            // Data outside the volume of a file for Bitnami's image would vanish with the container.
+            var isOnVolume = Directory.Exists("/bitnami") && IsAbsent("/var/lib/kafka/data/meta.properties");
+            settings.TryAdd("log.dirs", isOnVolume ? "/bitnami/kafka/data" : "/var/lib/kafka/data");
         }
         if (!settings.ContainsKey(Listeners))
         {
@@ -155,7 +178,11 @@ public static class KafkaVariables
     /// Derives the default listeners as Kafka's container images do: the advertised ports on all interfaces.
     /// </summary>
     private static string OnEveryAddress(string advertised) =>
-        Regex.Replace(advertised, "://[^:]*:", "://0.0.0.0:", RegexOptions.NonBacktracking);
+        Regex.Replace(
+            Regex.Replace(advertised, @"://[^:\[]*:", "://0.0.0.0:", RegexOptions.NonBacktracking),
+            @"://\[[^\]]*\]:",
+            "://[::]:",
+            RegexOptions.NonBacktracking);
 
     private static string SettingOf(string variable) => variable[Prefix.Length..].ToLowerInvariant()
         .Replace("___", "-", StringComparison.Ordinal)

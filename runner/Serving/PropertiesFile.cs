@@ -41,6 +41,28 @@ public static class PropertiesFile
             : throw new CommandException($"{flag} {file}: {mistake}");
     }
 
+    /// <summary>Writes a file that only this user may read, because settings may be secret.</summary>
+    internal static void Write(string file, IEnumerable<KeyValuePair<string, string>> settings)
+    {
+        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+        try
+        {
+            using var writer = new StreamWriter(file, options);
+            writer.Write(string.Concat(settings.Select(one => $"{Escape(one.Key)}={Escape(one.Value)}\n")));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new CommandException($"{file} cannot be written: {error.Message}");
+        }
+
+        static string Escape(string text) => string.Concat(text.Select(static letter =>
+            letter == '\\' || char.IsControl(letter) ? $"\\u{(int)letter:X4}" : $"{letter}"));
+    }
+
     /// <summary>
     /// Decodes a file as UTF-8, UTF-16 or UTF-32. Falls back to Latin-1, which Java always assumes.
     /// </summary>

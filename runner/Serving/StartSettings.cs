@@ -102,7 +102,14 @@ public sealed class StartSettings(
         var ignored = KafkaVariables.Read(environment);
         Notice = !KafkaVariables.AreForNode(environment) || ignored.Count == 0 ? null
             : NotRead(ignored.Count, "--config names a file; use --override");
-        return PropertiesFile.Read("--config", file);
+        var settings = PropertiesFile.Read("--config", file);
+        var given = Override(settings).ToDictionary();
+        var lost = ignored.FirstOrDefault(
+            one => BitnamiVariables.Protects(one.Key, one.Value) && !given.ContainsKey(one.Key));
+        return lost.Key is null || !KafkaVariables.IsImage(environment)
+            ? settings
+            : throw new CommandException($"a KAFKA_ variable sets {lost.Key}, but --config turns the "
+                + $"variables off. Move the setting into {file}");
     }
 
     private List<KeyValuePair<string, string>> Override(IReadOnlyList<KeyValuePair<string, string>> given)

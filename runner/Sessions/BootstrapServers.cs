@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Settings;
 
 namespace Testbed.Runner;
 
@@ -17,10 +19,11 @@ public static class BootstrapServers
         var read = new List<NetworkAddress>();
         addresses = read;
         mistake = "";
-        foreach (var part in text.Split(','))
+        foreach (var part in text.Trim().TrimEnd(',').Split(',').Select(Listener.WithoutName))
         {
             var colon = part.LastIndexOf(':');
             var host = colon < 0 ? part.Trim() : part[..colon].Trim();
+            host = colon == 0 ? "localhost" : host;    // Java resolves an empty host so
             if (host.Length == 0)
             {
                 mistake = $"'{text}' names no host: write host:port, for example {Default}";

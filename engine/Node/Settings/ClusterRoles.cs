@@ -62,7 +62,8 @@ internal sealed class ClusterRoles(SettingValues values)
         var servers = new List<NetworkAddress>();
         foreach (var text in values.List("controller.quorum.bootstrap.servers"))
         {
-            if (Listener.TryParse($"CONTROLLER://{text}") is { Address.Port: > 0 } listener)
+            if (Listener.TryParse($"CONTROLLER://{Listener.WithoutName(text)}")
+                is { Address.Port: > 0 } listener)
             {
                 servers.Add(listener.Address);
             }

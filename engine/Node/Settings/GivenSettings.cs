@@ -28,6 +28,8 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
     private readonly List<string> _ofSecureListeners = [];    // SSL and SASL settings
     private int _strayLines;
 
+    public bool NamesZooKeeper { get; private set; }
+
     /// <summary>Returns the known settings whose values are valid.</summary>
     public SortedDictionary<string, string> Check(IEnumerable<KeyValuePair<string, string>> given)
     {
@@ -133,6 +135,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
     {
         if (name == "zookeeper.connect")
         {
+            NamesZooKeeper = true;
             warnings.Add("zookeeper.connect is ignored, because there is no ZooKeeper: nodes of one cluster "
                 + "need the same controller.quorum.voters");
         }

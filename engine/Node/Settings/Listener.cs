@@ -27,6 +27,9 @@ public sealed record Listener(string Name, NetworkAddress Address)
         return new Listener(text[..scheme].ToUpperInvariant(), new NetworkAddress(host, port));
     }
 
+    /// <summary>Removes a prefix such as PLAINTEXT://, which Kafka allows before any address.</summary>
+    internal static string WithoutName(string address) => address.Split("://", 2)[^1].Trim();
+
     /// <summary>True for an empty host or the IPv4 or IPv6 wildcard address.</summary>
     public bool IsOnEveryAddress => Address.Host is "" or AnyIPv4 or "::";
 

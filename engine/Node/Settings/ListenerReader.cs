@@ -89,9 +89,10 @@ internal sealed class ListenerReader(SettingValues values, ClusterRoles roles, L
     public SecurityProtocol? ProtocolOf(string name) =>
         Mapped(name) is { } protocol ? SecurityProtocols.Parse(protocol) : null;
 
-    private string? Mapped(string name) => Array.Find(
-        _protocols, entry => entry.StartsWith(name + ":", StringComparison.OrdinalIgnoreCase))
-        ?[(name.Length + 1)..];
+    private string? Mapped(string name) => _protocols
+        .Select(static entry => entry.Split(':', 2, StringSplitOptions.TrimEntries))
+        .FirstOrDefault(pair => pair.Length == 2 && pair[0].Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?[1];
 
     /// <summary>
     /// As in Kafka, a controller listener defaults to PLAINTEXT only if no listener asks for security.

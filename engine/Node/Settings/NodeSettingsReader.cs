@@ -42,6 +42,13 @@ public static class NodeSettingsReader
         var advertised = reader.Read("advertised.listeners");
         var own = new OwnController(controllers, roles.TakeControllers(advertised));
         CheckIdentity(values, errors);
+        if (checker.NamesZooKeeper && voters.Count + bootstrap.Count == 0
+            && ZooKeeperPeers.Problem(values) is { } split)
+        {
+            // A node that already has data must still serve it.
+            var isNew = values.LogDirectories.All(directory => ownerOf?.Invoke(directory) is null);
+            (isNew ? errors : warnings).Add(split);
+        }
         if (errors.Count > 0)
         {
             return new SettingsReading(null, warnings, errors);

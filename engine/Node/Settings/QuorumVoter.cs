@@ -13,7 +13,7 @@ public sealed record QuorumVoter(NodeId Node, NetworkAddress Address)
         var at = text.IndexOf('@', StringComparison.Ordinal);
         var isId = int.TryParse(
             text.AsSpan(0, Math.Max(at, 0)), NumberStyles.None, CultureInfo.InvariantCulture, out var id);
-        var listener = Listener.TryParse($"CONTROLLER://{text[(at + 1)..]}");
+        var listener = Listener.TryParse($"CONTROLLER://{Listener.WithoutName(text[(at + 1)..])}");
         return isId && listener is { Address.Port: > 0 }
             ? new QuorumVoter(new NodeId(id), listener.Address)
             : null;

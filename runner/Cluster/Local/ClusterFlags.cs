@@ -31,6 +31,19 @@ internal sealed class ClusterFlags
         CustomParser = NumberFlag.Between(1, PortMax),
     };
 
+    public Option<string?> Config { get; } = new("--config", "-c")
+    {
+        Description = "A server.properties for all nodes. Its ids, listeners and directories are replaced. "
+            + "Default: the settings of the last start.",
+        HelpName = "file",
+    };
+
+    public Option<string[]> Overrides { get; } = new("--override")
+    {
+        Description = "A setting for all nodes. May be repeated.",
+        HelpName = "name=value",
+    };
+
     public Option<int?> Restart { get; } = new("--restart")
     {
         Description = "Restarts this stopped node of the cluster that is running in --data.",
@@ -49,6 +62,13 @@ internal sealed class ClusterFlags
         command.Add(Data);
         command.Add(BasePort);
         command.Add(Restart);
+        command.Add(Config);
+        command.Add(Overrides);
         command.Add(Json);
+        command.Validators.Add(result =>
+        {
+            FlagRules.Exclude(result, Restart, Config);
+            FlagRules.Exclude(result, Restart, Overrides);
+        });
     }
 }

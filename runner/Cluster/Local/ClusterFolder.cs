@@ -18,6 +18,9 @@ internal sealed class ClusterFolder(string path)
 
     public string Path => path;
 
+    /// <summary>The settings that all nodes share. The file need not exist.</summary>
+    public string SettingsFile => System.IO.Path.Combine(path, "shared-settings.properties");
+
     public string Of(int node) => System.IO.Path.Combine(path, $"{Prefix}{node}");
 
     /// <summary>Creates the directory if it does not exist.</summary>

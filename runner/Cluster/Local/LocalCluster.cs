@@ -100,7 +100,7 @@ internal sealed class LocalCluster(ClusterShape shape, ClusterFolder folder, Out
     private NodeProcess Start(int node)
     {
         var settings = shape.SettingsOf(node, _clusterId, folder.Of(node));
-        var process = NodeProcess.Start(node, settings, output.Error);
+        var process = NodeProcess.Start(node, folder.SettingsFile, settings, output.Error);
         lock (_running)
         {
             _running[node] = process;

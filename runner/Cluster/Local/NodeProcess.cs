@@ -45,9 +45,10 @@ internal sealed class NodeProcess : IDisposable
         : $"exit code {_process.ExitCode}";
 
     /// <param name="node">The node id.</param>
+    /// <param name="file">The shared settings, if the file exists.</param>
     /// <param name="settings">The node's settings, each as name=value.</param>
     /// <param name="errors">Receives the node's standard error.</param>
-    public static NodeProcess Start(int node, IReadOnlyList<string> settings, TextWriter errors)
+    public static NodeProcess Start(int node, string file, IReadOnlyList<string> settings, TextWriter errors)
     {
         var program = OwnProgram.Find();
         var start = new ProcessStartInfo(program.File, [.. program.Arguments, "start", StartFlags.WhileInput])
@@ -57,6 +58,10 @@ internal sealed class NodeProcess : IDisposable
             RedirectStandardError = true,
             UseShellExecute = false,
         };
+        if (File.Exists(file))
+        {
+            start.ArgumentList.Add($"--config={file}");
+        }
         foreach (var setting in settings)
         {
             start.ArgumentList.Add("--override");
