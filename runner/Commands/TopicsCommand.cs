@@ -176,7 +176,7 @@ internal sealed class TopicsCommand
             if (!_mayExist)
             {
                 throw new CommandException(
-                    $"topic '{Topic}' already exists. Use --if-not-exists to ignore this.");
+                    $"Topic '{Topic}' already exists. Use --if-not-exists to ignore this.");
             }
             _printer.PrintDone("created", Topic, isDone: false, "");
             return;

@@ -35,7 +35,7 @@ internal static class ClientErrors
         : Unreachable(client.Options.Bootstrap, result.Message);
 
     public static CommandException NoSuchTopic(string topic) => new(
-        $"topic '{topic}' does not exist. To list the topics: testbed topics --list; "
+        $"Topic '{topic}' does not exist as expected. To list the topics: testbed topics --list; "
         + "to create one: testbed topics --create --topic NAME");
 
     /// <summary>Creates the failure for a topic-level error.</summary>

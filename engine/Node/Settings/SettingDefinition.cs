@@ -28,10 +28,14 @@ public sealed record SettingDefinition(
         var (isRead, number) = ReadNumber(text);
         if (!isRead)
         {
-            return $"{Name}={value}: a value of type {TypeName} is expected";
+            return Invalid(Name, value, $"a value of type {TypeName} is expected");
         }
-        return Rule.Allows(text, number, Type) ? null : $"{Name}={value}: allowed is {Rule.Words}";
+        return Rule.Allows(text, number, Type) ? null : Invalid(Name, value, $"allowed is {Rule.Words}");
     }
+
+    /// <summary>Begins with Kafka's words, because programs match them.</summary>
+    internal static string Invalid(string name, string value, string advice) =>
+        $"Invalid value {value} for configuration {name}: {advice}";
 
     private string TypeName => Type switch
     {

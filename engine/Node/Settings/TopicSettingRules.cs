@@ -19,7 +19,7 @@ public static class TopicSettingRules
     {
         TopicSettingTable.ThrottledLeaders or TopicSettingTable.ThrottledFollowers
             when !AreReplicas(value.Trim()) =>
-            $"{name}={value}: use * or a list of partition:broker pairs, such as 0:1,0:2",
+            SettingDefinition.Invalid(name, value, "use * or partition:broker pairs, such as 0:1,0:2"),
         "remote.storage.enable" when value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) =>
             $"{name}={value}: remote storage is not supported",
         _ => null,
@@ -32,7 +32,7 @@ public static class TopicSettingRules
         own.TryGetValue(MinLag, out var min)
         && own.TryGetValue(MaxLag, out var max)
         && long.Parse(min, CultureInfo.InvariantCulture) > long.Parse(max, CultureInfo.InvariantCulture)
-            ? $"{MinLag}={min} is more than {MaxLag}={max}"
+            ? $"conflict topic config setting {MinLag} ({min}) > {MaxLag} ({max})"
             : null;
 
     private static bool AreReplicas(string text) =>

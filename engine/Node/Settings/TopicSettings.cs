@@ -61,10 +61,11 @@ public sealed class TopicSettings
         if (!TopicSettingTable.Table.TryGet(name, out var definition))
         {
             var nearest = TopicSettingTable.Table.Nearest(name);
-            return $"unknown topic setting {name}" + (nearest is null ? "" : $"; did you mean {nearest}?");
+            return $"Unknown topic config name: {name}"
+                + (nearest is null ? "" : $"; did you mean {nearest}?");
         }
         return value is null
-            ? $"{name} has no value"
+            ? $"Null value not supported for topic configs: {name}"
             : definition.Problem(value) ?? TopicSettingRules.Problem(name, value);
     }
 

@@ -16,19 +16,24 @@ internal static class BrokerRules
         if (!definition.IsDynamic)
         {
             return new AdminError(
-                ErrorCode.InvalidRequest, $"{name} cannot change while a broker runs: edit the config file");
+                ErrorCode.InvalidRequest,
+                $"Cannot update these configs dynamically: [{name}]. Restart with --config or --override.");
         }
         return IsOfListener(name)
             ? new AdminError(
                 ErrorCode.InvalidRequest,
-                $"{name} can change for one listener at a time: set listener.name.LISTENER.{name}")
+                "These security configs can be dynamically updated only per-listener using the listener "
+                    + $"prefix: [{name}]. Set listener.name.LISTENER.{name}.")
             : ScopeProblem(resource, name);
     }
 
     /// <summary>Rejects cluster-wide values for per-broker configs, such as those of listeners.</summary>
     public static AdminError? ScopeProblem(ConfigResource resource, string name) =>
         resource == ConfigResource.Cluster && IsOfOneBroker(name)
-            ? new AdminError(ErrorCode.InvalidRequest, $"{name} is a per-broker config; specify a broker id")
+            ? new AdminError(
+                ErrorCode.InvalidRequest,
+                "Cannot update these configs at default cluster level, broker id must be specified: "
+                    + $"[{name}]")
             : null;
 
     /// <summary>Rejects a security setting that a running broker would not apply.</summary>

@@ -16,7 +16,7 @@ internal static class ConfigRules
         {
             case ConfigResourceType.Topic when image.Topic(resource.Name) is null:
                 return new AdminError(
-                    ErrorCode.UnknownTopicOrPartition, $"there is no topic '{resource.Name}'");
+                    ErrorCode.UnknownTopicOrPartition, $"The topic '{resource.Name}' does not exist.");
             case ConfigResourceType.Broker when resource.Name.Length > 0 && !IsBroker(image, resource.Name):
                 return new AdminError(
                     ErrorCode.InvalidRequest,
@@ -47,12 +47,12 @@ internal static class ConfigRules
             definition = SettingDefinition.Unknown(change.Name);
             error = isBroker && isSet
                 ? BrokerRules.ScopeProblem(resource, change.Name)
-                : Unknown(resource, change, table.Nearest(change.Name));
+                : isSet ? Unknown(resource, change.Name, table.Nearest(change.Name))
+                : NoList(change);
         }
         else if (!isSet && !IsList(resource, definition))
         {
-            error = new AdminError(
-                ErrorCode.InvalidConfig, $"{change.Name} does not support APPEND or SUBTRACT; use SET");
+            error = NoList(change);
         }
         else
         {
@@ -117,7 +117,7 @@ internal static class ConfigRules
         var error = resource.Type == ConfigResourceType.Broker
             ? ErrorCode.InvalidRequest
             : ErrorCode.InvalidConfig;
-        return new AdminError(error, $"{name}={value}: {problem}");
+        return new AdminError(error, SettingDefinition.Invalid(name, value, problem));
     }
 
     /// <summary>Applies the checks of a client metrics config that go beyond its type.</summary>
@@ -142,25 +142,32 @@ internal static class ConfigRules
         var (lowest, highest) = (Bound("min"), Bound("max"));
         return number < (lowest ?? number) || number > (highest ?? number)
             ? new AdminError(
-                ErrorCode.InvalidConfig, $"{name}={value}: these brokers allow {lowest} to {highest}")
+                ErrorCode.InvalidConfig,
+                $"{name} must be {(number < lowest ? "greater" : "less")} than or equal to "
+                    + $"{Setting(number < lowest ? "min" : "max")}: the brokers allow {lowest} to {highest}")
             : null;
 
-        long? Bound(string which)
-        {
-            var setting = $"group.{name[..dot]}.{which}{name[dot..]}";
-            return BrokerSettingTable.Table.TryGet(setting, out _) ? file.Long(setting) : null;
-        }
+        string Setting(string which) => $"group.{name[..dot]}.{which}{name[dot..]}";
+
+        long? Bound(string which) =>
+            BrokerSettingTable.Table.TryGet(Setting(which), out _) ? file.Long(Setting(which)) : null;
     }
 
-    private static AdminError Unknown(ConfigResource resource, ConfigChange change, string? nearest)
+    private static AdminError Unknown(ConfigResource resource, string name, string? nearest)
     {
-        // Kafka returns INVALID_REQUEST when an unknown client metrics config is set.
-        var isOther = resource.Type == ConfigResourceType.ClientMetrics
-            && change.Operation == ConfigOperation.Set;
-        return new AdminError(
-            isOther ? ErrorCode.InvalidRequest : ErrorCode.InvalidConfig,
-            $"unknown setting {change.Name}" + (nearest is null ? "" : $"; did you mean {nearest}?"));
+        var (code, kind) = resource.Type switch
+        {
+            ConfigResourceType.ClientMetrics => (ErrorCode.InvalidRequest, "client metrics configuration"),
+            ConfigResourceType.Group => (ErrorCode.InvalidConfig, "group config name"),
+            _ => (ErrorCode.InvalidConfig, "topic config name"),
+        };
+        return new(code, $"Unknown {kind}: {name}" + (nearest is null ? "" : $"; did you mean {nearest}?"));
     }
+
+    private static AdminError NoList(ConfigChange change) => new(
+        ErrorCode.InvalidConfig,
+        $"Can't {(change.Operation == ConfigOperation.Append ? "APPEND" : "SUBTRACT")} to key {change.Name} "
+            + "because its type is not LIST. Use SET.");
 
     /// <summary>
     /// Whether append and subtract are allowed. Kafka rejects them for client metrics configs.

@@ -22,7 +22,7 @@ internal static class SubscriptionRules
                 ? null
                 : new AdminError(
                     ErrorCode.InvalidRequest,
-                    $"{name}={value}: allowed is {IntervalMinMs} to {IntervalMaxMs}");
+                    $"Invalid value {value} for {name}, allowed is {IntervalMinMs} to {IntervalMaxMs}");
         }
         if (value.Length == 0)
         {
@@ -36,7 +36,7 @@ internal static class SubscriptionRules
         return name == "match" && elements.Find(static element => !IsMatch(element)) is { } wrong
             ? new AdminError(
                 ErrorCode.InvalidConfig,
-                $"{name}: '{wrong}' does not look like client_id=REGULAR-EXPRESSION; other valid keys are "
+                $"Illegal client matching pattern: {wrong}. Write client_id=REGEX; other valid keys are "
                     + "client_instance_id, client_software_name, client_software_version, "
                     + "client_source_address and client_source_port")
             : null;

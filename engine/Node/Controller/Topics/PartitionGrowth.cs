@@ -29,7 +29,7 @@ public static class PartitionGrowth
         if (topic is null)
         {
             return TopicCreationPlan.Refused(
-                ErrorCode.UnknownTopicOrPartition, $"there is no topic '{entry.Name}'");
+                ErrorCode.UnknownTopicOrPartition, TopicNames.Missing(entry.Name));
         }
         if (TopicNames.IsInternal(entry.Name))
         {
@@ -42,7 +42,10 @@ public static class PartitionGrowth
         {
             return TopicCreationPlan.Refused(
                 ErrorCode.InvalidPartitions,
-                $"topic '{entry.Name}' has {present} partitions; the new count {entry.Count} must be higher");
+                entry.Count == present
+                    ? $"Topic already has {present} partition(s)."
+                    : $"The topic {entry.Name} currently has {present} partition(s); {entry.Count} would not "
+                        + "be an increase.");
         }
         var added = entry.Count - present;
         if (!allowance.TryTake(added))
@@ -58,8 +61,7 @@ public static class PartitionGrowth
                     brokers, entry.Name, present, added, replicationFactor))
                 : TopicCreationPlan.Refused(
                     ErrorCode.InvalidReplicationFactor,
-                    $"topic '{entry.Name}' has {replicationFactor} replicas, "
-                    + $"but only {brokers.Count} brokers are available");
+                    ReplicaHosts.TooFew(replicationFactor, brokers.Count));
         }
         return PlanByHand(image, entry, present, replicationFactor);
     }
@@ -83,7 +85,8 @@ public static class PartitionGrowth
         IReadOnlyList<IReadOnlyList<int>> assignment =
             [.. entry.Assignments!.Select(static row => row.BrokerIds)];
         var problem = assignment.Count != added
-            ? $"{added} partitions are added, but the assignment has {assignment.Count}"
+            ? $"Attempted to add {added} additional partition(s), but only {assignment.Count} assignment(s) "
+                + "were specified."
             : ReplicaHosts.Problem(image, assignment, present);
         if (problem is null && assignment[0].Count != replicationFactor)
         {

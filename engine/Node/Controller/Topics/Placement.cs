@@ -55,16 +55,18 @@ public static class Placement
         {
             if (replicas.Count == 0)
             {
-                return "an assignment must name at least one broker for each partition";
+                return "The manual partition assignment includes an empty replica list.";
             }
             if (replicas.Distinct().Count() != replicas.Count)
             {
-                return $"the assignment {string.Join(',', replicas)} names a broker twice";
+                var twice = replicas.GroupBy(static id => id).First(static same => same.Count() > 1).Key;
+                return $"The manual partition assignment includes the broker {twice} more than once.";
             }
             if (replicas.Any(replica => !brokers.Contains(replica)))
             {
-                return $"the assignment {string.Join(',', replicas)} names an unregistered broker; "
-                    + $"the registered brokers are {string.Join(',', brokers)}";
+                var unknown = replicas.First(replica => !brokers.Contains(replica));
+                return $"The manual partition assignment includes broker {unknown}, but no such broker is "
+                    + $"registered. The registered brokers are {string.Join(',', brokers)}";
             }
             if (replicas.Count != assignment[0].Count)
             {

@@ -16,6 +16,12 @@ internal static class ReplicaHosts
         return usable.Exists(static broker => broker.IsActive) ? usable : [];
     }
 
+    /// <summary>Begins with Kafka's words, because programs match them.</summary>
+    public static string TooFew(int replicaCount, int brokerCount) =>
+        $"Unable to replicate the partition {replicaCount} time(s): The target replication factor of "
+        + $"{replicaCount} cannot be reached because only {brokerCount} broker(s) are registered and usable. "
+        + "Lower the factor, or start more brokers.";
+
     /// <summary>Validates a manual assignment. Returns an error message, or null if it is valid.</summary>
     public static string? Problem(
         MetadataImage image, IReadOnlyList<IReadOnlyList<int>> assignment, int firstPartition)

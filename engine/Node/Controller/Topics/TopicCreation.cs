@@ -39,18 +39,18 @@ public static class TopicCreation
         if (entry.Name == TopicNames.Metadata)
         {
             return TopicCreationPlan.Refused(
-                ErrorCode.InvalidRequest, $"{entry.Name} is the metadata log and cannot be a topic");
+                ErrorCode.InvalidRequest, $"Creation of internal topic {entry.Name} is prohibited.");
         }
         if (image.Topic(entry.Name) is not null)
         {
             return TopicCreationPlan.Refused(
-                ErrorCode.TopicAlreadyExists, $"topic '{entry.Name}' already exists");
+                ErrorCode.TopicAlreadyExists, $"Topic '{entry.Name}' already exists.");
         }
         if (TopicNames.Collision(entry.Name, image.TopicsLike(entry.Name)) is { } other)
         {
             return TopicCreationPlan.Refused(
                 ErrorCode.InvalidTopicException,
-                $"topic '{entry.Name}' collides with existing topic '{other}': "
+                $"Topic '{entry.Name}' collides with existing topic: {other}, because "
                 + "'.' and '_' are the same in metrics");
         }
         if (CaseProblem(image, entry.Name) is { } caseProblem)
@@ -114,7 +114,7 @@ public static class TopicCreation
     {
         var other = TopicNames.SameButForCase(name, image.TopicsLike(name));
         return other is not null && image.Brokers.FirstOrDefault(static it => it.IgnoresCase) is { } broker
-            ? $"topic '{name}' collides with topic '{other}': their names differ only in case, and the file "
+            ? $"Topic '{name}' collides with topic '{other}': their names differ only in case, and the file "
                 + $"system of a log directory of broker {broker.Id} ignores case; choose another name"
             : null;
     }
@@ -151,7 +151,7 @@ public static class TopicCreation
             {
                 return TopicCreationPlan.Refused(
                     ErrorCode.InvalidReplicaAssignment,
-                    "an assignment must number the partitions from 0 without a gap");
+                    "partitions should be a consecutive 0-based integer sequence");
             }
         }
         IReadOnlyList<IReadOnlyList<int>> assignment = [.. ordered.Select(static row => row.BrokerIds)];
@@ -171,14 +171,16 @@ public static class TopicCreation
         {
             return TopicCreationPlan.Refused(
                 ErrorCode.InvalidPartitions,
-                $"{partitions} partitions: allowed is 1 or more, or -1 for the default");
+                "Number of partitions was set to an invalid non-positive value. "
+                    + $"Replace {partitions} by 1 or more, or by -1 for the default.");
         }
         if (replicas < 1 || replicas > brokers.Count)
         {
             return TopicCreationPlan.Refused(
                 ErrorCode.InvalidReplicationFactor,
-                $"replication factor {replicas}: allowed is 1 to the number of brokers, {brokers.Count}, "
-                + "or -1 for the default");
+                replicas < 1
+                    ? "Replication factor must be larger than 0, or -1 to use the default value."
+                    : ReplicaHosts.TooFew(replicas, brokers.Count));
         }
         return new TopicCreationPlan(null, Placement.Spread(brokers, entry.Name, 0, partitions, replicas));
     }

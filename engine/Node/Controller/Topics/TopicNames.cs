@@ -12,27 +12,31 @@ public static class TopicNames
     /// </summary>
     public const string Metadata = "__cluster_metadata";
 
+    /// <summary>Begins with Kafka's words, because programs match them.</summary>
+    internal static string Missing(string name) =>
+        $"This server does not host this topic-partition. There is no topic '{name}'.";
+
     /// <summary>Returns an error message for an illegal name; otherwise null.</summary>
     public static string? Problem(string name)
     {
         if (name.Length == 0)
         {
-            return "a topic's name cannot be empty";
+            return "Topic name is invalid: the empty string is not allowed";
         }
         if (name is "." or "..")
         {
-            return "a topic cannot be named '.' or '..'";
+            return $"Topic name is invalid: '{name}' is not allowed";
         }
         if (name.Length > Limits.TopicNameMaxLength)
         {
-            return $"a topic's name has at most {Limits.TopicNameMaxLength} characters, "
+            return $"Topic name is invalid: a name has at most {Limits.TopicNameMaxLength} characters, "
                 + $"this one has {name.Length}";
         }
         foreach (var letter in name)
         {
             if (!char.IsAsciiLetterOrDigit(letter) && letter is not ('.' or '_' or '-'))
             {
-                return $"topic name '{name}' may contain only letters, digits, '.', '_' and '-'";
+                return $"Topic name is invalid: '{name}' may have only letters, digits, '.', '_' and '-'";
             }
         }
         return null;

@@ -99,6 +99,6 @@ internal sealed class TopicsDeleted(bool isAllowed)
         }
         return name is null
             ? new AdminError(ErrorCode.UnknownTopicId, $"there is no topic with id {id}")
-            : new AdminError(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{name}'");
+            : new AdminError(ErrorCode.UnknownTopicOrPartition, TopicNames.Missing(name));
     }
 }

@@ -125,7 +125,7 @@ public sealed class DescribeConfigsHandler(NodeContext node) : RequestHandler<De
             return new AdminError(ErrorCode.InvalidTopicException, problem);
         }
         return node.Image.Topic(name) is null
-            ? new AdminError(ErrorCode.UnknownTopicOrPartition, $"there is no topic '{name}'")
+            ? new AdminError(ErrorCode.UnknownTopicOrPartition, TopicNames.Missing(name))
             : null;
     }
 
