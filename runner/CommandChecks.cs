@@ -32,7 +32,14 @@ internal sealed class CommandChecks
         }
         foreach (var check in _checks[command.Command])
         {
-            check(command);
+            try
+            {
+                check(command);
+            }
+            catch (CommandException mistake)
+            {
+                command.AddError($"{mistake.Message}.");
+            }
         }
         return [.. command.Errors.Select(static error => error.Message)];
     }

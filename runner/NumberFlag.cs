@@ -14,6 +14,10 @@ internal static class NumberFlag
         where T : struct, INumber<T> =>
         result => Read(result, smallest, largest);
 
+    /// <summary>A CustomParser for a positive limit. Kafka's tools write no limit as -1.</summary>
+    public static long? Limit(ArgumentResult result) =>
+        result.Tokens[0].Value == "-1" ? null : Read(result, 1, long.MaxValue);
+
     /// <summary>A CustomParser for a comma-separated list of node ids.</summary>
     public static int[] Ids(ArgumentResult result)
     {

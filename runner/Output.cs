@@ -42,6 +42,9 @@ public sealed class Output : IDisposable
     /// </summary>
     public bool OwnsProcess { get; private init; }
 
+    /// <summary>True under the name of one of Kafka's scripts, whose callers match its lines.</summary>
+    internal bool IsKafkaScript { get; set; }
+
     /// <summary>Whether <see cref="Error"/> is a terminal rather than a file or pipe.</summary>
     public bool IsErrorTerminal { get; private init; }
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Diagnostics;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
@@ -28,6 +27,7 @@ internal sealed class ConsumeCommand
     private readonly int? _partition;
     private readonly long _begin;
     private readonly bool _exitsAtEnd;
+    private readonly bool _skipsErrors;
     private readonly long _countMax;
     private readonly long? _timeoutMs;
     private long _count;
@@ -35,15 +35,15 @@ internal sealed class ConsumeCommand
     private ConsumeCommand(ConsumeFlags flags, Output output, ParseResult parsed)
     {
         _output = output;
-        _target = flags.Client.Target(parsed);
-        _options = flags.Consumer(parsed);
-        _group = flags.Group.Read(parsed, parsed.GetValue(flags.FromBeginning));
-        _printer = parsed.GetValue(flags.Json)
-            ? new JsonRecordPrinter(output)
-            : new PlainRecordPrinter(output.Out, flags.Style(parsed));
+        _target = flags.Settings.Target(flags.Client, parsed);
+        _options = ConsumerSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
+        var group = flags.Group(parsed, _target);
+        _group = group.GroupId is "" ? null : group;
+        _printer = flags.Formatter.Printer(parsed, output);
+        _skipsErrors = parsed.GetValue(flags.Formatter.SkipErrors);
         _topic = parsed.GetRequiredValue(flags.Topic);
         _partition = parsed.GetValue(flags.Partition);
-        _begin = flags.Begin(parsed);
+        _begin = _group is null ? flags.Begin(parsed, group.OffsetReset) : OffsetFinder.Latest;
         _exitsAtEnd = parsed.GetValue(flags.ExitAtEnd);
         _countMax = parsed.GetValue(flags.MaxMessages) ?? long.MaxValue;
         _timeoutMs = parsed.GetValue(flags.TimeoutMs);
@@ -69,7 +69,7 @@ internal sealed class ConsumeCommand
     private async Task<int> Run(CancellationToken cancel)
     {
         await using var session = new ClientSession(_target);
-        var topics = await Topics(session, cancel);
+        var topics = await new TopicAdminQueries(session, cancel).Matching(_topic);
         var plans = new List<ReadingPlan>();
         foreach (var topic in _group is null ? topics : [])
         {
@@ -94,22 +94,9 @@ internal sealed class ConsumeCommand
             await source.End();
         }
         _output.Flush();
-        _output.Error.WriteLine($"{_count} records consumed");
+        _output.Error.WriteLine(
+            _output.IsKafkaScript ? $"Processed a total of {_count} messages" : $"{_count} records consumed");
         return isInterrupted && HasEnd ? ExitCode.Interrupted : ExitCode.Ok;
-    }
-
-    /// <summary>Returns the named topic, or the topics that match now. Internal topics never match.</summary>
-    private async Task<string[]> Topics(ClientSession session, CancellationToken cancel)
-    {
-        if (TopicRegex.Of(_topic) is not { } pattern)
-        {
-            return [_topic];
-        }
-        var all = await new TopicAdminQueries(session, cancel).List();
-        string[] names = [.. from it in all where !it.IsInternal && pattern.IsMatch(it.Name) select it.Name];
-        return names.Length > 0
-            ? names
-            : throw new CommandException($"no topic matches '{_topic}'; `testbed topics --list` shows all");
     }
 
     private async Task ReadAll(IConsumeSource source, ReadingProgress progress, CancellationToken cancel)
@@ -164,7 +151,7 @@ internal sealed class ConsumeCommand
                 next = record.Offset;
                 break;
             }
-            _printer.Print(partition.Topic, partition.Partition, record);
+            Print(partition, record);
             _count++;
         }
         progress.OnRead(partition, poll.Next);
@@ -174,6 +161,21 @@ internal sealed class ConsumeCommand
             _output.Flush();
         }
         source.OnPrinted(partition, next);
+    }
+
+    private void Print(TopicPartition partition, in ConsumedRecord record)
+    {
+        try
+        {
+            _printer.Print(partition.Topic, partition.Partition, record);
+        }
+        catch (FormatException error)
+        {
+            var problem = $"{error.Message}, at offset {record.Offset} of {partition}";
+            _output.Error.WriteLine(_skipsErrors
+                ? $"warning: {problem}"
+                : throw new CommandException($"{problem}. To go on, add --skip-message-on-error"));
+        }
     }
 
     private void ThrowIfFailed(in ConsumerPoll poll, TopicPartition partition)

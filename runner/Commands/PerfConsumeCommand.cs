@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Diagnostics;
 using System.Linq;
@@ -10,7 +11,7 @@ using Testbed.Wire;
 namespace Testbed.Runner.Commands;
 
 /// <summary>
-/// `testbed perf consume`: measures how fast one consumer without a group reads a topic. It has the flags of
+/// `testbed perf consume`: measures how fast one consumer reads a topic. It has the flags of
 /// kafka-consumer-perf-test.sh.
 /// </summary>
 internal sealed class PerfConsumeCommand(Output output)
@@ -21,8 +22,12 @@ internal sealed class PerfConsumeCommand(Output output)
     private readonly ClientFlags _client = new("--consumer.config");
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
 
-    private readonly Option<string> _topic =
-        new("--topic") { Description = "Topic to read.", HelpName = "name", Required = true };
+    private readonly Option<string> _topic = new("--topic", "--include")
+    {
+        Description = "Topic to read, or a regular expression for several.",
+        HelpName = "name",
+        Required = true,
+    };
 
     private readonly Option<long?> _count = new("--num-records", "--messages")
     {
@@ -31,12 +36,14 @@ internal sealed class PerfConsumeCommand(Output output)
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
 
-    private readonly Option<int?> _fetchSize = new("--fetch-size")
-    {
-        Description = "The most bytes of one partition in a fetch.",
-        HelpName = "bytes",
-        CustomParser = NumberFlag.Between(1, 1 << 30),
-    };
+    private readonly SettingFlags _settings = new SettingFlags(ConsumerSettings.Has)
+        .With(new("--fetch-size") { HelpName = "bytes" }, "max.partition.fetch.bytes")
+        .With(new("--group") { HelpName = "id" }, ConsumerSettings.GroupId);
+
+    private readonly Option<bool> _latest = new("--from-latest") { Description = "Reads only new records." };
+
+    /// <summary>The output never has a header.</summary>
+    private readonly Option<bool> _noHeader = new("--hide-header") { Hidden = true };
 
     private readonly Option<int?> _timeout = new("--timeout")
     {
@@ -53,8 +60,10 @@ internal sealed class PerfConsumeCommand(Output output)
         var flags = new PerfConsumeCommand(output);
         var command = new Command("consume", "Reads a topic from its beginning, and prints the throughput.")
         {
-            flags._topic, flags._count, flags._fetchSize, flags._timeout, flags._json,
+            flags._topic, flags._count, flags._latest, flags._noHeader, flags._timeout, flags._json,
         };
+        flags._settings.AddTo(command);
+        command.Validators.Add(result => FlagRules.Require(result, flags._count, flags._latest));
         flags._client.AddTo(command);
         command.SetAction(flags.Run);
         return command;
@@ -62,17 +71,23 @@ internal sealed class PerfConsumeCommand(Output output)
 
     private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
     {
-        var (target, count) = (_client.Target(parsed), parsed.GetValue(_count));
-        var options = new ConsumerOptions { PollRecordsMax = 10_000 };
-        options =
-            options with { PartitionBytesMax = parsed.GetValue(_fetchSize) ?? options.PartitionBytesMax };
+        var (target, count) = (_settings.Target(_client, parsed), parsed.GetValue(_count));
+        var options = ConsumerSettings.OfFetches.Apply(new() { PollRecordsMax = 10_000 }, target.Settings);
+        var group = Group(parsed, target);
+        var begin = parsed.GetValue(_latest) ? OffsetFinder.Latest : OffsetFinder.Earliest;
         await using var session = new ClientSession(target);
-        var plans = await session.Run(
-            client => new ReadingPlanner(client, parsed.GetRequiredValue(_topic), options.Isolation)
-                .Plan(null, OffsetFinder.Earliest, count is null),
-            cancel);
+        var topics = await new TopicAdminQueries(session, cancel).Matching(parsed.GetRequiredValue(_topic));
+        var plans = new List<ReadingPlan>();
+        foreach (var topic in group is null ? topics : [])
+        {
+            plans.AddRange(await session.Run(
+                it => new ReadingPlanner(it, topic, options.Isolation).Plan(null, begin, count is null),
+                cancel));
+        }
         var since = Stopwatch.StartNew();
-        var source = await PlannedSource.Begin(session, options, plans, cancel);
+        IConsumeSource source = group is null
+            ? await PlannedSource.Begin(session, options, plans, cancel)
+            : await GroupSource.Begin(session, group, options, topics, cancel);
         var reading =
             Read(source, new(plans), count ?? long.MaxValue, parsed.GetValue(_timeout) ?? 10_000, cancel);
         await new ProgressLine(output)
@@ -82,6 +97,21 @@ internal sealed class PerfConsumeCommand(Output output)
         return await reading is { } problem ? throw new CommandException(problem)
             : cancel.IsCancellationRequested ? ExitCode.Interrupted
             : ExitCode.Ok;
+    }
+
+    /// <summary>As in Kafka, a file's group.id does not count, so that a service keeps its offsets.</summary>
+    private GroupOptions? Group(ParseResult parsed, ClusterTarget target)
+    {
+        if (_settings.Read(parsed.CommandResult).GetValueOrDefault(ConsumerSettings.GroupId)?.Trim()
+            is null or "")
+        {
+            return null;
+        }
+        var reset = parsed.GetValue(_latest) ? OffsetReset.Latest : OffsetReset.Earliest;
+        var group = ConsumerSettings.OfGroups.Apply(ConsumerSettings.NoGroup, target.Settings);
+        return parsed.GetValue(_count) is null
+            ? throw new CommandException("--group needs --num-records", ExitCode.Usage)
+            : group with { OffsetReset = reset };
     }
 
     /// <summary>Returns why the reading has failed, or null.</summary>
@@ -102,6 +132,7 @@ internal sealed class PerfConsumeCommand(Output output)
                 _bytes += records.Sum(static one => (long)(one.Key?.Length ?? 0) + (one.Value?.Length ?? 0));
                 _records += records.Count();
                 progress.OnRead(partition, poll.Next);
+                source.OnPrinted(partition, records.Any() ? records.Last().Offset + 1 : poll.Next);
                 sinceRecord.Restart();
             }
             else if (sinceRecord.ElapsedMilliseconds > timeoutMs)

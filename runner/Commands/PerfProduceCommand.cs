@@ -1,5 +1,4 @@
 using System;
-using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using System.Threading;
@@ -20,10 +19,8 @@ internal sealed class PerfProduceCommand(Output output)
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
     private readonly Option<long?> _count =
         Number("--num-records", 1, long.MaxValue, 100_000, "The measured records.");
-    private readonly Option<long?> _size =
-        Number("--record-size", 0, 1 << 26, 1_000, "The bytes of each value.");
-    private readonly Option<long?> _rate =
-        Number("--throughput", -1, long.MaxValue, -1, "Records per second, or -1.");
+    private readonly Option<double?> _rate =
+        new("--throughput") { Description = "Records per second, or -1 for no limit.", HelpName = "n" };
 
     private readonly Option<long?> _warmUp =
         Number("--warmup-records", 0, long.MaxValue, 0,
@@ -32,22 +29,18 @@ internal sealed class PerfProduceCommand(Output output)
     private readonly Option<string> _topic =
         new("--topic") { Description = "Topic to write to.", HelpName = "name", Required = true };
 
-    private readonly Option<string[]> _properties = new("--command-property", "--producer-props")
-    {
-        Description =
-            "Settings of Kafka's producer, such as acks, linger.ms, batch.size and compression.type.",
-        HelpName = "name=value",
-        AllowMultipleArgumentsPerToken = true,
-    };
+    private readonly SettingFlags _settings = new(ProducerSettings.Readers.Has, "--producer-props");
+    private readonly PayloadFlags _payload = new();
 
     public static Command Build(Output output)
     {
         var flags = new PerfProduceCommand(output);
         var command = new Command("produce", "Writes random records, and prints throughput and latencies.")
         {
-            flags._topic, flags._count, flags._size, flags._rate, flags._warmUp, flags._properties,
-            flags._json,
+            flags._topic, flags._count, flags._rate, flags._warmUp, flags._json,
         };
+        flags._payload.AddTo(command);
+        flags._settings.AddTo(command);
         flags._client.AddTo(command);
         command.SetAction(flags.Run);
         return command;
@@ -61,30 +54,16 @@ internal sealed class PerfProduceCommand(Output output)
         DefaultValueFactory = _ => usual,
     };
 
-    private KeyValuePair<string, string> Setting(string text)
-    {
-        var setting = text.Split('=', 2) is [var name, var value]
-            ? KeyValuePair.Create(name, value)
-            : throw new CommandException($"{_properties.Name} takes name=value", ExitCode.Usage);
-        var isOfConnection = name.Split('.')[0] is "bootstrap" or "client" or "security" or "ssl" or "sasl";
-        if (!isOfConnection && ProducerSettings.Apply(new ProducerOptions(), setting) is null)
-        {
-            output.Error.WriteLine($"warning: this producer has no setting {name}, so it is ignored");
-        }
-        return setting;
-    }
-
     private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
     {
-        var target = _client.Target(parsed, [.. (parsed.GetValue(_properties) ?? []).Select(Setting)]);
-        var options = target.Settings.Aggregate(
-            new ProducerOptions(), static (all, one) => ProducerSettings.Apply(all, one) ?? all);
-        var (topic, sizeBytes) = (parsed.GetRequiredValue(_topic), (int)parsed.GetValue(_size)!.Value);
+        var target = _settings.Target(_client, parsed);
+        var options = ProducerSettings.Readers.Apply(new ProducerOptions(), target.Settings);
+        var (topic, values) = (parsed.GetRequiredValue(_topic), _payload.Values(parsed));
         await using var session = new ClientSession(target, allowTopicCreation: true);
         var producer = await session.OpenProducer(options, topic, cancel);
         await Send(parsed.GetValue(_warmUp)!.Value);
         var load = await Send(parsed.GetValue(_count)!.Value);
-        Print(load, sizeBytes, parsed.GetValue(_json));
+        Print(load, parsed.GetValue(_json));
         return load.Tally.Failures is [var failure, ..]
             ? throw new CommandException($"{load.Tally.FailedCount} records failed, beginning with {failure}")
             : cancel.IsCancellationRequested ? ExitCode.Interrupted : ExitCode.Ok;
@@ -92,7 +71,7 @@ internal sealed class PerfProduceCommand(Output output)
         async Task<ProducerLoad> Send(long count)
         {
             var sender =
-                new ProducerLoad(topic, sizeBytes, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
+                new ProducerLoad(topic, values, parsed.GetValue(_rate) is > 0 and var rate ? rate : null);
             var running = session.Run(
                 client => sender.Run(client.Shard, producer, count, cancel), CancellationToken.None);
             await new ProgressLine(output).ShowDuring(running, () =>
@@ -101,9 +80,9 @@ internal sealed class PerfProduceCommand(Output output)
         }
     }
 
-    private void Print(ProducerLoad load, int sizeBytes, bool isJson)
+    private void Print(ProducerLoad load, bool isJson)
     {
-        var latencies = load.Latencies;
+        var (latencies, sizeBytes) = (load.Latencies, load.MeanSizeBytes);
         var perSecond = latencies.Count == 0 ? 0 : latencies.Count / load.Elapsed.TotalSeconds;
         if (isJson)
         {

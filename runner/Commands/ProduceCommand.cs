@@ -25,9 +25,9 @@ internal sealed class ProduceCommand
     {
         _output = output;
         _isJson = parsed.GetValue(flags.Json);
-        _target = flags.Client.Target(parsed);
+        _target = flags.Settings.Target(flags.Client, parsed);
         _format = flags.Format(parsed);
-        _options = flags.Producer(parsed);
+        _options = flags.Producer(parsed, _target);
         _topic = parsed.GetRequiredValue(flags.Topic);
         _isSync = parsed.GetValue(flags.Sync);
     }

@@ -1,6 +1,8 @@
+using System;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using System.Linq;
 using Testbed.Client;
 
 namespace Testbed.Runner;
@@ -8,11 +10,18 @@ namespace Testbed.Runner;
 /// <summary>The flags of `testbed consume`.</summary>
 internal sealed class ConsumeFlags
 {
-    private readonly PropertyFlag _properties = new(RecordStyle.Properties);
+    private readonly Option<string?> _group = new("--group")
+    {
+        Description = "Joins this consumer group, resumes at its offsets, and commits the offsets of printed "
+            + "records.",
+        HelpName = "id",
+    };
+
+    public SettingFlags Settings { get; } = new(ConsumerSettings.Has, "--consumer-property");
 
     public ClientFlags Client { get; } = new("--consumer.config");
 
-    public GroupFlags Group { get; } = new();
+    public FormatterFlags Formatter { get; } = new();
 
     public Option<string> Topic { get; } = new("--topic", "--include")
     {
@@ -41,16 +50,16 @@ internal sealed class ConsumeFlags
 
     public Option<long?> MaxMessages { get; } = new("--max-messages")
     {
-        Description = "Exits after this many records.",
+        Description = "Exits after this many records. The default -1 means no limit.",
         HelpName = "n",
-        CustomParser = NumberFlag.Between(1, long.MaxValue),
+        CustomParser = NumberFlag.Limit,
     };
 
     public Option<long?> TimeoutMs { get; } = new("--timeout-ms")
     {
         Description = "Exits if no record arrives for this many milliseconds.",
         HelpName = "n",
-        CustomParser = NumberFlag.Between(1, long.MaxValue),
+        CustomParser = NumberFlag.Limit,
     };
 
     public Option<bool> ExitAtEnd { get; } = new("--exit-at-end")
@@ -58,59 +67,88 @@ internal sealed class ConsumeFlags
         Description = "Exits at the end offsets that the partitions had when the command started.",
     };
 
-    public Option<string> Isolation { get; } = new("--isolation-level")
+    public Option<string?> Isolation { get; } = new("--isolation-level")
     {
-        Description = "Whether records of open and aborted transactions are seen.",
+        Description = "Whether records of open and aborted transactions are seen, as by default.",
         HelpName = "read_uncommitted|read_committed",
-        DefaultValueFactory = _ => "read_uncommitted",
     };
 
-    public Option<bool> Json { get; } = new("--json")
-    {
-        Description = "Prints one JSON object per record; binary data goes into keyBase64 and valueBase64.",
-    };
+    /// <summary>The flags that select partitions or offsets, and so conflict with a group.</summary>
+    private Option[] WithoutGroup => [Partition, Offset, ExitAtEnd];
 
     public void AddTo(Command command)
     {
         Client.AddTo(command);
-        Option[] options =
-        [
-            Topic, Partition, Offset, FromBeginning, MaxMessages, TimeoutMs, ExitAtEnd, Isolation,
-            _properties.Option, Json,
-        ];
+        Option[] options = [Topic, Partition, Offset, FromBeginning, MaxMessages, TimeoutMs, ExitAtEnd];
         foreach (var option in options)
         {
             command.Add(option);
         }
-        Group.AddTo(command);
+        Settings.With(_group, ConsumerSettings.GroupId).With(Isolation, "isolation.level").AddTo(command);
+        Formatter.AddTo(command);
         Isolation.AcceptOnlyFromAmong("read_uncommitted", "read_committed");
         command.Validators.Add(Validate);
     }
 
-    public ConsumerOptions Consumer(ParseResult parsed) => new()
+    /// <summary>Returns the group settings. The id is empty if the command joins no group.</summary>
+    public GroupOptions Group(ParseResult parsed, ClusterTarget target)
     {
-        Isolation = parsed.GetValue(Isolation) == "read_committed"
-            ? IsolationLevel.ReadCommitted
-            : IsolationLevel.ReadUncommitted,
-    };
+        var group = ConsumerSettings.OfGroups.Apply(ConsumerSettings.NoGroup, target.Settings);
+        if (group.GroupId is not ""
+            && Array.Find(WithoutGroup, flag => FlagRules.IsGiven(parsed.CommandResult, flag)) is { } other)
+        {
+            parsed.Warn($"group.id of the file is ignored, because {other.Name} reads without a group");
+            group = group with { GroupId = "" };
+        }
+        if (group.GroupId is "" && Settings.Read(parsed.CommandResult).Keys.FirstOrDefault(static name =>
+            ConsumerSettings.OfGroups.Has(name) && name != OffsetResetProperty.Name) is { } unused)
+        {
+            parsed.Warn($"{unused} has no effect without --group");
+        }
+        return parsed.GetValue(FromBeginning) ? group with { OffsetReset = OffsetReset.Earliest } : group;
+    }
 
     /// <summary>
     /// Returns where to start reading: either the number in --offset, or one of the special values
     /// <see cref="OffsetFinder.Earliest"/> and <see cref="OffsetFinder.Latest"/>.
     /// </summary>
-    public long Begin(ParseResult parsed) => (parsed.GetValue(Offset), parsed.GetValue(FromBeginning)) switch
-    {
-        ("earliest", _) or (null, true) => OffsetFinder.Earliest,
-        ("latest" or null, _) => OffsetFinder.Latest,
-        var (offset, _) => long.Parse(offset, CultureInfo.InvariantCulture),
-    };
+    public long Begin(ParseResult parsed, OffsetReset reset) =>
+        (parsed.GetValue(Offset)?.ToLowerInvariant(), reset) switch
+        {
+            ("earliest", _) or (null, OffsetReset.Earliest) => OffsetFinder.Earliest,
+            ("latest", _) or (null, OffsetReset.Latest) => OffsetFinder.Latest,
+            (null, _) => throw new CommandException(
+                $"{OffsetResetProperty.Name} needs --group for none and by_duration", ExitCode.Usage),
+            var (offset, _) => long.Parse(offset, CultureInfo.InvariantCulture),
+        };
 
-    public RecordStyle Style(ParseResult parsed) => RecordStyle.Of(_properties, parsed);
+    private void ValidateGroup(CommandResult result)
+    {
+        var given = Settings.Read(result);
+        if (result.GetValue(FromBeginning) && given.TryGetValue(OffsetResetProperty.Name, out var reset)
+            && OffsetResetProperty.Read(reset)?.Reset != OffsetReset.Earliest)
+        {
+            result.AddError($"--from-beginning and {OffsetResetProperty.Name}={reset} exclude each other.");
+        }
+        if (!given.TryGetValue(ConsumerSettings.GroupId, out var group))
+        {
+            return;
+        }
+        if (string.IsNullOrWhiteSpace(group))
+        {
+            result.AddError("--group needs a name.");
+        }
+        foreach (var other in WithoutGroup.Where(other => FlagRules.IsGiven(result, other)))
+        {
+            result.AddError(
+                $"{other.Name} cannot be used with --group: the group decides the partitions and offsets.");
+        }
+    }
 
     private void Validate(CommandResult result)
     {
-        Group.Validate(result, FromBeginning, Partition, Offset, ExitAtEnd);
-        var offset = result.GetValue(Offset);
+        ValidateGroup(result);
+        var offset = result.GetValue(Offset)?.ToLowerInvariant();
         if (offset is not (null or "earliest" or "latest"))
         {
             if (!long.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out _))

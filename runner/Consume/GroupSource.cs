@@ -8,13 +8,12 @@ using Testbed.Wire;
 namespace Testbed.Runner;
 
 /// <summary>
-/// Reads topics as a member of a consumer group. Commits offsets every second, before partitions are
+/// Reads topics as a member of a consumer group. Commits offsets periodically, before partitions are
 /// revoked, and on exit. Offsets of unprinted records are not committed, so other members can read those
 /// records.
 /// </summary>
 internal sealed class GroupSource : IConsumeSource
 {
-    private const int CommitPauseMs = 1_000;
     private const int EndMs = 5_000;    // longest wait for an unavailable coordinator
 
     private readonly ClientSession _session;
@@ -30,7 +29,7 @@ internal sealed class GroupSource : IConsumeSource
         ClientSession session, ClusterClient cluster, GroupOptions group, ConsumerOptions options)
     {
         _session = session;
-        var own = group with { AutoCommitIntervalMs = CommitPauseMs, CommitTimeoutMs = EndMs };
+        var own = group with { CommitTimeoutMs = EndMs };
         _consumer = new GroupConsumer(cluster, own, options);
     }
 

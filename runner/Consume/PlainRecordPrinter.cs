@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Text;
 using Testbed.Client;
 using Testbed.Wire.Records;
@@ -16,6 +17,12 @@ public sealed class PlainRecordPrinter(Stream output, RecordStyle style) : IReco
 
     public void Print(string topic, int partition, in ConsumedRecord record)
     {
+        // A value that cannot be decoded must not leave half a line.
+        var key = style.HasKey ? Decode(record.Key, style.KeyText) : null;
+        var value = style.HasValue ? Decode(record.Value, style.ValueText) : null;
+        ConsumedHeader[] headers = style.HasHeaders
+            ? [.. record.Headers.Select(it => it with { Value = Decode(it.Value, style.HeaderText) })]
+            : [];
         _isFirstPart = true;
         if (style.HasTimestamp)
         {
@@ -29,23 +36,31 @@ public sealed class PlainRecordPrinter(Stream output, RecordStyle style) : IReco
         {
             Part($"Offset:{record.Offset}");
         }
+        foreach (var name in style.AbsentParts)
+        {
+            Part($"{name}:NOT_PRESENT");
+        }
         if (style.HasHeaders)
         {
             Separate();
-            PrintHeaders(record);
+            PrintHeaders(headers);
         }
         if (style.HasKey)
         {
             Separate();
-            Print(record.Key);
+            Print(key);
         }
         if (style.HasValue)
         {
             Separate();
-            Print(record.Value);
+            Print(value);
         }
         output.Write(style.LineEnd);
     }
+
+    private static ReadOnlyMemory<byte>? Decode(
+        ReadOnlyMemory<byte>? bytes, Func<ReadOnlySpan<byte>, string>? toText) =>
+        bytes is { } there && toText is not null ? Encoding.UTF8.GetBytes(toText(there.Span)) : bytes;
 
     private static string Timestamp(in ConsumedRecord record) => record.TimestampMs == RecordBatch.NoTimestamp
         ? "NO_TIMESTAMP"
@@ -66,21 +81,21 @@ public sealed class PlainRecordPrinter(Stream output, RecordStyle style) : IReco
         _isFirstPart = false;
     }
 
-    private void PrintHeaders(in ConsumedRecord record)
+    private void PrintHeaders(ConsumedHeader[] headers)
     {
-        if (record.Headers.Count == 0)
+        if (headers.Length == 0)
         {
             Print("NO_HEADERS");
         }
-        for (var i = 0; i < record.Headers.Count; i++)
+        for (var i = 0; i < headers.Length; i++)
         {
             if (i > 0)
             {
                 output.Write(style.HeaderSeparator);
             }
-            Print(record.Headers[i].Key);
+            Print(headers[i].Key);
             Print(":");
-            Print(record.Headers[i].Value);
+            Print(headers[i].Value);
         }
     }
 

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Text;
@@ -13,7 +14,8 @@ public sealed record RecordStyle
     public static IReadOnlyList<string> Properties { get; } =
     [
         "print.timestamp", "print.partition", "print.offset", "print.headers", "print.key", "print.value",
-        "key.separator", "line.separator", "headers.separator", "null.literal",
+        "key.separator", "line.separator", "headers.separator", "null.literal", "print.delivery",
+        "print.epoch", "key.deserializer", "value.deserializer", "headers.deserializer",
     ];
 
     public bool HasTimestamp { get; private init; }
@@ -37,6 +39,15 @@ public sealed record RecordStyle
     /// <summary>The bytes printed for a null key or value.</summary>
     public byte[] Null { get; private init; } = [];
 
+    /// <summary>Parts that Kafka's consumer prints only as NOT_PRESENT. Scripts count the columns.</summary>
+    internal string[] AbsentParts { get; private init; } = [];
+
+    internal Func<ReadOnlySpan<byte>, string>? KeyText { get; init; }
+
+    internal Func<ReadOnlySpan<byte>, string>? ValueText { get; init; }
+
+    internal Func<ReadOnlySpan<byte>, string>? HeaderText { get; init; }
+
     public static RecordStyle Of(PropertyFlag properties, ParseResult parsed) => new()
     {
         HasTimestamp = properties.Is(parsed, "print.timestamp"),
@@ -49,6 +60,8 @@ public sealed record RecordStyle
         LineEnd = Bytes(properties.Find(parsed, "line.separator") ?? "\n"),
         HeaderSeparator = Bytes(properties.Find(parsed, "headers.separator") ?? ","),
         Null = Bytes(properties.Find(parsed, "null.literal") ?? "null"),
+        AbsentParts = Array.FindAll(
+            ["Delivery", "Epoch"], part => properties.Is(parsed, $"print.{part.ToLowerInvariant()}")),
     };
 
     private static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);

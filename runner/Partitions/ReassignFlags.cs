@@ -96,8 +96,7 @@ internal sealed class ReassignFlags
     {
         Description = $"Limits {subject}. The default -1 means no limit.",
         HelpName = "bytes/s",
-        CustomParser = static result =>
-            result.Tokens[0].Value == "-1" ? null : NumberFlag.Between(1, long.MaxValue)(result),
+        CustomParser = NumberFlag.Limit,
     };
 
     private void Validate(CommandResult result)

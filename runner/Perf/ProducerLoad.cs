@@ -11,24 +11,25 @@ namespace Testbed.Runner;
 /// the record was due, so that a stall also shows in the records that it held back.
 /// </summary>
 /// <param name="topic">The topic to write to.</param>
-/// <param name="sizeBytes">The size of each value.</param>
+/// <param name="values">Gives the value of each record.</param>
 /// <param name="perSecond">The rate; null for no limit.</param>
-internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecond) : IProduceListener
+internal sealed class ProducerLoad(string topic, Func<ReadOnlyMemory<byte>> values, double? perSecond)
+    : IProduceListener
 {
     /// <summary>The records after which the event loop gets a turn to read responses.</summary>
     private const int RecordsPerTurn = 256;
-    private const int SpareBytes = 1 << 20;
     private const int StopCheckMs = 1_000;
 
-    private readonly byte[] _letters =
-        Random.Shared.GetItems("ABCDEFGHIJKLMNOPQRSTUVWXYZ"u8, sizeBytes + SpareBytes);
-
+    private long _sentCount;
+    private long _sentBytes;
     private long _beganAt;
     private bool _isAbandoned;    // another thread reads the results
 
     public LatencyHistogram Latencies { get; } = new();
 
     public ProduceTally Tally { get; } = new("record");
+
+    public double MeanSizeBytes => (double)_sentBytes / Math.Max(1, _sentCount);
 
     public TimeSpan Elapsed { get; private set; }
 
@@ -50,7 +51,8 @@ internal sealed class ProducerLoad(string topic, int sizeBytes, double? perSecon
             }
             else
             {
-                var value = _letters.AsMemory(Random.Shared.Next(SpareBytes), sizeBytes);
+                var value = values();
+                (_sentCount, _sentBytes) = (sent + 1, _sentBytes + value.Length);
                 producer.Send(new ProducerRecord(topic, null, value), this, due.Ticks);
                 if (++sent % RecordsPerTurn == 0)
                 {

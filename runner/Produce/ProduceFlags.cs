@@ -1,18 +1,22 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text;
 using Testbed.Client;
-using Testbed.Compression;
 
 namespace Testbed.Runner;
 
 /// <summary>The flags of `testbed produce`.</summary>
 internal sealed class ProduceFlags
 {
-    private const string ParseKey = "parse.key";
-    private const string KeySeparatorProperty = "key.separator";
-    private const string DefaultKeySeparator = "\t";
+    private readonly PropertyFlag _properties = new(
+    [
+        "parse.key", "key.separator", "parse.headers", "headers.delimiter", "headers.separator",
+        "headers.key.separator", "null.marker", "ignore.error",
+    ]);
 
-    private readonly PropertyFlag _properties = new([ParseKey, KeySeparatorProperty]);
+    private readonly Option<string?> _reader = new("--line-reader") { Hidden = true };
+
+    public SettingFlags Settings { get; } = new(ProducerSettings.Readers.Has, "--producer-property");
 
     public ClientFlags Client { get; } = new("--producer.config");
 
@@ -33,15 +37,14 @@ internal sealed class ProduceFlags
     public Option<bool> Json { get; } = new("--json")
     {
         Description = "Lines are JSON objects with key, value, headers, partition, timestamp; keyBase64 and "
-            + "valueBase64 for binary data.",
+            + "valueBase64 for binary data. The output of kcat -J works too.",
     };
 
-    public Option<string> Acks { get; } = new("--acks", "--request-required-acks")
+    public Option<string?> Acks { get; } = new("--acks", "--request-required-acks")
     {
         Description = "Required acknowledgements: all in-sync replicas (all or -1), the leader only (1), or "
-            + "none (0).",
+            + "none (0). Default: all.",
         HelpName = "all|1|0",
-        DefaultValueFactory = _ => "all",
     };
 
     public Option<string?> Codec { get; } = new("--compression-codec")
@@ -59,7 +62,20 @@ internal sealed class ProduceFlags
     public void AddTo(Command command)
     {
         Client.AddTo(command);
-        Option[] options = [Topic, _properties.Option, KeySeparator, Json, Acks, Codec, Sync];
+        _properties.AddTo(command, "reader");
+        Settings.With(Acks, "acks")
+            .With(Codec, "compression.type", "gzip")
+            .With(new("--batch-size"), "batch.size")
+            .With(new("--max-partition-memory-bytes") { Hidden = true }, "batch.size")
+            .With(new("--timeout"), "linger.ms")
+            .With(new("--max-block-ms"), "max.block.ms")
+            .With(new("--max-memory-bytes"), "buffer.memory")
+            .With(new("--message-send-max-retries"), "retries")
+            .With(new("--metadata-expiry-ms"), "metadata.max.age.ms")
+            .With(new("--request-timeout-ms"), "request.timeout.ms")
+            .With(new("--retry-backoff-ms"), "retry.backoff.ms")
+            .AddTo(command);
+        Option[] options = [Topic, KeySeparator, Json, Sync, _reader];
         foreach (var option in options)
         {
             command.Add(option);
@@ -74,49 +90,40 @@ internal sealed class ProduceFlags
         var topic = parsed.GetRequiredValue(Topic);
         if (parsed.GetValue(Json))
         {
-            return new JsonRecordFormat(topic);
+            parsed.Warn(_properties.IsGiven(parsed) ? "--property has no effect with --json" : null);
+            return new JsonRecordFormat(topic) { Warnings = parsed.InvocationConfiguration.Error };
         }
-        var separator = parsed.GetValue(KeySeparator) ?? (_properties.Is(parsed, ParseKey)
-            ? _properties.Find(parsed, KeySeparatorProperty) ?? DefaultKeySeparator
-            : null);
-        return new PlainRecordFormat(topic, separator);
+        var separator = parsed.GetValue(KeySeparator)
+            ?? (_properties.Is(parsed, "parse.key") ? Text("key.separator", "\t") : null);
+        return new PlainRecordFormat(topic, separator)
+        {
+            Headers = !_properties.Is(parsed, "parse.headers") ? null : (
+                Bytes(Text("headers.delimiter", "\t")),
+                Bytes(Text("headers.separator", ",")),
+                Bytes(Text("headers.key.separator", ":"))),
+            NullMarker = _properties.Find(parsed, "null.marker") is { } marker ? Bytes(marker) : null,
+            IgnoresErrors = _properties.Is(parsed, "ignore.error"),
+        };
+
+        // With an empty separator all keys would be equal, and compaction would keep one record.
+        string Text(string name, string usual) => (_properties.Find(parsed, name) ?? usual) is [_, ..] text
+            ? text
+            : throw new CommandException($"{name} must not be empty", ExitCode.Usage);
+
+        static byte[] Bytes(string text) => Encoding.UTF8.GetBytes(text);
     }
 
-    public ProducerOptions Producer(ParseResult parsed)
-    {
-        var acks = parsed.GetRequiredValue(Acks) switch
-        {
-            "1" => Testbed.Client.Acks.Leader,
-            "0" => Testbed.Client.Acks.None,
-            _ => Testbed.Client.Acks.All,
-        };
-        return RecordSender.Durable with
-        {
-            Acks = acks,
-            IsIdempotent = acks == Testbed.Client.Acks.All,
-            Codec = CodecOf(parsed),
-            LingerMs = parsed.GetValue(Sync) ? 0 : ProduceLimits.LingerMs,
-        };
-    }
-
-    private CompressionCodec CodecOf(ParseResult parsed)
-    {
-        if (parsed.GetResult(Codec) is null or OptionResult { Implicit: true })
-        {
-            return CompressionCodec.None;
-        }
-        return parsed.GetValue(Codec) switch
-        {
-            "none" => CompressionCodec.None,
-            "snappy" => CompressionCodec.Snappy,
-            "lz4" => CompressionCodec.Lz4,
-            "zstd" => CompressionCodec.Zstd,
-            _ => CompressionCodec.Gzip,
-        };
-    }
+    public ProducerOptions Producer(ParseResult parsed, ClusterTarget target) =>
+        ProducerSettings.Readers.Apply(
+            RecordSender.Durable with { LingerMs = parsed.GetValue(Sync) ? 0 : ProduceLimits.LingerMs },
+            target.Settings);
 
     private void Validate(CommandResult result)
     {
+        if (result.GetValue(_reader)?.Split('.', '$')[^1] is not (null or "LineMessageReader"))
+        {
+            result.AddError("--line-reader: Testbed cannot run Java classes; convert the input for --json.");
+        }
         if (result.GetValue(Json) && result.GetValue(KeySeparator) is not null)
         {
             result.AddError("--key-separator cannot be used with --json: a JSON line names its key.");

@@ -9,8 +9,6 @@ namespace Testbed.Runner;
 /// <summary>Sends numbered records to one topic from outside the shard, and counts the results.</summary>
 internal sealed class RecordSender(ClientSession session, Producer producer, ProduceTally tally)
 {
-    private const long FlushTimeoutMs = 2 * ProduceLimits.DeliveryTimeoutMs;
-
     /// <summary>The options of a producer that waits for all replicas in sync.</summary>
     public static ProducerOptions Durable { get; } = new()
     {
@@ -81,7 +79,7 @@ internal sealed class RecordSender(ClientSession session, Producer producer, Pro
 
     private async EngineTask<bool> Finish(ClusterClient cluster)
     {
-        var isFlushed = await producer.Flush(cluster.Shard.Now.PlusMs(FlushTimeoutMs));
+        var isFlushed = await producer.Flush(Instant.Never);    // the delivery timeout limits the wait
         producer.Close();
         while (producer.UnsettledCount > 0)
         {

@@ -1,6 +1,8 @@
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Linq;
+using Testbed.Runner.Serving;
 
 namespace Testbed.Runner;
 
@@ -8,6 +10,8 @@ namespace Testbed.Runner;
 public sealed class PropertyFlag
 {
     private readonly IReadOnlyList<string> _known;
+    private Option<string?>? _file;
+    private IReadOnlyList<KeyValuePair<string, string>>? _ofFile;    // read once, because it may be a pipe
 
     public PropertyFlag(IReadOnlyList<string> known, string name = "--property")
     {
@@ -23,6 +27,21 @@ public sealed class PropertyFlag
 
     public Option<string[]> Option { get; }
 
+    /// <summary>Adds this flag with its name since Kafka 4.2, and a flag for a file of properties.</summary>
+    internal void AddTo(Command command, string owner)
+    {
+        Option.Aliases.Add($"--{owner}-property");
+        _file = new($"--{owner}-config")
+        {
+            Description = $"A properties file with defaults for {Option.Name}.",
+            HelpName = "file",
+        };
+        command.Add(Option);
+        command.Add(_file);
+    }
+
+    internal bool IsGiven(ParseResult parsed) => _known.Any(name => Find(parsed, name) is not null);
+
     /// <summary>Splits name=value, or throws a <see cref="CommandException"/>.</summary>
     internal static KeyValuePair<string, string> Split(string text) =>
         text.Split('=', 2) is [[_, ..] name, var value]
@@ -32,7 +51,7 @@ public sealed class PropertyFlag
     /// <summary>The value given last for a name, or null.</summary>
     public string? Find(ParseResult parsed, string name)
     {
-        string? found = null;
+        var found = (_ofFile ??= ReadFile(parsed)).FirstOrDefault(one => one.Key == name).Value;
         foreach (var property in parsed.GetValue(Option) ?? [])
         {
             var equals = property.IndexOf('=');
@@ -41,9 +60,18 @@ public sealed class PropertyFlag
         return found;
     }
 
-    /// <summary>Returns true if the property's value is "true", ignoring case as Java does.</summary>
+    /// <summary>Reads true or false, ignoring case as Java does. The default is false.</summary>
     public bool Is(ParseResult parsed, string name) =>
-        string.Equals(Find(parsed, name)?.Trim(), "true", System.StringComparison.OrdinalIgnoreCase);
+        Find(parsed, name) is { } text && new ClientSetting(name, text.Trim()).IsOn;
+
+    private IReadOnlyList<KeyValuePair<string, string>> ReadFile(ParseResult parsed)
+    {
+        var all = _file is not null && parsed.GetValue(_file) is { } path
+            ? PropertiesFile.Read(_file.Name, path)
+            : [];
+        parsed.Warn(ConnectionSettings.Warning(all.Select(static one => one.Key).Except(_known)));
+        return all;
+    }
 
     private void Validate(OptionResult result)
     {
@@ -54,23 +82,11 @@ public sealed class PropertyFlag
             {
                 result.AddError($"{Option.Name} '{token.Value}' is not a property: write name=value.");
             }
-            else if (!Contains(token.Value[..equals]))
+            else if (!_known.Contains(token.Value[..equals]))
             {
                 var known = string.Join(", ", _known);
                 result.AddError($"{Option.Name} {token.Value[..equals]} is unknown: use one of {known}.");
             }
         }
-    }
-
-    private bool Contains(string name)
-    {
-        foreach (var known in _known)
-        {
-            if (known == name)
-            {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -3,6 +3,8 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
 using Testbed.Runner.Serving;
 
 namespace Testbed.Runner;
@@ -33,6 +35,7 @@ internal sealed class ClientFlags
     {
         Description = "Controllers to ask instead of brokers, as a comma-separated list of host:port.",
         HelpName = "host:port",
+        Recursive = true,
     };
 
     private readonly Option<string?> _config;
@@ -42,8 +45,7 @@ internal sealed class ClientFlags
     {
         _config = new("--command-config", aliases)
         {
-            Description = "A properties file with Kafka's client settings security.protocol, ssl.*, sasl.* "
-                + "and client.id.",
+            Description = "A properties file with the settings of Kafka's client, such as ssl.* and sasl.*.",
             HelpName = "file",
             Recursive = true,
         };
@@ -62,6 +64,19 @@ internal sealed class ClientFlags
     /// <summary>True to offer --bootstrap-controller.</summary>
     public bool AllowsControllers { get; init; }
 
+    /// <summary>Returns the flags with the names that kafka-cluster.sh has.</summary>
+    public static ClientFlags OfClusterTool()
+    {
+        var flags = new ClientFlags("--config", "-c") { AllowsControllers = true };
+        flags._bootstrap.Aliases.Add("-b");
+        flags._controllers.Aliases.Add("-C");
+        return flags;
+    }
+
+    /// <summary>One file may serve all commands, so none warns about the settings of another.</summary>
+    public static bool IsOfClient(string name) =>
+        ProducerSettings.Readers.Has(name) || ConsumerSettings.Has(name);
+
     public void AddTo(Command command)
     {
         command.Add(_bootstrap);
@@ -73,22 +88,31 @@ internal sealed class ClientFlags
         command.Add(_profile);
     }
 
+    /// <summary>Opens a session with the brokers, or with the active controller.</summary>
+    public async Task<ClientSession> Open(ParseResult parsed, CancellationToken cancel) =>
+        new(await ControllerLookup.Resolve(Target(parsed), cancel));
+
+    public ClusterTarget Target(ParseResult parsed) => Target(parsed, IsOfClient, []);
+
     /// <summary>
     /// Combines the profile, --command-config and the <paramref name="given"/> settings. Later ones win, and
-    /// --bootstrap-server wins over the setting bootstrap.servers.
+    /// --bootstrap-server wins over the setting bootstrap.servers. Warns about settings that are not used.
     /// </summary>
-    public ClusterTarget Target(ParseResult parsed, params KeyValuePair<string, string>[] given)
+    public ClusterTarget Target(
+        ParseResult parsed, Func<string, bool> isUsed, Dictionary<string, string> given)
     {
         var controllers = AllowsControllers ? parsed.GetValue(_controllers) : null;
         var hasAddress = controllers is not null || parsed.GetResult(_bootstrap) is { Implicit: false };
         var profile = parsed.GetValue(_profile)
             ?? (hasAddress ? null : Environment.GetEnvironmentVariable(Profiles.Variable));
-        var settings = given.Reverse()
+        var settings = given
             .Concat(ClusterTarget.ReadSettings(_config.Name, parsed.GetValue(_config)))
             .Concat(ClusterTarget.ReadSettings(
                 "the profile", profile is [_, ..] ? Profiles.PathOf(profile) : null))
             .DistinctBy(static one => one.Key)
             .ToDictionary(StringComparer.Ordinal);
+        parsed.Warn(ConnectionSettings.Warning(
+            settings.Keys.Where(name => !ConnectionSettings.Has(name) && !isUsed(name))));
         JaasFile.AddToClient(settings);
         var text = controllers
             ?? (hasAddress ? null : settings.GetValueOrDefault(AddressSetting))

@@ -25,7 +25,7 @@ internal sealed class ClientSession : IAsyncDisposable
     private readonly ShardHost _shard;
     private readonly ClientSecurity? _security;    // null in the console, which has no --command-config
     private readonly ClusterOptions _options;
-    private readonly bool _isOfControllers;
+    private readonly long? _waitMs;    // for the first broker, if a client setting says so
     private ClusterClient? _cluster;    // set by the shard before it does anything else
 
     public ClientSession(ClusterTarget target, bool allowTopicCreation = false)
@@ -35,34 +35,25 @@ internal sealed class ClientSession : IAsyncDisposable
 
     /// <summary>Creates the session of a user of the web console.</summary>
     public ClientSession(NetworkAddress broker, ConnectionSecurity security, int responseBytesMax)
-        : this(
-            new()
-            {
-                Bootstrap = [broker],
-                AllowAutoTopicCreation = false,
-                Connections = new() { ResponseBytesMax = responseBytesMax },
-            },
-            "testbed-console",
-            security)
+        : this(OptionsOf(
+            [broker],
+            new() { ClientId = "testbed-console", Security = security, ResponseBytesMax = responseBytesMax }))
     {
     }
 
     private ClientSession(ClusterTarget target, ClientSecurity security, bool allowTopicCreation)
-        : this(
-            new ClusterOptions { Bootstrap = target.Bootstrap, AllowAutoTopicCreation = allowTopicCreation },
-            target.Settings.GetValueOrDefault("client.id", "testbed-cli").Trim(),
-            security.Connections) =>
-        (_security, _isOfControllers) = (security, target.IsOfControllers);
-
-    private ClientSession(ClusterOptions options, string clientId, ConnectionSecurity security)
-    {
-        _options = options with
-        {
-            Connections = options.Connections with
+        : this(ConnectionSettings.Apply(
+            OptionsOf(target.Bootstrap, new() { ClientId = "testbed-cli", Security = security.Connections }) with
             {
-                ClientId = clientId, SetupTimeoutMs = QueryTimeoutMs / 2, Security = security,
+                AllowAutoTopicCreation = allowTopicCreation,
+                IsOfControllers = target.IsOfControllers,
             },
-        };
+            target.Settings)) =>
+        (_security, _waitMs) = (security, ConnectionSettings.WaitMs(target.Settings));
+
+    private ClientSession(ClusterOptions options)
+    {
+        _options = options;
         _shard = new ShardHost(new ShardOptions { Id = new ShardId(ClientNode, 0) });
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));
     }
@@ -72,6 +63,8 @@ internal sealed class ClientSession : IAsyncDisposable
     /// short queries then needs no switch of threads.
     /// </summary>
     public bool KeepsCallers { get; init; }
+
+    public bool IsOfControllers => _options.IsOfControllers;
 
     /// <summary>
     /// Runs an async function on the shard. Rethrows its <see cref="CommandException"/> to the caller.
@@ -118,7 +111,7 @@ internal sealed class ClientSession : IAsyncDisposable
         {
             var (deadline, backoff) = (cluster.Shard.Now.PlusMs(retryMs), cluster.NewBackoff("command"));
             var result = await query(new Admin(cluster));
-            while (cluster.LoginProblem is null && !_isOfControllers
+            while (cluster.LoginProblem is null && !IsOfControllers
                 && await cluster.PauseToRetry(result.Error, backoff, deadline)
                 && await cluster.Refresh(deadline))
             {
@@ -135,7 +128,7 @@ internal sealed class ClientSession : IAsyncDisposable
     public async Task<T> Change<T>(Func<Admin, EngineTask<AdminResult<T>>> change, CancellationToken cancel)
         where T : class
     {
-        if (!_isOfControllers)
+        if (!IsOfControllers)
         {
             await FindBrokers(cancel);
         }
@@ -175,6 +168,14 @@ internal sealed class ClientSession : IAsyncDisposable
         _security?.Dispose();
     }
 
+    private static ClusterOptions OptionsOf(
+        IReadOnlyList<NetworkAddress> bootstrap, ConnectionOptions connections) => new()
+    {
+        Bootstrap = bootstrap,
+        AllowAutoTopicCreation = false,
+        Connections = connections with { SetupTimeoutMs = QueryTimeoutMs / 2 },
+    };
+
     private static ClientSecurity Load(ClusterTarget target)
     {
         try
@@ -188,7 +189,7 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     private async EngineTask<bool> FindBrokers(ClusterClient cluster) =>
-        await cluster.FindBrokers(cluster.Shard.Now.PlusMs(QueryTimeoutMs))
+        await cluster.FindBrokers(cluster.Shard.Now.PlusMs(_waitMs ?? QueryTimeoutMs))
             ? true
             : throw ClientErrors.Unreachable(_options.Bootstrap, ClientErrors.Words(cluster.LastFailure));
 
@@ -201,6 +202,10 @@ internal sealed class ClientSession : IAsyncDisposable
     {
         try
         {
+            if (_waitMs is not null && !IsOfControllers)
+            {
+                await FindBrokers(_cluster!);
+            }
             result.SetResult(await workflow(_cluster!));
         }
         catch (CommandException error)

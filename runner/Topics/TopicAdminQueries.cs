@@ -27,6 +27,20 @@ internal sealed class TopicAdminQueries(ClientSession session, CancellationToken
            select topic with { Partitions = [.. partitions] },
     ];
 
+    /// <summary>Returns the named topic, or the topics that match now. Internal topics never match.</summary>
+    public async Task<string[]> Matching(string text)
+    {
+        if (TopicRegex.Of(text) is not { } pattern)
+        {
+            return [text];
+        }
+        var all = await List();
+        string[] names = [.. from it in all where !it.IsInternal && pattern.IsMatch(it.Name) select it.Name];
+        return names.Length > 0
+            ? names
+            : throw new CommandException($"no topic matches '{text}'; `testbed topics --list` shows all");
+    }
+
     /// <summary>Describes the named topics in ordinal order, skipping those that do not exist.</summary>
     public async Task<IReadOnlyList<TopicDescription>> Describe(IReadOnlyList<string> names)
     {

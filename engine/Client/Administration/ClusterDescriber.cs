@@ -10,11 +10,13 @@ namespace Testbed.Client;
 internal sealed class ClusterDescriber(ClusterClient cluster)
 {
     private const short FencedVersionMin = 2;
+    private const sbyte ControllerEndpoints = 2;
     private const string MetadataTopic = "__cluster_metadata";
 
     public async EngineTask<AdminResult<ClusterDescription>> Describe(long timeoutMs, bool withFenced)
     {
         var request = new DescribeClusterRequest { IncludeFencedBrokers = withFenced };
+        request.EndpointType = cluster.Options.IsOfControllers ? ControllerEndpoints : request.EndpointType;
         var terms = new RequestOptions(timeoutMs, withFenced ? FencedVersionMin : (short)0);
         var outcome = await cluster.SendToAny<DescribeClusterResponse>(request, terms, isRepeatable: true);
         if (!outcome.TryResponse(out var response))

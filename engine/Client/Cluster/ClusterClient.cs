@@ -244,7 +244,7 @@ public sealed class ClusterClient
         where TResponse : class, IResponse<TResponse>
     {
         var deadline = Shard.Now.PlusMs(terms.TimeoutMs);
-        if (Metadata.UpdatedAt is null)
+        if (Metadata.UpdatedAt is null && !Options.IsOfControllers)
         {
             await Refresh(deadline);
         }

@@ -44,4 +44,7 @@ public sealed record ClusterOptions
     /// subscribes to, if they have auto.create.topics.enable.
     /// </summary>
     public bool AllowAutoTopicCreation { get; init; } = true;
+
+    /// <summary>True if the addresses are controller listeners (KIP-919), which serve no Metadata.</summary>
+    internal bool IsOfControllers { get; init; }
 }

@@ -1,0 +1,69 @@
+using System;
+using System.CommandLine;
+using System.IO;
+
+namespace Testbed.Runner;
+
+/// <summary>The flags of `testbed consume` that say how records are printed.</summary>
+internal sealed class FormatterFlags
+{
+    private readonly PropertyFlag _properties = new(RecordStyle.Properties);
+    private readonly Option<string?> _key = Deserializer("key");
+    private readonly Option<string?> _value = Deserializer("value");
+
+    private readonly Option<string?> _formatter = new("--formatter")
+    {
+        Description = "DefaultMessageFormatter, or NoOpMessageFormatter to print nothing.",
+        HelpName = "class",
+    };
+
+    private readonly Option<bool> _json = new("--json")
+    {
+        Description = "Prints one JSON object per record; binary data goes into keyBase64 and valueBase64.",
+    };
+
+    public Option<bool> SkipErrors { get; } = new("--skip-message-on-error")
+    {
+        Description = "Warns about a record that a deserializer cannot read, instead of failing.",
+    };
+
+    public void AddTo(Command command)
+    {
+        _properties.AddTo(command, "formatter");
+        Option[] ofText = [_formatter, _key, _value];
+        Array.ForEach([.. ofText, SkipErrors, _json], command.Add);
+        command.Validators.Add(result => Array.ForEach(ofText, it => FlagRules.Exclude(result, _json, it)));
+    }
+
+    public IRecordPrinter Printer(ParseResult parsed, Output output)
+    {
+        if (parsed.GetValue(_json))
+        {
+            parsed.Warn(_properties.IsGiven(parsed) ? "--property has no effect with --json" : null);
+            return new JsonRecordPrinter(output);
+        }
+        var formatter = new ClientSetting(_formatter.Name, parsed.GetValue(_formatter) ?? "");
+        var stream = formatter.ClassName switch
+        {
+            "" or "DefaultMessageFormatter" => output.Out,
+            "NoOpMessageFormatter" => Stream.Null,
+            _ => throw formatter.Wrong("DefaultMessageFormatter or NoOpMessageFormatter. Otherwise use "
+                + "--json, or for internal topics testbed log dump --records"),
+        };
+        return new PlainRecordPrinter(stream, RecordStyle.Of(_properties, parsed) with
+        {
+            KeyText = Find("key.deserializer", parsed.GetValue(_key)),
+            ValueText = Find("value.deserializer", parsed.GetValue(_value)),
+            HeaderText = Find("headers.deserializer", null),
+        });
+
+        Func<ReadOnlySpan<byte>, string>? Find(string name, string? ofFlag) =>
+            Deserializers.Of(new(name, _properties.Find(parsed, name)?.Trim() ?? ofFlag ?? ""));
+    }
+
+    private static Option<string?> Deserializer(string part) => new($"--{part}-deserializer")
+    {
+        Description = $"Prints each {part} with a deserializer of Kafka, such as LongDeserializer.",
+        HelpName = "class",
+    };
+}
