@@ -61,6 +61,12 @@ public static class CommandLine
         root.Options.OfType<VersionOption>().Single().Recursive = true;    // as in each of Kafka's tools
         var checks = new CommandChecks(root);
         var parsed = root.Parse(args, Parsing);
+        var words = parsed.CommandResult.Children.OfType<ArgumentResult>()
+            .SelectMany(static argument => argument.Tokens, static (_, token) => token.Value);
+        if (RefusedFlags.Mistakes(Path(parsed), words.Concat(parsed.UnmatchedTokens)) is [_, ..] refused)
+        {
+            return (parsed, refused);
+        }
         return (parsed, UnknownCommand(parsed) is { } unknown
             ? [$"there is no command '{unknown}'{(ProgramVersion.IsSimulatorOnly ? " in this build" : "")}."]
             : checks.Mistakes(parsed));
@@ -124,6 +130,7 @@ public static class CommandLine
         var root = new RootCommand(Description)
         {
             StartCommand.Build(output),
+            StopCommand.Build(output),
             FormatCommand.Build(output),
             RandomUuidCommand.Build(output),
             StorageInfoCommand.Build(output),
@@ -131,12 +138,16 @@ public static class CommandLine
             TopicsCommand.Build(output),
             ProduceCommand.Build(output),
             ConsumeCommand.Build(output),
+            OffsetsCommand.Build(output),
             GroupsCommand.Build(output),
+            ListGroupsCommand.Build(output),
             TransactionsCommand.Build(output),
             ConfigsCommand.Build(output),
             AclsCommand.Build(output),
             DelegationTokensCommand.Build(output),
             BrokersCommand.Build(output),
+            ListEndpointsCommand.Build(output),
+            ApiVersionsCommand.Build(output),
             QuorumCommand.Build(output),
             HealthCommand.Build(output),
             ReassignCommand.Build(output),

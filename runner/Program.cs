@@ -12,9 +12,12 @@ public static class Program
 {
     public static async Task<int> Main(string[] args)
     {
+        var script = KafkaNames.OfThisProcess();
+        args = script is null ? args : KafkaNames.Expand(script, args);
         BundledAssemblies.LoadSoon(isNode: args is ["start", ..]);
         using var output = Output.Standard();
-        return await CommandLine.Run(KafkaNames.Expand(args), output);
+        output.IsKafkaScript = script is not null;
+        return await CommandLine.Run(args, output);
     }
 }
 

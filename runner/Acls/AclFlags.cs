@@ -33,7 +33,12 @@ internal sealed class AclFlags
             Many("--deny-host", "ip", "An address from which they are denied. Default: all.")),
     ];
 
-    private readonly Option<bool> _cluster = new("--cluster") { Description = "The cluster as a resource." };
+    private readonly Option<string?> _cluster = new("--cluster")
+    {
+        Description = "The cluster as a resource. A name after it has no meaning, as in Kafka.",
+        HelpName = "name",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
     private readonly Option<string[]> _operations =
         Many("--operation", "name", "Such as Read, Write, Create, Delete, Alter or Describe. Default: All.");
     private readonly Option<bool> _producer = new("--producer")
@@ -98,7 +103,7 @@ internal sealed class AclFlags
             Name = Acl.ClusterName,
             Pattern = AclPattern.Literal,
         };
-        return result.GetValue(_cluster) || result.GetValue(_idempotent) ? [.. named, cluster] : [.. named];
+        return NamesCluster(result) || result.GetValue(_idempotent) ? [.. named, cluster] : [.. named];
     }
 
     /// <summary>Returns the combinations of the resources, principals, hosts and operations.</summary>
@@ -119,6 +124,9 @@ internal sealed class AclFlags
 
     public bool NamesPrincipals(CommandResult result) =>
         _grants.Any(one => Values(result, one.Principals).Any());
+
+    private bool NamesCluster(CommandResult result) =>
+        FlagRules.IsGiven(result, _cluster) && result.GetValue(_cluster)?.ToLowerInvariant() != "false";
 
     private static Option<string[]> Many(string flag, string value, string description) =>
         new(flag) { Description = description, HelpName = value };
@@ -173,6 +181,10 @@ internal sealed class AclFlags
             FlagRules.Allow(result, flag, Add, Remove);
         }
         Array.ForEach(_grants, grant => FlagRules.Allow(result, grant.Hosts, grant.Principals));
+        if (result.GetValue(_cluster) is ['-', ..] unknown)
+        {
+            result.AddError($"there is no flag '{unknown}'.");
+        }
         FlagRules.Allow(result, Principals, List);
         FlagRules.Allow(result, _idempotent, _producer);
         foreach (var role in new[] { _producer, _consumer })
@@ -204,7 +216,7 @@ internal sealed class AclFlags
         {
             return "--add needs --resource-pattern-type literal or prefixed.";
         }
-        if (result.GetValue(_cluster) && result.GetValue(_pattern) == AclPattern.Prefixed)
+        if (NamesCluster(result) && result.GetValue(_pattern) == AclPattern.Prefixed)
         {
             return "--cluster has no prefixes; leave out --resource-pattern-type.";
         }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using Testbed.Node.Controller;
 
@@ -30,6 +31,28 @@ internal static class KafkaReleases
     ];
 
     public static string Latest => Names[^1];
+
+    /// <summary>Reads a value of --feature.</summary>
+    public static (string Feature, short Level) Parse(string text) =>
+        text.Split('=', StringSplitOptions.TrimEntries) is [[_, ..] name, var number]
+            && short.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var level)
+            ? (name, level)
+            : throw new CommandException(
+                $"--feature '{text}': write name=level, such as transaction.version=2", ExitCode.Usage);
+
+    /// <summary>Like <see cref="Parse"/>, for commands without a cluster that checks the level.</summary>
+    public static (string Feature, short Level) ParseSupported(string text)
+    {
+        var (name, level) = Parse(text);
+        var ranges = Features.Supported.Select(static it => $"{it.Name} {it.Lowest} to {it.Highest}");
+        return Features.Supported.Any(it => it.Name == name && level >= it.Lowest && level <= it.Highest)
+            ? (name, level)
+            : throw new CommandException($"{text}: allowed are {string.Join(", ", ranges)}", ExitCode.Usage);
+    }
+
+    /// <summary>Returns the lowest metadata.version that a level needs; null if any will do.</summary>
+    public static short? RequiredBy(string feature, short level) =>
+        feature == Features.EligibleLeaderReplicas && level > 0 ? LevelOf("4.0-IV1") : null;
 
     /// <summary>Names a level of metadata.version as Kafka does. Other levels are plain numbers.</summary>
     public static string NameOf(string feature, short level) =>

@@ -28,8 +28,7 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
 
     private async Task<int> Run(CancellationToken cancel)
     {
-        var target = await ControllerLookup.Resolve(flags.Client.Target(parsed), cancel);
-        await using var session = new ClientSession(target);
+        await using var session = await flags.Client.Open(parsed, cancel);
         var (resources, acls) = (flags.Resources(parsed.CommandResult), flags.Acls(parsed.CommandResult));
         if (parsed.GetValue(flags.Add))
         {
@@ -45,10 +44,23 @@ internal sealed class AclsCommand(AclFlags flags, Output output, ParseResult par
         {
             var principals = parsed.GetValue(flags.Principals) ?? [];
             var found = await Find(session, resources.Count > 0 ? resources : [new AclFilter()], cancel);
-            Print("Current",
-                found.FindAll(acl => principals.Length == 0 || principals.Contains(acl.Principal)));
+            List(found, [.. principals.Select(static it => it.Trim()).Distinct()]);
         }
         return ExitCode.Ok;
+    }
+
+    private void List(List<Acl> acls, string[] principals)
+    {
+        if (principals is [] || parsed.GetValue(flags.Json))
+        {
+            Print("Current", acls.FindAll(acl => principals is [] || principals.Contains(acl.Principal)));
+            return;
+        }
+        foreach (var principal in principals)
+        {
+            output.WriteLine($"ACLs for principal `{principal}`");
+            Print("Current", acls.FindAll(acl => acl.Principal == principal));
+        }
     }
 
     private async Task Remove(ClientSession session, List<AclFilter> filters, CancellationToken cancel)

@@ -7,12 +7,12 @@ internal static class ClusterIdCommand
 {
     public static Command Build(Output output)
     {
-        var client = new ClientFlags("--config");
+        var client = ClientFlags.OfClusterTool();
         var command = new Command("cluster-id", "Prints the id of a running cluster.");
         client.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
-            await using var session = new ClientSession(client.Target(parsed));
+            await using var session = await client.Open(parsed, cancel);
             var cluster =
                 await session.Query(static it => it.DescribeCluster(ClientSession.QueryTimeoutMs), cancel);
             output.WriteLine($"Cluster ID: {cluster.Id}");

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.CommandLine;
-using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -13,18 +12,18 @@ namespace Testbed.Runner.Commands;
 /// <summary>`testbed features`: shows and changes feature levels, as kafka-features.sh does.</summary>
 internal sealed class FeaturesCommand(Output output)
 {
-    private readonly ClientFlags _client = new();
+    private readonly ClientFlags _client = new() { AllowsControllers = true };
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON.", Recursive = true };
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only checks the change." };
     private readonly Option<bool> _unsafe = new("--unsafe") { Description = "Accepts a loss of metadata." };
 
-    private readonly Option<string[]> _features = new("--feature")
+    private readonly Option<string[]> _features = new("--feature", "-f")
     {
         Description = "A feature with its new level, or for disable only its name. May be repeated.",
         HelpName = "name=level",
     };
 
-    private readonly Option<string?> _release = new("--release-version")
+    private readonly Option<string?> _release = new("--release-version", "-r")
     {
         Description = "A release of Kafka, such as 4.3, for the levels of all features.",
         HelpName = "version",
@@ -45,6 +44,8 @@ internal sealed class FeaturesCommand(Output output)
         var mapping =
             new Command("version-mapping", "Lists the levels of a release, without a cluster.") { _release };
         mapping.SetAction(PrintMapping);
+        var needs = new Command("feature-dependencies", "Lists what a level requires.") { _features };
+        needs.SetAction(PrintDependencies);
         var command = new Command("features", "Shows and changes the levels of features.")
         {
             describe,
@@ -52,6 +53,7 @@ internal sealed class FeaturesCommand(Output output)
             Change(new("downgrade", "Lowers levels.") { _features, _release, _metadata, _unsafe, _dryRun }),
             Change(new("disable", "Lowers levels to 0.") { _features, _unsafe, _dryRun }),
             mapping,
+            needs,
             _json,
         };
         _client.AddTo(command);
@@ -76,7 +78,7 @@ internal sealed class FeaturesCommand(Output output)
 
     private async Task Describe(ParseResult parsed, CancellationToken cancel)
     {
-        await using var session = new ClientSession(_client.Target(parsed));
+        await using var session = await _client.Open(parsed, cancel);
         var levels = await session.Query(
             static admin => admin.Features.Describe(ClientSession.QueryTimeoutMs), cancel);
         if (parsed.GetValue(_json))
@@ -108,6 +110,23 @@ internal sealed class FeaturesCommand(Output output)
             $"{feature}={level}{(feature == Features.MetadataVersion ? $" ({release})" : "")}");
     }
 
+    private void PrintDependencies(ParseResult parsed)
+    {
+        if (parsed.GetValue(_features) is not [_, ..] texts || parsed.GetValue(_json))
+        {
+            throw new CommandException("give --feature name=level, without --json", ExitCode.Usage);
+        }
+        foreach (var (feature, level) in texts.Select(KafkaReleases.ParseSupported))
+        {
+            output.WriteLine(KafkaReleases.RequiredBy(feature, level) is { } required
+                ? $"{Words(feature, level)} requires:\n    {Words(Features.MetadataVersion, required)}"
+                : $"{Words(feature, level)} has no dependencies.");
+        }
+
+        static string Words(string feature, short level) => $"{feature}={level}"
+            + (feature == Features.MetadataVersion ? $" ({KafkaReleases.NameOf(feature, level)})" : "");
+    }
+
     private async Task Update(string verb, ParseResult parsed, CancellationToken cancel)
     {
         var kind = verb == "upgrade" ? FeatureUpdateKind.Upgrade
@@ -116,7 +135,7 @@ internal sealed class FeaturesCommand(Output output)
         var levels = Levels(verb, parsed).OrderBy(static one => one.Feature, StringComparer.Ordinal).ToList();
         var updates = levels.ConvertAll(one => new FeatureUpdate(one.Feature, one.Level, kind));
         var isDryRun = parsed.GetValue(_dryRun);
-        await using var session = new ClientSession(_client.Target(parsed));
+        await using var session = await _client.Open(parsed, cancel);
         await session.Change(
             admin => admin.Features.Update(updates, ClientSession.ChangeTimeoutMs, isDryRun), cancel);
         Print(parsed, levels, (feature, level) =>
@@ -130,18 +149,11 @@ internal sealed class FeaturesCommand(Output output)
             return KafkaReleases.LevelsOf(release).Where(one => one.Level > 0 || verb != "upgrade");
         }
         var named = (parsed.GetValue(_features) ?? [])
-            .Select(text => verb == "disable" ? (text, (short)0) : Level(text));
+            .Select(text => verb == "disable" ? (text, (short)0) : KafkaReleases.Parse(text));
         return parsed.GetValue(_metadata) is { } metadata
             ? named.Append((Features.MetadataVersion, KafkaReleases.LevelOf(metadata)))
             : named;
     }
-
-    private static (string Feature, short Level) Level(string text) =>
-        text.Split('=', StringSplitOptions.TrimEntries) is [[_, ..] name, var number]
-            && short.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var level)
-            ? (name, level)
-            : throw new CommandException(
-                $"--feature '{text}': write name=level, such as transaction.version=2", ExitCode.Usage);
 
     private void Print(
         ParseResult parsed,

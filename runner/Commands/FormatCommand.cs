@@ -39,10 +39,10 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         }
         start.PrintNotice(output);
         var id = parsed.GetValue(flags.ClusterId);
-        if (id is not null && !Uuid.TryParse(id, out _))
+        if (id is not null && (string.IsNullOrWhiteSpace(id) || id.Trim().Any(char.IsControl)))
         {
-            return Refuse($"--cluster-id {id} is not a valid id: omit it to generate one, or give 22 "
-                + "characters as `testbed random-uuid` prints them");
+            return Refuse("--cluster-id is empty or has several lines: omit it to generate an id, or give "
+                + "one from `testbed random-uuid`");
         }
         var reading = NodeSettingsReader.Read(
             id is null ? given : [.. given, new(BrokerSettingTable.ClusterId, id)],
@@ -86,7 +86,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
             IgnoresFormatted = parsed.GetValue(flags.IgnoreFormatted),
             IsStandalone = isStandalone,
             InitialVoters = founders,
-            FirstRecords = flags.Users(parsed),
+            FirstRecords = [.. flags.Levels(parsed), .. flags.Users(parsed)],
         });
         if (problem is not null)
         {
@@ -116,7 +116,7 @@ internal sealed class FormatCommand(FormatFlags flags, Output output, ParseResul
         string? list, out List<Voter> founders, [NotNullWhen(false)] out string? problem)
     {
         (founders, problem) = ([], null);
-        foreach (var text in (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries))
+        foreach (var text in SettingValues.Split(list))
         {
             var colon = text.LastIndexOf(':');
             if (colon < 0

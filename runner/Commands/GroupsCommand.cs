@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Node.Groups;
 using Testbed.Wire;
 
 namespace Testbed.Runner.Commands;
@@ -46,6 +47,13 @@ internal sealed class GroupsCommand
 
     private async Task<int> Run(CancellationToken cancel)
     {
+        if (_parsed.GetValue(_flags.Pattern) is { } pattern)
+        {
+            _output.WriteLine(TopicPattern.Parse(pattern, out var reason) is null
+                ? throw new CommandException($"The regular expression `{pattern}` is invalid: {reason}")
+                : $"The regular expression `{pattern}` is valid.");
+            return ExitCode.Ok;
+        }
         await using var session = new ClientSession(_flags.Client.Target(_parsed));
         var queries = new GroupAdminQueries(session, _timeoutMs, cancel);
         await session.FindBrokers(cancel);

@@ -14,11 +14,22 @@ internal static class LinksCommand
         var command =
             new Command("links", "Creates links to this program, with the names of Kafka's scripts.");
         command.Add(directory);
-        command.SetAction(parsed => Run(output, parsed.GetRequiredValue(directory)));
+        var image = new Option<string?>("--image")
+        {
+            Description = "Creates the links inside this OCI archive of Testbed's image.",
+            HelpName = "file",
+        };
+        command.Add(image);
+        command.SetAction(parsed =>
+        {
+            var path = parsed.GetRequiredValue(directory);
+            var program = parsed.GetValue(image) is { } archive ? ImageLinks.AddTo(archive, path) : Add(path);
+            output.WriteLine($"{KafkaNames.Files.Count()} links in {path} lead to {program}");
+        });
         return command;
     }
 
-    private static void Run(Output output, string directory)
+    private static string Add(string directory)
     {
         var program = OwnProgram.Find();
         if (!OperatingSystem.IsLinux() || program.Arguments.Count > 0)
@@ -26,8 +37,7 @@ internal static class LinksCommand
             throw new CommandException(
                 "links need Linux, and the program testbed instead of dotnet testbed.dll");
         }
-        var links =
-            KafkaNames.Commands.Keys.Select(name => new FileInfo(Path.Combine(directory, $"{name}.sh")))
+        var links = KafkaNames.Files.Select(name => new FileInfo(Path.Combine(directory, name)))
             .Where(link => link.LinkTarget != program.File).ToList();
         if (links.Find(static link => Path.Exists(link.FullName)) is { } other)
         {
@@ -42,6 +52,6 @@ internal static class LinksCommand
         {
             throw new CommandException($"the links cannot be created: {error.Message}");
         }
-        output.WriteLine($"{KafkaNames.Commands.Count} links in {directory} lead to {program.File}");
+        return program.File;
     }
 }

@@ -72,6 +72,11 @@ internal sealed class LogDirsCommand
             }))).ToList();
         if (parsed.GetValue(_describe))
         {
+            if (output.IsKafkaScript)
+            {
+                output.WriteLine("Querying brokers for log directories information\nReceived log directory "
+                    + $"information from brokers {string.Join(',', found.Select(static it => it.Broker))}");
+            }
             output.WriteJsonObject(json =>
             {
                 json.WriteObjects("brokers", found, one =>

@@ -1,6 +1,9 @@
+using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.IO;
+using System.Linq;
+using Testbed.Node.Settings;
 using Testbed.Runner.Logs;
 
 namespace Testbed.Runner.Commands;
@@ -10,11 +13,12 @@ internal static class LogDumpCommand
 {
     public static Command Build(Output output)
     {
-        var path = new Argument<string>("path")
+        var path = new Argument<string?>("path")
         {
             Description = "A file of a log directory, or the directory of one partition.",
+            Arity = ArgumentArity.ZeroOrOne,
         };
-        path.Validators.Add(PathCheck.Of(Validate));
+        var files = new Option<string?>("--files") { Description = "Several paths.", HelpName = "a,b" };
         var records = new Option<bool>("--records")
         {
             Description = "Prints the records of each batch. Decodes records of internal topics, and prints "
@@ -28,6 +32,10 @@ internal static class LogDumpCommand
         {
             Description = "Also checks the dumped files as `testbed log verify` does.",
         };
+        var asRecords = Hidden(
+            "--print-data-log", "--deep-iteration", "--offsets-decoder", "--transaction-log-decoder",
+            "--cluster-metadata-decoder", "--share-group-state-decoder");
+        var asVerify = Hidden("--index-sanity-check", "--verify-index-only");
         var json = new Option<bool>("--json") { Description = "Prints one JSON object per line." };
         var command = new Command(
             "dump",
@@ -35,22 +43,38 @@ internal static class LogDumpCommand
                 + "Exit code 1 if a file cannot be read or --verify finds a problem.")
         {
             path,
+            files,
             records,
             indexes,
             verify,
             json,
         };
-        command.SetAction(parsed => new LogDumper(
+        asRecords.Concat(asVerify).ToList().ForEach(command.Add);
+        command.Validators.Add(result =>
+        {
+            if (Paths(result) is [])
+            {
+                result.AddError("Required argument 'path' is missing.");
+            }
+            Paths(result).ForEach(one => PathCheck.Run(result, one, () => Validate(result, one)));
+        });
+        command.SetAction(parsed => Paths(parsed.CommandResult).Max(one => new LogDumper(
             new RowPrinter(output, parsed.GetValue(json)),
             new FindingPrinter(output, parsed.GetValue(json)),
-            parsed.GetValue(records)).Run(
-                parsed.GetValue(path)!, parsed.GetValue(indexes), parsed.GetValue(verify)));
+            asRecords.Append(records).Any(parsed.GetValue)).Run(
+                one, parsed.GetValue(indexes), asVerify.Append(verify).Any(parsed.GetValue))));
         return command;
+
+        List<string> Paths(CommandResult result) =>
+            [.. SettingValues.Split(result.GetValue(files)).Prepend(result.GetValue(path)).OfType<string>()];
     }
 
-    private static void Validate(ArgumentResult result)
+    /// <summary>Creates flags of kafka-dump-log.sh that mean the same as one of ours.</summary>
+    private static List<Option<bool>> Hidden(params string[] names) =>
+        [.. names.Select(static name => new Option<bool>(name) { Hidden = true })];
+
+    private static void Validate(CommandResult result, string path)
     {
-        var path = result.GetValueOrDefault<string>();
         if (Directory.Exists(path))
         {
             if (!PartitionFolder.IsPartitionDirectory(path))

@@ -8,15 +8,18 @@ namespace Testbed.Runner.Commands;
 internal static class PathCheck
 {
     /// <summary>Wraps a validator so that I/O and permission errors become errors of the argument.</summary>
-    public static Action<ArgumentResult> Of(Action<ArgumentResult> check) => result =>
+    public static Action<ArgumentResult> Of(Action<ArgumentResult> check) =>
+        result => Run(result, result.GetValueOrDefault<string>(), () => check(result));
+
+    public static void Run(SymbolResult result, string path, Action check)
     {
         try
         {
-            check(result);
+            check();
         }
         catch (Exception refusal) when (PartitionFolder.IsAccessError(refusal))
         {
-            result.AddError($"'{result.GetValueOrDefault<string>()}' cannot be read: {refusal.Message}");
+            result.AddError($"'{path}' cannot be read: {refusal.Message}");
         }
-    };
+    }
 }

@@ -7,7 +7,7 @@ internal static class QuorumCommand
 {
     public static Command Build(Output output)
     {
-        var client = new ClientFlags();
+        var client = new ClientFlags { AllowsControllers = true };
         var command = new Command("quorum", "Shows and changes the controllers' metadata quorum.")
         {
             QuorumDescribeCommand.Build(client, output),

@@ -48,7 +48,7 @@ internal sealed class QuorumDescribeCommand
     private async Task<int> Run(
         ClientFlags client, Output output, ParseResult parsed, CancellationToken cancel)
     {
-        await using var session = new ClientSession(client.Target(parsed));
+        await using var session = await client.Open(parsed, cancel);
         var cluster =
             await session.Query(admin => admin.DescribeCluster(ClientSession.QueryTimeoutMs), cancel);
         var quorum = await session.Query(

@@ -1,3 +1,5 @@
+using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using System.Threading;
@@ -22,21 +24,29 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         Description = "The controller's node id.",
         HelpName = "n",
         CustomParser = NumberFlag.Between(0, int.MaxValue),
-        Required = true,
     };
 
-    private readonly Option<string> _listener = new("--listener")
+    private readonly Option<string?> _listener = new("--listener")
     {
         Description = "The controller's advertised listener, such as CONTROLLER://host4:9093.",
         HelpName = "name://host:port",
-        Required = true,
+    };
+
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Changes nothing." };
+
+    private readonly Option<string?> _directory = new("--controller-directory-id", "-d")
+    {
+        Description = "Removes the voter only if it has this directory id.",
+        HelpName = "id",
     };
 
     public Command Add()
     {
-        var command = new Command("add-controller", "Makes a running controller a voter.")
+        var command = new Command(
+            "add-controller",
+            "Makes a running controller a voter. --command-config with its own file replaces both flags.")
         {
-            _id, _listener, _json,
+            _id, _listener, _dryRun, _json,
         };
         command.SetAction((parsed, cancel) => Run(parsed, isAdded: true, cancel));
         return command;
@@ -44,18 +54,26 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
 
     public Command Remove()
     {
-        var command =
-            new Command("remove-controller", "Removes a controller from the voters.") { _id, _json };
+        _id.Required = true;
+        var command = new Command("remove-controller", "Removes a controller from the voters.")
+        {
+            _id, _directory, _dryRun, _json,
+        };
         command.SetAction((parsed, cancel) => Run(parsed, isAdded: false, cancel));
         return command;
     }
 
     private async Task Run(ParseResult parsed, bool isAdded, CancellationToken cancel)
     {
-        var id = new NodeId(parsed.GetValue(_id)!.Value);
-        var listener = !isAdded ? null : Listener.TryParse(parsed.GetRequiredValue(_listener))
-            ?? throw new CommandException("--listener: give NAME://host:port", ExitCode.Usage);
-        await using var session = new ClientSession(client.Target(parsed));
+        var target = client.Target(
+            parsed, it => ClientFlags.IsOfClient(it) || BrokerSettingTable.Table.TryGet(it, out _), []);
+        var id = new NodeId(parsed.GetValue(_id) ?? (target.Settings.TryGetValue("node.id", out var own)
+            ? new ClientSetting("node.id", own.Trim()).Number(0)
+            : throw new CommandException("give --controller-id, or node.id in a file", ExitCode.Usage)));
+        var listener = !isAdded ? null
+            : (parsed.GetValue(_listener) is { } text ? Listener.TryParse(text) : ListenerIn(target.Settings))
+                ?? throw new CommandException("--listener: give NAME://host:port", ExitCode.Usage);
+        await using var session = new ClientSession(await ControllerLookup.Resolve(target, cancel));
         var quorum =
             await session.Query(static it => it.DescribeQuorum(ClientSession.QueryTimeoutMs), cancel);
         var replica = (isAdded ? quorum.Observers : quorum.Voters).Where(it => it.Id == id)
@@ -64,6 +82,16 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
                 !isAdded ? $"node {id} is not a voter. testbed quorum describe lists them"
                 : quorum.Voters.Any(it => it.Id == id) ? $"controller {id} is already a voter"
                 : $"controller {id} does not follow the quorum. Start it first");
+        if (!isAdded && parsed.GetValue(_directory) is { } directory && directory != $"{replica.Directory}")
+        {
+            throw new CommandException($"voter {id} has directory id {replica.Directory}, not {directory}");
+        }
+        if (parsed.GetValue(_dryRun))
+        {
+            await output.Error.WriteLineAsync(
+                $"DRY RUN: controller {id} would be {(isAdded ? $"added with {listener}" : "removed")}");
+            return;
+        }
         await session.Query(
             it => listener is null
                 ? it.Voters.Remove(replica, TimeoutMs)
@@ -77,5 +105,16 @@ internal sealed class QuorumVoterCommands(ClientFlags client, Output output)
         {
             output.WriteLine($"Controller {id} is {(isAdded ? "now" : "no longer")} a voter.");
         }
+    }
+
+    /// <summary>Finds the controller listener with a host in a node's settings.</summary>
+    private static Listener? ListenerIn(IReadOnlyDictionary<string, string> settings)
+    {
+        var name = List("controller.listener.names").FirstOrDefault();
+        return List("advertised.listeners").Concat(List("listeners")).Select(Listener.TryParse)
+            .FirstOrDefault(it => it is { IsOnEveryAddress: false }
+                && it.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+        string[] List(string setting) => SettingValues.Split(settings.GetValueOrDefault(setting));
     }
 }

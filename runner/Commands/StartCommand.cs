@@ -39,8 +39,19 @@ internal sealed class StartCommand
             "Starts a broker and serves until it is stopped (Ctrl-C or SIGTERM). Shutdown waits for pending "
                 + "disk writes; a second Ctrl-C exits immediately.");
         flags.AddTo(command);
+        var daemon = new Option<bool>("--daemon")
+        {
+            Description = "Checks the settings, and runs the node in the background until testbed stop.",
+        };
+        command.Add(daemon);
         command.SetAction(async (parsed, stop) =>
         {
+            if (parsed.GetValue(daemon))
+            {
+                var node = StorageInfoCommand.SettingsOf(flags.Settings(parsed));
+                output.WriteLine(await Daemons.Start(node, ["start", .. flags.Repeat(parsed)]));
+                return ExitCode.Ok;
+            }
             using var log = new NodeLog(output.Error);
             var start = new StartCommand(flags, output, parsed, log);
             using var input = start._isWhileInput ? new InputEnd(output.In) : null;

@@ -41,7 +41,7 @@ internal static class StorageInfoCommand
         return command;
     }
 
-    private static NodeSettings SettingsOf(StartSettings start)
+    public static NodeSettings SettingsOf(StartSettings start)
     {
         if (!start.TryCollect(out var given, out var problem))
         {

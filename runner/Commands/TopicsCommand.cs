@@ -82,7 +82,15 @@ internal sealed class TopicsCommand
             TopicsVerb.Delete => ForEach(queries, topic => Delete(topic, session, cancel)),
             _ => ForEach(queries, topic => Alter(topic, session, queries, cancel)),
         };
-        await work;
+        try
+        {
+            await work;
+        }
+        catch (CommandException failure) when (_output.IsKafkaScript)
+        {
+            _output.Announce($"Error while executing topic command : {failure.Message}");
+            throw;
+        }
         return ExitCode.Ok;
     }
 

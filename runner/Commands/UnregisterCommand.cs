@@ -12,7 +12,7 @@ namespace Testbed.Runner.Commands;
 /// </summary>
 internal sealed class UnregisterCommand
 {
-    private readonly ClientFlags _client = new("--config");
+    private readonly ClientFlags _client = ClientFlags.OfClusterTool();
     private readonly Option<bool> _json = new("--json") { Description = "Prints JSON." };
 
     private readonly Option<int?> _id = new("--id", "-i")
@@ -43,7 +43,12 @@ internal sealed class UnregisterCommand
     private async Task Run(Output output, ParseResult parsed, CancellationToken cancel)
     {
         var id = parsed.GetValue(_id)!.Value;
-        await using var session = new ClientSession(_client.Target(parsed));
+        await using var session = await _client.Open(parsed, cancel);
+        if (!parsed.GetValue(_force) && session.IsOfControllers)
+        {
+            throw new CommandException(
+                "only brokers list replicas; use --bootstrap-server, or add --force", ExitCode.Usage);
+        }
         if (!parsed.GetValue(_force))
         {
             await ThrowIfInUse(new ReplicaQueries(session, cancel), id);

@@ -15,7 +15,7 @@ public static class ConfigList
     public static bool TryParse(string text, List<AlterConfigOp> changes, out string mistake)
     {
         mistake = "";
-        foreach (var part in Split(text))
+        foreach (var part in Split(text.TrimEnd(',')))
         {
             var equals = part.IndexOf('=');
             var name = equals < 0 ? "" : part[..equals].Trim();

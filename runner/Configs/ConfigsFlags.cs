@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using System.Linq;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Runner.Serving;
 
 namespace Testbed.Runner;
 
@@ -19,12 +20,20 @@ internal sealed class ConfigsFlags
         DefaultValueFactory = _ => [],
     };
 
+    private readonly Option<string?> _file = new("--add-config-file")
+    {
+        Description = "With --alter: a properties file with the settings to set.",
+        HelpName = "file",
+    };
+
     private readonly Option<string[]> _delete = new("--delete-config")
     {
         Description = "With --alter: settings to remove, so that their defaults apply again.",
         HelpName = "name,...",
         DefaultValueFactory = _ => [],
     };
+
+    private List<AlterConfigOp> _ofFile = [];    // read during validation
 
     public ClientFlags Client { get; } = new();
 
@@ -51,7 +60,7 @@ internal sealed class ConfigsFlags
         command.Add(Describe);
         command.Add(Alter);
         _entity.AddTo(command);
-        Option[] options = [_add, _delete, All, Json];
+        Option[] options = [_add, _file, _delete, All, Json];
         foreach (var option in options)
         {
             command.Add(option);
@@ -81,7 +90,7 @@ internal sealed class ConfigsFlags
             var isValid = ConfigList.TryParse(list, changes, out _);
             Invariant.Assert(isValid);
         }
-        return changes;
+        return [.. changes, .. _ofFile];
     }
 
     private void Validate(CommandResult result)
@@ -91,6 +100,8 @@ internal sealed class ConfigsFlags
             return;
         }
         FlagRules.Allow(result, _add, Alter);
+        FlagRules.Allow(result, _file, Alter);
+        FlagRules.Exclude(result, _file, _add);
         FlagRules.Allow(result, _delete, Alter);
         FlagRules.Allow(result, All, Describe);
         if (result.GetValue(Alter))
@@ -107,9 +118,19 @@ internal sealed class ConfigsFlags
             result.AddError(
                 "--alter needs --entity-name, or --entity-default for all brokers, users, clients or ips.");
         }
-        if (!FlagRules.IsGiven(result, _add) && !FlagRules.IsGiven(result, _delete))
+        if (!new Option[] { _add, _file, _delete }.Any(flag => FlagRules.IsGiven(result, flag)))
         {
             result.AddError("--alter needs --add-config or --delete-config.");
+        }
+        if (result.GetValue(_file) is { } path)
+        {
+            _ofFile = [.. PropertiesFile.Read(_file.Name, path)
+                .Select(static one => new AlterConfigOp(one.Key, one.Value.Trim()))];
+            QuotaFlags.Changes(quotas.Count > 0 ? _ofFile : [], result);
+            if (_ofFile.Count == 0)
+            {
+                result.AddError($"{_file.Name} {path} has no settings.");
+            }
         }
         foreach (var list in result.GetValue(_add) ?? [])
         {

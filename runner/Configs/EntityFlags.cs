@@ -78,7 +78,7 @@ internal sealed class EntityFlags
             ? [.. types.Select((type, index) => new QuotaPart(
                 QuotaFormatter.TypeOf(type) ?? type, names.ElementAtOrDefault(index))
             {
-                IsAny = index >= names.Length && !result.GetValue(_default),
+                IsAny = index >= names.Length,
             })]
             : _quotas.Read(result);
     }
@@ -104,7 +104,7 @@ internal sealed class EntityFlags
         return !result.Errors.Any();
     }
 
-    private void ValidateType(CommandResult result, string[] types, string[] names)
+    private void ValidateType(CommandResult result, string[] types, string?[] names)
     {
         if (types.Length > 1 && types.Except(["users", "clients"]).Any())
         {
@@ -116,20 +116,15 @@ internal sealed class EntityFlags
             result.AddError($"--entity-default cannot be used with {types[0]}. It applies to brokers, "
                 + "users, clients and ips.");
         }
-        else if (result.GetValue(_default) && types.Length > 1)
-        {
-            result.AddError("--entity-default is ambiguous with two entity types: use --user-defaults or "
-                + "--client-defaults.");
-        }
-        if (result.GetValue(_default) && names.Length > 0)
+        if (result.GetValue(_default) && types.Length < 2 && FlagRules.IsGiven(result, _name))
         {
             result.AddError("--entity-name and --entity-default exclude each other.");
         }
-        if (names.Length > Math.Max(1, types.Length))
+        else if (names.Length > Math.Max(1, types.Length))
         {
             result.AddError("give --entity-name once for each --entity-type.");
         }
-        if (types is ["brokers" or "broker-loggers"] && names is [var id, ..])
+        if (types is ["brokers" or "broker-loggers"] && names is [{ } id, ..])
         {
             RequireBrokerId(result, _name, id);
         }
@@ -137,7 +132,19 @@ internal sealed class EntityFlags
 
     private string[] Types(CommandResult result) => result.GetValue(_type) ?? [];
 
-    private string[] Names(CommandResult result) => result.GetValue(_name) ?? [];
+    /// <summary>Returns the names in the order given, with null for each --entity-default.</summary>
+    private string?[] Names(CommandResult result)
+    {
+        var names = result.GetValue(_name) ?? [];
+        if (!result.GetValue(_default))
+        {
+            return names;
+        }
+        var defaults = new string?[result.GetResult(_default)!.IdentifierTokenCount];
+        var first = result.Children.OfType<OptionResult>()
+            .First(it => it.Option == _name || it.Option == _default);
+        return first.Option == _default ? [.. defaults, .. names] : [.. names, .. defaults];
+    }
 
     private static Option<string?> Short(string name, string type) => new(name)
     {

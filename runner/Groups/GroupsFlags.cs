@@ -92,6 +92,12 @@ internal sealed class GroupsFlags
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
 
+    public Option<string?> Pattern { get; } = new("--validate-regex")
+    {
+        Description = "Only checks that a subscription's regular expression has valid RE2 syntax.",
+        HelpName = "regex",
+    };
+
     public Option<bool> Json { get; } = new("--json") { Description = "Prints JSON." };
 
     public void AddTo(Command command)
@@ -101,6 +107,7 @@ internal sealed class GroupsFlags
         Option[] options =
         [
             .. _verbs, Groups, AllGroups, _topics, Offsets, Members, State, Type, Verbose, TimeoutMs, Json,
+            Pattern,
         ];
         foreach (var option in options)
         {
@@ -127,7 +134,11 @@ internal sealed class GroupsFlags
     private void Validate(CommandResult result)
     {
         var verbs = Verbs(result);
-        if (verbs.Count != 1)
+        if (verbs.Count == 0 && FlagRules.IsGiven(result, Pattern))
+        {
+            return;
+        }
+        if (verbs.Count != 1 || FlagRules.IsGiven(result, Pattern))
         {
             result.AddError("give exactly one of list, describe, reset-offsets, delete-offsets and delete.");
             return;
@@ -165,9 +176,9 @@ internal sealed class GroupsFlags
         {
             result.AddError("--group needs a name.");
         }
-        if (verb == GroupsVerb.List && (areNamed || areAll))
+        if (verb == GroupsVerb.List && areNamed)
         {
-            result.AddError("list shows all groups: leave out --group and --all-groups.");
+            result.AddError("list shows all groups: leave out --group.");
         }
     }
 

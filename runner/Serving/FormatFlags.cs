@@ -1,13 +1,27 @@
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
+using Testbed.Node.Controller;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Runner.Serving;
 
 /// <summary>The flags of `testbed format`, named as in kafka-storage.sh format.</summary>
 internal sealed class FormatFlags
 {
+    private readonly Option<string?> _release = new("--release-version", "-r")
+    {
+        Description = "The release of Kafka whose feature levels a new cluster gets. Default: the latest.",
+        HelpName = "version",
+    };
+
+    private readonly Option<string[]> _features = new("--feature", "-f")
+    {
+        Description = "Another level for one feature. May be repeated.",
+        HelpName = "name=level",
+    };
+
     public StartFlags Node { get; } = new();
 
     public Option<string?> ClusterId { get; } = new("--cluster-id", "-t")
@@ -48,12 +62,59 @@ internal sealed class FormatFlags
     public List<IMetadataRecord> Users(ParseResult parsed) =>
         [.. (parsed.GetValue(AddScram) ?? []).Select(text => ScramOption.RecordOf(AddScram.Name, text))];
 
+    /// <summary>Returns the feature levels, with metadata.version first; empty for the defaults.</summary>
+    public IEnumerable<IMetadataRecord> Levels(ParseResult parsed)
+    {
+        var named = parsed.GetValue(_features)!.Select(KafkaReleases.ParseSupported).ToList();
+        if (named.Count == 0 && parsed.GetValue(_release) is null)
+        {
+            return [];
+        }
+        var release = parsed.GetValue(_release) ?? KafkaReleases.Latest;
+        var version = KafkaReleases.ParseSupported(
+            $"{Features.MetadataVersion}={KafkaReleases.LevelOf(release)}").Level;
+        var isDynamic = new Option[] { Standalone, InitialControllers, NoInitialControllers }
+            .Any(flag => FlagRules.IsGiven(parsed.CommandResult, flag));
+        Require(KafkaReleases.LevelOf("3.9"), isDynamic ? "a dynamic quorum" : null);
+        Require(KafkaReleases.LevelOf("3.5"), parsed.GetValue(AddScram) is [_, ..] ? AddScram.Name : null);
+        var levels = new OrderedDictionary<string, short>(KafkaReleases.LevelsOf(release)
+            .IntersectBy(Features.OfNewCluster.Select(static it => it.Name), static it => it.Feature)
+            .Select(static it => KeyValuePair.Create(it.Feature, it.Level)));
+        foreach (var (feature, level) in named)
+        {
+            Require(KafkaReleases.RequiredBy(feature, level) ?? 0, $"{feature}={level}");
+            levels[feature] = feature switch
+            {
+                Features.MetadataVersion => throw Mistake($"--feature {feature}: use --release-version"),
+                Features.KraftVersion when isDynamic != (level > 0) => throw Mistake(
+                    $"{feature} is 1 with --standalone or --[no-]initial-controllers, and 0 without them"),
+                Features.KraftVersion => 0,    // the quorum stores this level itself
+                _ => level,
+            };
+        }
+        return levels.Where(static it => it.Value > 0)
+            .Select(static it => new FeatureLevelRecord { Name = it.Key, FeatureLevel = it.Value });
+
+        void Require(short lowest, string? subject)
+        {
+            if (subject is not null && version < lowest)
+            {
+                var name = KafkaReleases.NameOf(Features.MetadataVersion, lowest);
+                throw Mistake($"{subject} needs --release-version {name} or later");
+            }
+        }
+
+        static CommandException Mistake(string words) => new(words, ExitCode.Usage);
+    }
+
     public void AddTo(Command command)
     {
         Node.AddTo(command);
         command.Add(ClusterId);
         command.Add(IgnoreFormatted);
         command.Add(AddScram);
+        command.Add(_release);
+        command.Add(_features);
         command.Add(Standalone);
         command.Add(InitialControllers);
         command.Add(NoInitialControllers);

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.CommandLine;
+using System.Linq;
 
 namespace Testbed.Runner.Serving;
 
@@ -36,6 +37,13 @@ internal sealed class StartFlags
         parsed.GetValue(Config),
         parsed.GetValue(Overrides) ?? [],
         parsed.GetValue(IsWhileInput) ? new Dictionary<string, string>() : ThisMachine.Variables);
+
+    /// <summary>Returns the flags that give another process the same settings.</summary>
+    public string[] Repeat(ParseResult parsed) =>
+    [
+        .. parsed.GetValue(Config) is { } file ? new[] { Config.Name, file } : [],
+        .. parsed.GetValue(Overrides)!.SelectMany(setting => new[] { Overrides.Name, setting }),
+    ];
 
     public void AddTo(Command command)
     {

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 
 namespace Testbed.Runner;
 
@@ -11,6 +12,7 @@ internal static class KafkaNames
     public static SortedDictionary<string, string[]> Commands { get; } = new(StringComparer.Ordinal)
     {
         ["kafka-acls"] = ["acls"],
+        ["kafka-broker-api-versions"] = ["api-versions"],
         ["kafka-cluster"] = [],
         ["kafka-configs"] = ["configs"],
         ["kafka-console-consumer"] = ["consume"],
@@ -19,29 +21,43 @@ internal static class KafkaNames
         ["kafka-consumer-perf-test"] = ["perf", "consume"],
         ["kafka-delegation-tokens"] = ["delegation-tokens"],
         ["kafka-delete-records"] = ["delete-records"],
+        ["kafka-dump-log"] = ["log", "dump"],
         ["kafka-features"] = ["features"],
+        ["kafka-get-offsets"] = ["offsets"],
+        ["kafka-groups"] = ["list-groups"],
         ["kafka-leader-election"] = ["leader-election"],
         ["kafka-log-dirs"] = ["log-dirs"],
         ["kafka-metadata-quorum"] = ["quorum"],
         ["kafka-producer-perf-test"] = ["perf", "produce"],
         ["kafka-reassign-partitions"] = ["reassign-partitions"],
-        ["kafka-server-start"] = ["start", "--config"],
+        ["kafka-server-start"] = ["start"],
+        ["kafka-server-stop"] = ["stop"],
         ["kafka-storage"] = [],
         ["kafka-topics"] = ["topics"],
         ["kafka-transactions"] = ["transactions"],
     };
 
+    /// <summary>Apache's scripts end with .sh, and Confluent's do not.</summary>
+    public static IEnumerable<string> Files =>
+        Commands.Keys.SelectMany(static it => new[] { $"{it}.sh", it });
+
     /// <summary>
-    /// Prepends the command for the name under which this process was started. The runtime resolves links,
-    /// so only the kernel still knows that name.
+    /// Returns the script under whose name this process was started, or null. The runtime resolves links, so
+    /// only the kernel still knows that name.
     /// </summary>
-    public static string[] Expand(string[] args)
+    public static string? OfThisProcess()
     {
         const string Arguments = "/proc/self/cmdline";
         var name = File.Exists(Arguments) ? File.ReadAllText(Arguments).Split('\0')[0] : "";
-        var command = Commands.GetValueOrDefault(Path.GetFileNameWithoutExtension(name), []);
-        return command is [.. var start, "--config"] && args is [['-', ..], ..]
-            ? [.. start, .. args]    // a flag such as --help is no settings file
-            : [.. command, .. args];
+        name = Path.GetFileNameWithoutExtension(name);
+        return Commands.ContainsKey(name) ? name : null;
     }
+
+    public static string[] Expand(string script, string[] args) => (script, args) switch
+    {
+        ("kafka-server-start", ["-daemon", .. var rest]) => [.. Expand(script, rest), "--daemon"],
+        ("kafka-server-start", not [['-', ..], ..]) => ["start", "--config", .. args],
+        ("kafka-storage", ["version-mapping" or "feature-dependencies", ..]) => ["features", .. args],
+        _ => [.. Commands[script], .. args],
+    };
 }

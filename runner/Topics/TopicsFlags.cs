@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.CommandLine.Parsing;
@@ -140,6 +141,10 @@ internal sealed class TopicsFlags
         Filter.Validate(result, List, Describe, Topic, TopicId);
         ValidateAssignment(result);
         FlagRules.Allow(result, Config, Create);
+        if (result.GetValue(Alter) && FlagRules.IsGiven(result, Config))
+        {
+            result.AddError("to change a setting: testbed configs --alter --topic NAME --add-config a=b.");
+        }
         FlagRules.Allow(result, IfNotExists, Create);
         FlagRules.Allow(result, IfExists, Delete, Alter, Describe);
         ValidateConfigs(result);
@@ -187,7 +192,7 @@ internal sealed class TopicsFlags
         foreach (var partition in text.Split(','))
         {
             var brokers = new List<int>();
-            foreach (var broker in partition.Split(':'))
+            foreach (var broker in partition.Split(':', StringSplitOptions.TrimEntries))
             {
                 if (!int.TryParse(broker, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
                 {

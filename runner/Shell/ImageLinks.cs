@@ -1,0 +1,96 @@
+using System;
+using System.Formats.Tar;
+using System.IO;
+using System.Linq;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Testbed.Runner;
+
+/// <summary>
+/// Adds a layer with the links of <see cref="KafkaNames"/> to an OCI archive. The SDK that builds the image
+/// writes no links, and nothing outside the working directory.
+/// </summary>
+internal sealed class ImageLinks(string folder)
+{
+    private const UnixFileMode OpenFolder = (UnixFileMode)0b111_101_101;
+
+    /// <summary>Returns the path of the program inside the image.</summary>
+    public static string AddTo(string archive, string directory)
+    {
+        var work = Directory.CreateTempSubdirectory("testbed-image-");
+        try
+        {
+            TarFile.ExtractToDirectory(archive, work.FullName, overwriteFiles: true);
+            var program = new ImageLinks(work.FullName).AddLayer(directory.Trim('/'));
+            File.Delete($"{archive}.new");
+            TarFile.CreateFromDirectory(work.FullName, $"{archive}.new", includeBaseDirectory: false);
+            File.Move($"{archive}.new", archive, overwrite: true);
+            return program;
+        }
+        catch (Exception error) when (error is IOException or InvalidDataException)
+        {
+            throw new CommandException($"--image {archive} is no usable OCI archive: {error.Message}");
+        }
+        finally
+        {
+            work.Delete(recursive: true);
+        }
+    }
+
+    private string AddLayer(string directory)
+    {
+        var indexFile = Path.Combine(folder, "index.json");
+        var index = JsonNode.Parse(File.ReadAllText(indexFile))!;
+        var program = "";
+        foreach (var tag in index["manifests"]!.AsArray())
+        {
+            var manifest = Load(tag);
+            var config = Load(manifest["config"]);
+            program = (string?)config["config"]?["Entrypoint"]?[0]
+                ?? throw new InvalidDataException("it has no entry point");
+            JsonNode layer = new JsonObject { ["mediaType"] = "application/vnd.oci.image.layer.v1.tar" };
+            Save(layer, Layer(directory, program));
+            manifest["layers"]!.AsArray().Add(layer);
+            config["rootfs"]!["diff_ids"]!.AsArray().Add(layer["digest"]!.DeepClone());
+            config["history"]?.AsArray().Add((JsonNode)new JsonObject { ["created_by"] = "testbed links" });
+            Save(manifest["config"]!, Encoding.UTF8.GetBytes(config.ToJsonString()));
+            Save(tag!, Encoding.UTF8.GetBytes(manifest.ToJsonString()));
+        }
+        File.WriteAllText(indexFile, index.ToJsonString());
+        return program;
+    }
+
+    private static byte[] Layer(string directory, string program)
+    {
+        using var bytes = new MemoryStream();
+        using (var tar = new TarWriter(bytes))
+        {
+            var parts = directory.Split('/');
+            foreach (var path in parts.Select((_, last) => string.Join('/', parts[..(last + 1)])))
+            {
+                tar.WriteEntry(new UstarTarEntry(TarEntryType.Directory, path) { Mode = OpenFolder });
+            }
+            foreach (var path in KafkaNames.Files.Select(name => $"{directory}/{name}"))
+            {
+                tar.WriteEntry(new UstarTarEntry(TarEntryType.SymbolicLink, path) { LinkName = program });
+            }
+        }
+        return bytes.ToArray();
+    }
+
+    private JsonNode Load(JsonNode? descriptor) => JsonNode.Parse(File.ReadAllText(
+        PathOf(descriptor ?? throw new InvalidDataException("it must have one architecture"))))!;
+
+    /// <summary>Stores a blob, and makes the descriptor refer to it.</summary>
+    private void Save(JsonNode descriptor, byte[] bytes)
+    {
+        descriptor["digest"] = $"sha256:{Convert.ToHexStringLower(SHA256.HashData(bytes))}";
+        descriptor["size"] = bytes.Length;
+        File.WriteAllBytes(PathOf(descriptor), bytes);
+    }
+
+    private string PathOf(JsonNode descriptor) =>
+        Path.Combine(folder, "blobs", $"{descriptor["digest"]}".Replace(':', '/'));
+}
