@@ -250,6 +250,10 @@ public sealed class ActiveController : IMetadataWatcher, IWork
     {
         foreach (var record in _quorum.BootstrapRecords)
         {
+            if (record is FeatureLevelRecord { Name: Features.EligibleLeaderReplicas, FeatureLevel: > 0 })
+            {
+                SharedMinInSync.Write(draft);
+            }
             draft.Add(record);
         }
         foreach (var (feature, level) in Features.OfNewCluster)
