@@ -113,7 +113,8 @@ internal sealed class TopicsCommand
             return [Topic];
         }
         var names = (await queries.List())
-            .Where(topic => IsNamed(topic.Name) && (_verb == TopicsVerb.Describe || !topic.IsInternal))
+            .Where(topic => IsNamed(topic.Name))
+            .Where(topic => _verb == TopicsVerb.Describe ? _filter.Lists(topic) : !topic.IsInternal)
             .Select(static topic => topic.Name).ToList();
         return names.Count > 0 || _mayBeMissing
             ? names

@@ -101,7 +101,8 @@ internal sealed class OffsetsFile
         }
         var (group, partition) = (Field(columns.Group), new TopicPartition(Field(columns.Topic), (int)index));
         _groups.TryAdd(group, []);
-        if (!_groups[group].TryAdd(partition, new Offset(offset)) && _groups[group][partition].Value != offset)
+        if (!_groups[group].TryAdd(partition, new Offset(offset))
+            && _groups[group][partition].Value != offset)
         {
             throw Mistake($"line {line} gives {partition} a second offset; keep one");
         }

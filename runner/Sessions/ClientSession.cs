@@ -48,11 +48,12 @@ internal sealed class ClientSession : IAsyncDisposable
                 AllowAutoTopicCreation = allowTopicCreation,
                 IsOfControllers = target.IsOfControllers,
             },
-            target.Settings)) =>
-        (_security, _waitMs) = (security, ConnectionSettings.WaitMs(target.Settings));
+            target.Settings),
+            ConnectionSettings.WaitMs(target.Settings)) => _security = security;
 
-    private ClientSession(ClusterOptions options)
+    private ClientSession(ClusterOptions options, long? waitMs = null)
     {
+        _waitMs = waitMs;
         _options = options;
         _shard = new ShardHost(new ShardOptions { Id = new ShardId(ClientNode, 0) });
         _shard.Start(shard => _cluster = new ClusterClient(shard, _options));

@@ -39,7 +39,8 @@ internal static class ConnectionSettings
 
     public static bool Has(string name) =>
         OfCluster.Has(name) || OfConnection.Has(name) || Waits.Contains(name)
-        || name is "bootstrap.servers" or "security.protocol" or "sasl.oauthbearer.header.urlencode"
+        || name is "bootstrap.servers" or "security.protocol" or "sasl.mechanism"
+            or "sasl.oauthbearer.header.urlencode"
         || (name.Split('.')[0] is "ssl" or "sasl" && BrokerSettingTable.Table.TryGet(name, out _));
 
     /// <summary>Returns a warning about settings without effect; null if there are none.</summary>

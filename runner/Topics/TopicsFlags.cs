@@ -138,7 +138,7 @@ internal sealed class TopicsFlags
         FlagRules.Allow(result, ReplicationFactor, Create);
         FlagRules.Allow(result, TopicId, Describe);
         FlagRules.Exclude(result, Topic, TopicId);
-        Filter.Validate(result, List, Describe, Topic, TopicId);
+        Filter.Validate(result, List, Describe, TopicId);
         ValidateAssignment(result);
         FlagRules.Allow(result, Config, Create);
         if (result.GetValue(Alter) && FlagRules.IsGiven(result, Config))

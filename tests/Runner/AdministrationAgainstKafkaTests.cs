@@ -86,11 +86,11 @@ public sealed partial class AdministrationAgainstKafkaTests(KafkaBroker kafka) :
     {
         (string Flags, string Expected)[] mistakes =
         [
-            ("--describe --topic none", "topic 'none' does not exist. To list the topics: testbed"),
+            ("--describe --topic none", "Topic 'none' does not exist as expected. To list the topics"),
             ("--describe --group none", "group 'none' does not exist and has no settings. To list the"),
             ("--describe --client-metrics none", "--describe --entity-type client-metrics"),
             ("--describe --broker 7", "the cluster has no broker 7 now: testbed brokers lists the"),
-            ("--alter --topic none --add-config retention.ms=1", "topic 'none' does not exist"),
+            ("--alter --topic none --add-config retention.ms=1", "Topic 'none' does not exist"),
             ("--alter --broker 1 --add-config log.cleaner.threads=none", "broker '1': INVALID_"),
             ("--alter --broker 7 --add-config log.cleaner.threads=2", "the cluster has no broker 7 now"),
         ];

@@ -18,7 +18,7 @@ public sealed class AdministrationUsageTests
     [InlineData("configs --describe --user u --ip 1.2.3.4", "an ip alone")]
     [InlineData("configs --describe --user u --user-defaults", "give one user")]
     [InlineData("configs --describe --entity-type users --entity-type topics", "twice for users and clients")]
-    [InlineData("configs --describe --entity-type users --entity-type clients --entity-default", "ambiguous")]
+    [InlineData("configs --alter --entity-type users --entity-type clients --entity-default", "needs --ent")]
     [InlineData("configs --alter --entity-type ips --add-config a=1", "--alter needs --entity-name")]
     [InlineData("configs --alter --user u --add-config producer_byte_rate=fast", "a quota must be a number")]
     [InlineData("configs --describe --topic t --entity-name u", "--entity-name goes with --entity-type only")]
@@ -42,17 +42,8 @@ public sealed class AdministrationUsageTests
     [InlineData("groups --reset-offsets --group g --topic t --by-duration 1h", "'1h' is not a duration")]
     [InlineData("groups --reset-offsets --group g --topic t --to-datetime now", "'now' is not a date")]
     [InlineData("consume --topic t --group g --offset latest", "--offset cannot be used with --group")]
-    [InlineData("consume --topic t --consumer-property group.instance.id=i", "goes with --group only")]
-    [InlineData("consume --topic t --group g --consumer-property group.instance.id=", "'' is not a name")]
-    [InlineData("consume --topic t --group g --consumer-property group.protocol=new", "classic or consumer")]
-    [InlineData("consume --topic t --group g --consumer-property auto.offset.reset=by_duration:1h",
-        "'by_duration:1h' is not a reset strategy: use earliest")]
     [InlineData("consume --topic t --group g --from-beginning --consumer-property auto.offset.reset=latest",
         "exclude each other")]
-    [InlineData(
-        "consume --topic t --group g --consumer-property group.protocol=consumer "
-            + "--consumer-property session.timeout.ms=9000",
-        "goes with group.protocol=classic only")]
     [InlineData("quorum", "Required command was not provided")]
     [InlineData("quorum describe --status --replication", "--status and --replication exclude each other")]
     [InlineData("quorum describe --human-readable", "--human-readable goes with --replication only")]

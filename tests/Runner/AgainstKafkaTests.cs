@@ -18,7 +18,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Equal("Created topic a.\n", created.Text);
         var again = await Run("topics --create --topic a");
         Assert.Equal(ExitCode.Failed, again.ExitCode);
-        Assert.Contains("topic 'a' already exists", again.Error);
+        Assert.Contains("Topic 'a' already exists", again.Error);
         Assert.Equal(ExitCode.Ok, (await Run("topics --create --topic a --if-not-exists")).ExitCode);
 
         await Run("topics --alter --topic a --partitions 3");
@@ -136,7 +136,7 @@ public sealed class AgainstKafkaTests(KafkaBroker kafka) : IClassFixture<KafkaBr
         Assert.Contains("1 records produced", noKey.Error);
 
         var noTopic = await Run("consume --topic missing --exit-at-end");
-        Assert.Contains("topic 'missing' does not exist", noTopic.Error);
+        Assert.Contains("Topic 'missing' does not exist", noTopic.Error);
         var noPartition = await Run("consume --topic limits --partition 4");
         Assert.Contains("--partition 4: topic 'limits' has partitions 0 to 0", noPartition.Error);
         var noOffset = await Run("consume --topic limits --partition 0 --offset 99");

@@ -112,7 +112,7 @@ public sealed class AgainstOwnBrokerTests(OwnBroker broker) : IClassFixture<OwnB
         var badName = await RunWith(Text(["x"]), "produce --topic a/b");
         Assert.Contains("topic 'a/b': INVALID_TOPIC_EXCEPTION: a name has 1 to 249 letters", badName.Error);
         var badNameToCreate = (await Run("topics --create --topic a/b")).Error;
-        Assert.Contains("topic 'a/b': INVALID_TOPIC_EXCEPTION: topic name 'a/b' may", badNameToCreate);
+        Assert.Contains("topic 'a/b': INVALID_TOPIC_EXCEPTION: Topic name is invalid", badNameToCreate);
         Assert.DoesNotContain("249", badNameToCreate);
 
         var missing = await Run("consume --topic missing --from-beginning");
@@ -122,7 +122,7 @@ public sealed class AgainstOwnBrokerTests(OwnBroker broker) : IClassFixture<OwnB
             "--offset 99: partition 0 of 'limits' has offsets 0 to 0; use an offset in that range",
             beyond.Error);
         var copies = await Run("topics --create --topic copies --replication-factor 3");
-        Assert.Contains("topic 'copies': INVALID_REPLICATION_FACTOR: replication factor 3", copies.Error);
+        Assert.Contains("topic 'copies': INVALID_REPLICATION_FACTOR: Unable to replicate", copies.Error);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ public sealed class BootstrapServersTests
     [Theory]
     [InlineData("localhost:9092", "localhost:9092")]
     [InlineData("a:1, b:2,c.example.org:65535", "a:1 b:2 c.example.org:65535")]
+    [InlineData("PLAINTEXT://a:1, SASL_SSL://[::1]:2,:3,", "a:1 [::1]:2 localhost:3")]
     [InlineData("[::1]:9092", "[::1]:9092")]
     public void A_list_of_brokers_is_read(string text, string expected)
     {

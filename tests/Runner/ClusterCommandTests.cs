@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;
@@ -37,12 +38,28 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
         Assert.StartsWith($"testbed cluster: no cluster runs in {folder.Path}", errors);
     }
 
+    [Theory]
+    [InlineData("listeners=SASL_SSL://:1", "num.partitions=4", "listeners has TLS or SASL")]
+    [InlineData("", "log.dirs=other", "this command chooses that setting")]
+    [InlineData("num.partitions=many", "message.max.bytes=9", "Invalid value many")]
+    public async Task Settings_that_cannot_apply_are_refused(string line, string setting, string expected)
+    {
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.PathOf("file"), line);
+
+        var run = await Run($"cluster --data {folder.Path} -c {folder.PathOf("file")} --override {setting}");
+
+        Assert.Equal(ExitCode.Usage, run.ExitCode);
+        Assert.Contains(expected, run.Error);
+    }
+
     [InterruptFact]
     public async Task Whenever_the_controller_is_killed_another_decides_and_all_know_the_same()
     {
         using var folder = new TemporaryFolder();
         using var cluster = new TestbedProcess(
-            "cluster", "--data", folder.Path, "--base-port", $"{BasePort}", "--json");
+            "cluster", "--data", folder.Path, "--base-port", $"{BasePort}", "--json",
+            "--override", "num.partitions=3");
         var processes = ProcessesOf(await cluster.ReadLine());
         var tookMs = new List<long>();
         for (var kill = 0; kill < Kills(); kill++)
@@ -68,6 +85,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
             known.Add((await Run($"topics --bootstrap-server {server} --describe --json")).Text);
         }
         Assert.Single(known.Distinct());
+        Assert.Contains("\"partition\":2", known[0]);
         Assert.Contains($"made-{Kills() - 1}", known[0]);
         cluster.Signal(System.Runtime.InteropServices.PosixSignal.SIGTERM);
         Assert.Equal(ExitCode.Ok, (await cluster.End()).ExitCode);
@@ -85,7 +103,7 @@ public sealed class ClusterCommandTests(ITestOutputHelper output)
         while (watch.ElapsedMilliseconds < ResponseMsMax)
         {
             var made = await Run($"topics --bootstrap-server {servers} --create --topic {topic} "
-                + "--partitions 3 --if-not-exists");
+                + "--if-not-exists");
             if (made.ExitCode == ExitCode.Ok)
             {
                 return watch.ElapsedMilliseconds;

@@ -29,7 +29,7 @@ public sealed class ConfigListTests
     [InlineData("")]
     [InlineData("a")]
     [InlineData("=1")]
-    [InlineData("a=1,")]
+    [InlineData("a=1,,b=2")]
     [InlineData("a=x,y")]
     public void What_is_no_setting_is_told(string text)
     {

@@ -90,6 +90,9 @@ public sealed class FormatCommandTests : System.IDisposable
     }
 
     [Theory]
+    [InlineData("--release-version 2.8", "is not a release")]
+    [InlineData("-r 3.9 -f eligible.leader.replicas.version=1", "needs --release-version 4.0-IV1")]
+    [InlineData("--feature group.version=2", "group.version 0 to 1")]
     [InlineData("--standalone", "controller.quorum.bootstrap.servers in place of")]
     [InlineData(Controller + "--standalone -I 1@h:9093:AAAAAAAAAAAAAAAAAAAAAw", "give one")]
     [InlineData(Controller + "-I 1@h:9093", "does not look like")]

@@ -81,7 +81,7 @@ public sealed class GroupsTests(OwnBroker broker) : IClassFixture<OwnBroker>
         await HasReader("set");
         var refused = await Run("groups --reset-offsets --group set --topic set --to-earliest --execute");
         Assert.Equal((ExitCode.Failed, ""), (refused.ExitCode, refused.Text));
-        Assert.Contains("group 'set' is Stable: offsets can be reset only when", refused.Error);
+        Assert.Contains("group 'set' is inactive, but the current state is Stable", refused.Error);
         Assert.Contains("the group has active members", (await Run("groups --delete --group set")).Error);
         await stop.CancelAsync();
         Assert.Equal(["c"], (await reading).Lines);

@@ -66,6 +66,14 @@ public sealed class RecordFormatTests
     }
 
     [Theory]
+    [InlineData("""{"id":1,"name":"x"}""", "unknown member \"id\" and no \"value\"")]
+    [InlineData("""{"key":"k","Value":"v"}""", "\"Value\" is unknown; write \"value\"")]
+    [InlineData("""{"Key":"k","value":"v"}""", "\"Key\" is unknown; write \"key\"")]
+    [InlineData("""{"value":"v","value":null}""", "\"value\" is given twice")]
+    [InlineData("""{"valueBase64":1234}""", "is not valid Base64")]
+    [InlineData("""{"payload":null,"payload_error":"no schema"}""", "has \"payload_error\"")]
+    [InlineData("""{"value":"v","headers":[{"key":"a","text":"b"}]}""", "unknown member \"text\"")]
+    [InlineData("""{"payload":"v","headers":["a"]}""", "lacks a name or a value")]
     [InlineData("{", "line 3 is not valid JSON")]
     [InlineData("[1]", "line 3 is not a JSON object")]
     [InlineData("""{"value":1}""", "\"value\" is neither a string nor null")]
@@ -81,6 +89,24 @@ public sealed class RecordFormatTests
         Assert.StartsWith("line 3", error.Message);
         Assert.Contains(expected, error.Message);
     }
+
+    [Fact]
+    public void A_line_of_kcat_keeps_its_value_timestamp_and_headers()
+    {
+        var record = Json("""
+            {"topic":"t","partition":0,"offset":3,"tstype":"create","ts":99,"broker":1,
+             "headers":["a","1","b",null],"key":"k","payload":"hello"}
+            """);
+
+        Assert.Equal(("k", "hello", 99), (Text(record.Key), Text(record.Value), record.TimestampMs));
+        Assert.Equal(("1", null), (Text(record.Headers.Span[0].Value), Text(record.Headers.Span[1].Value)));
+    }
+
+    [Theory]
+    [InlineData("""{"key":"k"}""")]
+    [InlineData("""{"key":"k","payload":null,"ts":-1}""")]
+    [InlineData("""{"key":"k","value":null,"reason":"closed"}""")]
+    public void A_clear_tombstone_is_accepted(string line) => Assert.Null(Json(line).Value);
 
     private static ProducerRecord Json(string line) =>
         new JsonRecordFormat("t").Read(Encoding.UTF8.GetBytes(line), 3);

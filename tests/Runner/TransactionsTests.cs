@@ -1,3 +1,4 @@
+using System.IO;
 using System.Linq;
 using System.Text.Json;
 using System.Threading.Tasks;
@@ -77,7 +78,7 @@ public sealed class TransactionsTests
         await AssertFails("describe --transactional-id none", "transactional id 'none' does not exist");
         await AssertFails("forceTerminateTransaction --transactionalId none", "'none' does not exist");
         await AssertFails("list --transactional-id-pattern (", "must be a regular expression");
-        await AssertFails("describe-producers --topic u --partition 0", "topic 'u' does not exist");
+        await AssertFails("describe-producers --topic u --partition 0", "Topic 'u' does not exist");
         await AssertFails("describe-producers --topic t --partition 1", "has no partition 1");
         await AssertFails($"describe-producers {Partition} --broker-id 9", "broker 9 has no replica of t-0");
         await AssertFails("find-hanging --broker-id 9", "broker 9: BROKER_NOT_AVAILABLE");
@@ -100,6 +101,11 @@ public sealed class TransactionsTests
         var run = await Invocation.Run(
             $"{Consume} --isolation-level read_committed --bootstrap-server {_address}".Split(' '));
         Assert.Equal(ExitCode.Ok, run.ExitCode);
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder.PathOf("c"), "isolation.level=read_committed");
+        var byFile = await Invocation.Run(
+            [.. Consume.Split(' '), "--consumer.config", folder.PathOf("c"), "--bootstrap-server", _address]);
+        Assert.Equal(run.Lines, byFile.Lines);
         return run.Lines;
     }
 

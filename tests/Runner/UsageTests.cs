@@ -22,8 +22,7 @@ public sealed class UsageTests
     [InlineData("topics --list --at-min-isr-partitions", "--at-min-isr-partitions goes with --describe only")]
     [InlineData("topics --delete --topic t --exclude-internal", "goes with --list or --describe only")]
     [InlineData("topics --describe --unavailable-partitions --topics-with-overrides", "exclude each other")]
-    [InlineData("topics --describe --topic t --exclude-internal",
-        "--exclude-internal and --topic exclude each other")]
+    [InlineData("groups --list --zookeeper=z:2181", "--zookeeper is not supported here: name a broker")]
     [InlineData("topics --describe --topic-id t", "--topic-id 't' is not a topic id: give the 22 characters")]
     [InlineData("topics --alter --topic t --partitions 3 --replica-assignment 1,1",
         "--replica-assignment lists 2 partitions, --partitions says 3")]

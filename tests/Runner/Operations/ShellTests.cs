@@ -34,6 +34,44 @@ public sealed class ShellTests(OwnBroker broker) : IClassFixture<OwnBroker>
             """));
 
     [Fact]
+    public async Task A_script_name_prints_the_lines_that_callers_of_Kafkas_scripts_match() => Assert.Matches(
+        "^Created topic o.\nError while executing topic command : Topic 'o' already exists.*\n"
+            + "Querying brokers.*\nReceived .* brokers 1\n{",
+        await Bash($"""
+            testbed links . > /dev/null; at=--bootstrap-server={broker.Address}
+            for i in 1 2; do ./kafka-topics $at --create --topic o 2> /dev/null; done
+            ./kafka-log-dirs.sh $at --describe
+            """));
+
+    [Fact]
+    public async Task A_node_of_an_older_release_version_runs_as_a_daemon_until_it_is_stopped() =>
+        Assert.Matches(
+            "Cluster ID: shop\n.*Level: 4.1-IV1.*\n.*Level: 1 .*\nnode 7 has stopped\n.*No kafka server",
+            await Bash("""
+                export XDG_DATA_HOME=$PWD LOG_DIR=.; testbed links .
+                printf 'node.id=7\nlog.dirs=data\nlisteners=PLAINTEXT://127.0.0.1:0' > file
+                ./kafka-storage format -c file -t shop -r 4.1 -f transaction.version=1
+                ./kafka-server-start.sh -daemon file --override http.listener=none
+                for i in {1..900}; do at=$(grep -o 'PLAINTEXT://[0-9.:]*,' *.out) && break; sleep 0.1; done
+                ./kafka-cluster cluster-id -b $at
+                ./kafka-features --bootstrap-server $at describe | grep 'metadata\|transaction'
+                ./kafka-server-stop.sh --node-id=7; ./kafka-server-stop.sh
+                """));
+
+    [Fact]
+    public async Task Links_become_a_layer_of_an_image() => Assert.Matches(
+        "opt/kafka/bin/kafka-topics.sh -> /app/testbed\n1$",
+        await Bash("""
+            mkdir -p blobs/sha256; echo '{"manifests":[{"digest":"sha256:m"}]}' > index.json
+            echo '{"config":{"digest":"sha256:c"},"layers":[]}' > blobs/sha256/m
+            echo '{"config":{"Entrypoint":["/app/testbed"]},"rootfs":{"diff_ids":[]}}' > blobs/sha256/c
+            tar cf image *; testbed links /opt/kafka/bin --image image; tar xf image; cd blobs/sha256
+            digests() { grep -oE '[0-9a-f]{64}' $1; }
+            set -- $(digests $(digests ../../index.json))
+            tar tvf $2 | grep topics.sh; grep -c $(sha256sum < $2 | digests) $1
+            """));
+
+    [Fact]
     public async Task A_link_prints_the_version() =>
         Assert.Matches(@"^\d+\.\d+", await Bash("testbed links . > /dev/null; ./kafka-topics.sh --version"));
 

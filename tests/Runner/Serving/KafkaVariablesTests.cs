@@ -188,6 +188,45 @@ public sealed class KafkaVariablesTests
         Assert.False(new StartSettings("/nowhere", [], Parse(Alone)).TryCollect(out _, out _));
     }
 
+    [Theory]
+    [InlineData("KAFKA_CFG_PROCESS_ROLES: broker\nKAFKA_KRAFT_CLUSTER_ID: c", "cluster.id", "c")]
+    [InlineData(Image + "KAFKA_CFG_LISTENERS: SSL://:1", "ssl.client.auth", "required")]
+    [InlineData(Image + "KAFKA_CFG_LISTENERS: SSL://:1\nKAFKA_TLS_CLIENT_AUTH: none",
+        "ssl.client.auth", "none")]
+    [InlineData(Alone + "\nKAFKA_CFG_AUTHORIZER_CLASS_NAME: a", "authorizer.class.name", "a")]
+    [InlineData(Alone + "\nKAFKA_CFG_LOG_RETENTION_MS: 1", "log.retention.ms", null)]
+    [InlineData(Alone + "\nKAFKA_CFG_LISTENERS: SSL://:1", "ssl.client.auth", null)]
+    [InlineData(Image + "KAFKA_LISTENERS: \nKAFKA_ADVERTISED_LISTENERS: A://[::1]:1",
+        "listeners", "A://[::]:1")]
+    public void Variables_of_other_images_apply_unless_they_are_stray(string text, string name, string? value)
+    {
+        Assert.True(new StartSettings(null, [], Parse(text)).TryCollect(out var settings, out _));
+
+        Assert.Equal(value, settings.ToDictionary().GetValueOrDefault(name));
+    }
+
+    [Theory]
+    [InlineData(null, "KAFKA_CFG_LISTENERS: SSL://:1\nKAFKA_LISTENERS: PLAINTEXT://:1", "differ; remove one")]
+    [InlineData(null, "KAFKA_CFG_LISTENERS: SASL_SSL://:1\nKAFKA_CLIENT_USERS: a", "KAFKA_CLIENT_USERS is")]
+    [InlineData("/dev/null", "KAFKA_AUTHORIZER_CLASS_NAME: a", "--config turns the variables off")]
+    public void A_protection_that_would_be_lost_stops_the_start(string? file, string text, string expected)
+    {
+        Assert.False(new StartSettings(file, [], Parse(Image + text)).TryCollect(out _, out var problem));
+
+        Assert.Contains(expected, problem);
+    }
+
+    [Theory]
+    [InlineData("BROKER_ID: ", 2)]
+    [InlineData("FACTOR: ", 1)]
+    public void A_broker_with_ZooKeeper_and_peers_starts_alone_only_if_it_has_data(string name, int id)
+    {
+        var settings = KafkaVariables.ReadForNode(Parse(WithZooKeeper.Replace($"{name}1", $"{name}2")));
+
+        Assert.Contains("controller.quorum.voters", NodeSettingsReader.Read(settings, "h").Errors.Single());
+        Assert.Empty(NodeSettingsReader.Read(settings, "h", _ => new(id)).Errors);
+    }
+
     private static SettingsReading Read(string variables)
     {
         Assert.True(new StartSettings(null, [], Parse(variables)).TryCollect(out var settings, out _));

@@ -22,7 +22,7 @@ public sealed class SecuritySettingsTests
     [InlineData("has no users", Jaas + "Module required password=\"hunter2\";")]
     [InlineData("can offer PLAIN, SCRAM-SHA-256", "sasl.enabled.mechanisms=PLAIN,MD5")]
     [InlineData("cannot run Java", Own + "plain.sasl.server.callback.handler.class=a.Ldap")]
-    [InlineData(Own + "connections.max.reauth.ms=soon", Own + "connections.max.reauth.ms=soon")]
+    [InlineData("Invalid value soon for configuration " + Own, Own + "connections.max.reauth.ms=soon")]
     [InlineData("sasl.mechanism.inter.broker.protocol=GSSAPI", Quorum)]
     [InlineData("needs the username", Quorum, "sasl.mechanism.inter.broker.protocol=PLAIN")]
     [InlineData("set inter.broker.listener.name to one of SASL_SSL", "inter.broker.listener.name=INTERNAL")]
