@@ -52,6 +52,7 @@ internal sealed class PerfConsumeCommand(Output output)
         CustomParser = NumberFlag.Between(1, int.MaxValue),
     };
 
+    private readonly Stopwatch _since = new();
     private long _records;
     private long _bytes;
 
@@ -84,7 +85,7 @@ internal sealed class PerfConsumeCommand(Output output)
                 it => new ReadingPlanner(it, topic, options.Isolation).Plan(null, begin, count is null),
                 cancel));
         }
-        var since = Stopwatch.StartNew();
+        _since.Start();
         IConsumeSource source = group is null
             ? await PlannedSource.Begin(session, options, plans, cancel)
             : await GroupSource.Begin(session, group, options, topics, cancel);
@@ -92,7 +93,7 @@ internal sealed class PerfConsumeCommand(Output output)
             Read(source, new(plans), count ?? long.MaxValue, parsed.GetValue(_timeout) ?? 10_000, cancel);
         await new ProgressLine(output)
             .ShowDuring(reading, () => $"{_records} records, {_bytes / BytesPerMb:F0} MB");
-        Print(since.Elapsed.TotalSeconds, parsed.GetValue(_json));
+        Print(_since.Elapsed.TotalSeconds, parsed.GetValue(_json));
         await source.End();
         return await reading is { } problem ? throw new CommandException(problem)
             : cancel.IsCancellationRequested ? ExitCode.Interrupted
@@ -138,6 +139,10 @@ internal sealed class PerfConsumeCommand(Output output)
             else if (sinceRecord.ElapsedMilliseconds > timeoutMs)
             {
                 return $"no record has arrived for {timeoutMs} ms. Lower --num-records, or raise --timeout";
+            }
+            else if (_records == 0 && source is GroupSource)
+            {
+                _since.Restart();    // joining the group is not part of the throughput
             }
         }
         return null;

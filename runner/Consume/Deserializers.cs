@@ -1,6 +1,7 @@
 using System;
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Linq;
 
 namespace Testbed.Runner;
 
@@ -31,6 +32,6 @@ internal static class Deserializers
     private static string Real(IFormattable number)
     {
         var text = number.ToString("R", CultureInfo.InvariantCulture);
-        return text.AsSpan().ContainsAnyExcept("-0123456789") ? text : $"{text}.0";
+        return text.TrimStart('-').All(char.IsAsciiDigit) ? $"{text}.0" : text;
     }
 }

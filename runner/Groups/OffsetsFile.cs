@@ -116,6 +116,12 @@ internal sealed class OffsetsFile
     /// </summary>
     private long? Number(string text)
     {
+        if (text.Split('E', 'e') is [[var first, '.' or ',', .. var rest], var power]
+            && int.TryParse(power, CultureInfo.InvariantCulture, out var count)
+            && rest.Length >= count && rest.TrimEnd('0').Length <= count)
+        {
+            text = first + rest[..count];    // 1.2345E+04 still has every digit
+        }
         var grouping = _delimiter == ',' ? @"[\s',]" : @"[\s']";
         var whole = Regex.Match(
             text,

@@ -50,6 +50,7 @@ public sealed class ToolFormsTests(OwnCluster cluster) : IClassFixture<OwnCluste
 
     [Theory]
     [InlineData("csv,0,3,\n,,\n")]
+    [InlineData("csv,0,3.00E+00")]
     [InlineData("sep=;\r\ncsv;0;3,00\r\n")]
     [InlineData("\t\"csv\"\t0\t3")]
     [InlineData("Our backup\n\nOffset;Note;Partition;Topic;Group ID\n3;a, b, c;0;csv;g\n1;;0;csv;other")]
