@@ -36,7 +36,7 @@ internal sealed class ConsumeCommand
     {
         _output = output;
         _target = flags.Settings.Target(flags.Client, parsed);
-        _options = ConsumerSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
+        _options = ConsumeSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
         var group = flags.Group(parsed, _target);
         _group = group.GroupId is "" ? null : group;
         _printer = flags.Formatter.Printer(parsed, output);

@@ -36,9 +36,9 @@ internal sealed class PerfConsumeCommand(Output output)
         CustomParser = NumberFlag.Between(1, long.MaxValue),
     };
 
-    private readonly SettingFlags _settings = new SettingFlags(ConsumerSettings.Has)
+    private readonly SettingFlags _settings = new SettingFlags(ConsumeSettings.Has)
         .With(new("--fetch-size") { HelpName = "bytes" }, "max.partition.fetch.bytes")
-        .With(new("--group") { HelpName = "id" }, ConsumerSettings.GroupId);
+        .With(new("--group") { HelpName = "id" }, ConsumeSettings.GroupId);
 
     private readonly Option<bool> _latest = new("--from-latest") { Description = "Reads only new records." };
 
@@ -73,7 +73,7 @@ internal sealed class PerfConsumeCommand(Output output)
     private async Task<int> Run(ParseResult parsed, CancellationToken cancel)
     {
         var (target, count) = (_settings.Target(_client, parsed), parsed.GetValue(_count));
-        var options = ConsumerSettings.OfFetches.Apply(new() { PollRecordsMax = 10_000 }, target.Settings);
+        var options = ConsumeSettings.OfFetches.Apply(new() { PollRecordsMax = 10_000 }, target.Settings);
         var group = Group(parsed, target);
         var begin = parsed.GetValue(_latest) ? OffsetFinder.Latest : OffsetFinder.Earliest;
         await using var session = new ClientSession(target);
@@ -103,13 +103,13 @@ internal sealed class PerfConsumeCommand(Output output)
     /// <summary>As in Kafka, a file's group.id does not count, so that a service keeps its offsets.</summary>
     private GroupOptions? Group(ParseResult parsed, ClusterTarget target)
     {
-        if (_settings.Read(parsed.CommandResult).GetValueOrDefault(ConsumerSettings.GroupId)?.Trim()
+        if (_settings.Read(parsed.CommandResult).GetValueOrDefault(ConsumeSettings.GroupId)?.Trim()
             is null or "")
         {
             return null;
         }
         var reset = parsed.GetValue(_latest) ? OffsetReset.Latest : OffsetReset.Earliest;
-        var group = ConsumerSettings.OfGroups.Apply(ConsumerSettings.NoGroup, target.Settings);
+        var group = ConsumeSettings.OfGroups.Apply(ConsumeSettings.NoGroup, target.Settings);
         return parsed.GetValue(_count) is null
             ? throw new CommandException("--group needs --num-records", ExitCode.Usage)
             : group with { OffsetReset = reset };

@@ -17,7 +17,7 @@ internal sealed class ConsumeFlags
         HelpName = "id",
     };
 
-    public SettingFlags Settings { get; } = new(ConsumerSettings.Has, "--consumer-property");
+    public SettingFlags Settings { get; } = new(ConsumeSettings.Has, "--consumer-property");
 
     public ClientFlags Client { get; } = new("--consumer.config");
 
@@ -84,7 +84,7 @@ internal sealed class ConsumeFlags
         {
             command.Add(option);
         }
-        Settings.With(_group, ConsumerSettings.GroupId).With(Isolation, "isolation.level").AddTo(command);
+        Settings.With(_group, ConsumeSettings.GroupId).With(Isolation, "isolation.level").AddTo(command);
         Formatter.AddTo(command);
         Isolation.AcceptOnlyFromAmong("read_uncommitted", "read_committed");
         command.Validators.Add(Validate);
@@ -93,7 +93,7 @@ internal sealed class ConsumeFlags
     /// <summary>Returns the group settings. The id is empty if the command joins no group.</summary>
     public GroupOptions Group(ParseResult parsed, ClusterTarget target)
     {
-        var group = ConsumerSettings.OfGroups.Apply(ConsumerSettings.NoGroup, target.Settings);
+        var group = ConsumeSettings.OfGroups.Apply(ConsumeSettings.NoGroup, target.Settings);
         if (group.GroupId is not ""
             && Array.Find(WithoutGroup, flag => FlagRules.IsGiven(parsed.CommandResult, flag)) is { } other)
         {
@@ -101,7 +101,7 @@ internal sealed class ConsumeFlags
             group = group with { GroupId = "" };
         }
         if (group.GroupId is "" && Settings.Read(parsed.CommandResult).Keys.FirstOrDefault(static name =>
-            ConsumerSettings.OfGroups.Has(name) && name != OffsetResetProperty.Name) is { } unused)
+            ConsumeSettings.OfGroups.Has(name) && name != OffsetResetProperty.Name) is { } unused)
         {
             parsed.Warn($"{unused} has no effect without --group");
         }
@@ -130,7 +130,7 @@ internal sealed class ConsumeFlags
         {
             result.AddError($"--from-beginning and {OffsetResetProperty.Name}={reset} exclude each other.");
         }
-        if (!given.TryGetValue(ConsumerSettings.GroupId, out var group))
+        if (!given.TryGetValue(ConsumeSettings.GroupId, out var group))
         {
             return;
         }

@@ -48,8 +48,9 @@ internal sealed class ImageLinks(string folder)
         {
             var manifest = Load(tag);
             var config = Load(manifest["config"]);
-            program = (string?)config["config"]?["Entrypoint"]?[0]
-                ?? throw new InvalidDataException("it has no entry point");
+            program = config["config"]?["Entrypoint"] is JsonArray and [{ } only]
+                ? $"{only}"
+                : throw new InvalidDataException("its entry point must be the self-contained program");
             JsonNode layer = new JsonObject { ["mediaType"] = "application/vnd.oci.image.layer.v1.tar" };
             Save(layer, Layer(directory, program));
             manifest["layers"]!.AsArray().Add(layer);

@@ -207,7 +207,8 @@ public sealed class NodeSettingsReaderTests
     [InlineData("broker.id=-1", "node.id=-1", "0 or more")]
     [InlineData("num.partitions=0", "0 for configuration num.partitions", "1 or more")]
     [InlineData("node.id=-5", "-5 for configuration node.id", "0 or more")]
-    [InlineData("auto.create.topics.enable=yes", "yes for configuration auto.create.topics.enable", "boolean")]
+    [InlineData("auto.create.topics.enable=yes",
+        "yes for configuration auto.create.topics.enable", "boolean")]
     [InlineData("log.message.timestamp.type=Never", "log.message.timestamp.type", "CreateTime")]
     [InlineData("compression.gzip.level=11", "11 for configuration compression.gzip.level", "1 to 9, or -1")]
     [InlineData("listeners=9092", "listeners=9092", "PLAINTEXT://host:port")]

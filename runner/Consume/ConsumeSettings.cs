@@ -5,7 +5,7 @@ using Testbed.Client;
 namespace Testbed.Runner;
 
 /// <summary>Reads the settings of Kafka's consumer.</summary>
-internal static class ConsumerSettings
+internal static class ConsumeSettings
 {
     public const string GroupId = "group.id";
 
