@@ -42,13 +42,16 @@ internal sealed class ClientSession : IAsyncDisposable
     }
 
     private ClientSession(ClusterTarget target, ClientSecurity security, bool allowTopicCreation)
-        : this(ConnectionSettings.Apply(
-            OptionsOf(target.Bootstrap, new() { ClientId = "testbed-cli", Security = security.Connections }) with
-            {
-                AllowAutoTopicCreation = allowTopicCreation,
-                IsOfControllers = target.IsOfControllers,
-            },
-            target.Settings),
+        : this(
+            ConnectionSettings.Apply(
+                OptionsOf(
+                    target.Bootstrap,
+                    new() { ClientId = "testbed-cli", Security = security.Connections }) with
+                {
+                    AllowAutoTopicCreation = allowTopicCreation,
+                    IsOfControllers = target.IsOfControllers,
+                },
+                target.Settings),
             ConnectionSettings.WaitMs(target.Settings)) => _security = security;
 
     private ClientSession(ClusterOptions options, long? waitMs = null)

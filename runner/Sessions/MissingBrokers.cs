@@ -14,17 +14,22 @@ namespace Testbed.Runner;
 internal sealed class MissingBrokers(ClientSession session, CancellationToken cancel)
 {
     /// <summary>Returns a warning with the consequence, or null if no broker is known to be down.</summary>
-    public async Task<string?> Warning(string consequence)
+    public async Task<string?> Warning(string consequence) => await Fenced() is [_, ..] ids
+        ? $"brokers are down, and {consequence} (ids {string.Join(',', ids)})"
+        : null;
+
+    /// <summary>The console polls this. A needless look at the topic would log a denial each time.</summary>
+    public async Task<string?> OfGroups() =>
+        await Fenced() is [] ? null : await OfCoordinators("__consumer_offsets", "groups");
+
+    public Task<string?> OfTransactions() => OfCoordinators("__transaction_state", "transactions");
+
+    private async Task<NodeId[]> Fenced()
     {
         var cluster = await session.Run(
             static client => new Admin(client).DescribeCluster(ClientSession.QueryTimeoutMs, true), cancel);
-        var ids = (cluster.Value?.Brokers ?? []).Where(static it => it.IsFenced).Select(static it => it.Id);
-        return ids.Any() ? $"brokers are down, and {consequence} (ids {string.Join(',', ids)})" : null;
+        return [.. from broker in cluster.Value?.Brokers ?? [] where broker.IsFenced select broker.Id];
     }
-
-    public Task<string?> OfGroups() => OfCoordinators("__consumer_offsets", "groups");
-
-    public Task<string?> OfTransactions() => OfCoordinators("__transaction_state", "transactions");
 
     private async Task<string?> OfCoordinators(string topic, string subject)
     {
