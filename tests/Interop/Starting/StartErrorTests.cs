@@ -134,8 +134,10 @@ public sealed class StartErrorTests(BrokerFixture fixture) : IClassFixture<Broke
     [Theory]
     [InlineData(
         "num.partitions=many",
-        "error: Invalid value many for configuration num.partitions: a value of type int")]
-    [InlineData("num.partitions=0", "error: Invalid value 0 for configuration num.partitions: allowed is 1")]
+        "error: Invalid value many for configuration num.partitions: a value of type int "
+            + "(a whole number of 32 bits) is expected")]
+    [InlineData("num.partitions=0",
+        "error: Invalid value 0 for configuration num.partitions: allowed is 1 or more")]
     [InlineData(
         "listeners=127.0.0.1:9092",
         "error: listeners=127.0.0.1:9092: a listener looks like PLAINTEXT://host:port, "
