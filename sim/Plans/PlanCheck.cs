@@ -26,7 +26,9 @@ internal static class PlanCheck
             throw new PlanException(
                 $"scenario: machines must be 0..{ScenarioPlan.MachinesMax}, and clients must be empty.");
         }
-        var problems = Problems(plan).ToList();
+
+        // The other checks take time in proportion to the square of the number of nodes.
+        var problems = (plan.Nodes.Count > Plan.NodesMax ? OfShape(plan) : Problems(plan)).ToList();
         if (problems.Count > 0)
         {
             throw new PlanException(string.Join(" ", problems));

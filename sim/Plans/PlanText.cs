@@ -102,12 +102,26 @@ public static class PlanText
 
     /// <summary>Parses any JSON value.</summary>
     /// <exception cref="JsonException">The text is not valid JSON or has a duplicate property.</exception>
-    internal static JsonNode? Parse(string text) => JsonNode.Parse(text, null, new JsonDocumentOptions
+    internal static JsonNode? Parse(string text)
     {
-        AllowDuplicateProperties = false,
-        AllowTrailingCommas = true,
-        CommentHandling = JsonCommentHandling.Skip,
-    });
+        try
+        {
+            var value = JsonNode.Parse(text, null, new JsonDocumentOptions
+            {
+                AllowDuplicateProperties = false,
+                AllowTrailingCommas = true,
+                CommentHandling = JsonCommentHandling.Skip,
+            });
+
+            // The parser decodes a string only when it is used.
+            _ = text.Contains("\\u", StringComparison.Ordinal) ? value?.ToJsonString() : null;
+            return value;
+        }
+        catch (InvalidOperationException error)
+        {
+            throw new JsonException("A \\u escape is an unpaired surrogate.", error);
+        }
+    }
 
     private static JsonSerializerOptions Options() => new()
     {

@@ -70,6 +70,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
             await response.Content.CopyToAsync(Stream.Null);
             var isBusy = status == 503 && (text.Contains("at a time") || request.Method == HttpMethod.Head);
             Assert.True(status < 500 || isBusy, $"{where} has got {status} {text}\n{broker.Log}");
+            Assert.False(text.Contains("This is a bug"), $"{where} has got {text}");
             if (since.Elapsed.TotalSeconds > 5)
             {
                 output.WriteLine(

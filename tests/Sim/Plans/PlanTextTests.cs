@@ -54,6 +54,7 @@ public sealed class PlanTextTests
 
     [Theory]
     [InlineData("", "Invalid plan")]
+    [InlineData("""{"version": 1, "topics": [{"name": "\ud800"}]}""", "unpaired surrogate")]
     [InlineData("{}", "has version ''; this program runs version 1")]
     [InlineData("""{"version": 2}""", "has version '2'")]
     [InlineData("""{"version": 1, "seed": 1, "durationMs": 9, "nodes": [{"id": 1}], "sed": 2}""", "sed is")]
