@@ -107,10 +107,11 @@ internal sealed class WebRequests(WebSettings settings, NodeMonitor monitor, ILo
         _ => 422,
     };
 
-    private static async Task Fail(HttpContext http, int status, string message)
+    private async Task Fail(HttpContext http, int status, string message)
     {
         if (http.Response.HasStarted)
         {
+            logger.Say(LogLevel.Warning, "http-failed", $"{http.Request.Path} was cut off: {message}");
             http.Abort();    // otherwise a partial export would look complete
             return;
         }

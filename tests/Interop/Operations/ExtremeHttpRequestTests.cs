@@ -21,6 +21,7 @@ namespace Testbed.Tests.Interop;
 public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
 {
     private const int Rounds = 6;
+    private const int UrlLengthRead = 90_000;
     private const int MiB = 1024 * 1024;
 
     [Fact]
@@ -53,7 +54,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
 
         output.WriteLine($"statuses: {string.Join(' ', statuses.Order().CountBy(static it => it))}");
         Assert.Superset(new HashSet<int> { 200, 400, 422 }, statuses.ToHashSet());
-        Assert.DoesNotContain("Exception", broker.Log);
+        Assert.DoesNotMatch("Exception|was cut off: (?!the record at|.* no longer has offset)", broker.Log);
         Assert.Equal(0, (await broker.Stop()).ExitCode);
     }
 
@@ -78,10 +79,16 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
             }
             return status;
         }
+        catch (HttpRequestException) when (url.StartsWith("/api/export?") && url.Length <= UrlLengthRead)
+        {
+            // An export that has begun can report a too large record or a wrong cursor only in the log.
+            Assert.True(await broker.Says("cut off", TimeSpan.FromSeconds(30)), $"{where}\n{broker.Log}");
+            return 422;
+        }
         catch (HttpRequestException error)
         {
             // The server closes the connection without reading the rest of a URL far above its limit.
-            Assert.True(url.Length > 90_000, $"{where}: {error}\n{broker.Log}");
+            Assert.True(url.Length > UrlLengthRead, $"{where}: {error}\n{broker.Log}");
             return 414;
         }
     }
