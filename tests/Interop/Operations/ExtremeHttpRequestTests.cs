@@ -20,6 +20,7 @@ namespace Testbed.Tests.Interop;
 /// </summary>
 public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
 {
+    private const string HeapLimit = "DOTNET_GCHeapHardLimit";
     private const int Rounds = 6;
     private const int UrlLengthRead = 90_000;
     private const int MiB = 1024 * 1024;
@@ -31,16 +32,22 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
     [Fact]
     public async Task No_request_fails_with_status_500_or_stops_the_node()
     {
-        var variables = new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x18000000" };
+        var variables = new Dictionary<string, string> { [HeapLimit] = "0x100000000" };
         await using var broker = await BrokerProcess.StartAt(
             it => it with { Environment = variables }, "offsets.topic.num.partitions=1",
             "message.max.bytes=8000000", "log.retention.check.interval.ms=1000",
             "log.segment.delete.delay.ms=0");
+
+        // A small node refuses the largest batches from a producer, but can have them from a larger node.
+        var topicIds = await CreateTopics(broker);
+        await broker.Stop();
+        variables[HeapLimit] = "0x18000000";
+        await broker.Restart();
         using var http = new NodeHttp(broker.HttpUrl);
         using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         (client.BaseAddress, client.Timeout) = (new Uri(broker.HttpUrl), TimeSpan.FromMinutes(3));
         var (seed, minutes) = (Variable("EXTREME_SEED") ?? 1, Variable("EXTREME_MINUTES"));
-        var generator = new ExtremeHttpRequests(new Random(seed), await CreateTopics(broker, http));
+        var generator = new ExtremeHttpRequests(new Random(seed), topicIds);
         await AssertNamedLimits(http);
 
         var (statuses, since) = (new List<int>(), Stopwatch.StartNew());
@@ -115,9 +122,9 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
         }
     }
 
-    private static async Task<SortedDictionary<string, string>> CreateTopics(
-        BrokerProcess broker, NodeHttp http)
+    private static async Task<SortedDictionary<string, string>> CreateTopics(BrokerProcess broker)
     {
+        using var http = new NodeHttp(broker.HttpUrl);
         var ids = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var topic in "sink wide packed escaped tiny large-record large-batch".Split(' '))
         {
@@ -153,7 +160,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
         var results = Enumerable.Range(0, count)
             .Select(key => producer.ProduceAsync(topic, new() { Key = key, Value = value })).ToList();
         producer.Flush();
-        Assert.DoesNotContain(results, static it => it.IsFaulted);
+        Assert.Null(results.Find(static it => it.IsFaulted)?.Exception);
     }
 
     private static int? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] text
