@@ -59,11 +59,11 @@ internal sealed class ExtremeClient : IDisposable
         .. _sent.TakeLast(4).Select(static it => $"last: {it.Request}"),
     ];
 
-    /// <summary>Sends an extreme request to each API of each listener.</summary>
-    public void SendRound()
+    /// <summary>Sends an extreme request to each API of each listener, or only to the named APIs.</summary>
+    public void SendRound(string[]? apis)
     {
         _random.Shuffle(_targets);
-        foreach (var (port, api) in _targets)
+        foreach (var (port, api) in _targets.Where(it => apis?.Contains($"{it.Api}") != false))
         {
             var socket = Connect(port);
             foreach (var request in _requests.Conversation(api))

@@ -5,10 +5,13 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Net.Sockets;
+using System.Threading;
 using System.Threading.Tasks;
 using Testbed.Tests.Engine.Node.Extremes;
 using Testbed.Tests.Engine.Node.Security;
 using Testbed.Tests.Shared;
+using Testbed.Wire;
+using Testbed.Wire.Messages;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -18,6 +21,8 @@ namespace Testbed.Tests.Interop;
 public sealed class ExtremeRequestTests(ITestOutputHelper output)
 {
     private const int RoundsMin = 10;
+
+    private static readonly string[]? Apis = Environment.GetEnvironmentVariable("EXTREME_APIS")?.Split(',');
 
     [Fact]
     public async Task No_well_formed_request_stops_the_node_or_its_next_start()
@@ -34,7 +39,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
         using (var client = new ExtremeClient(Variable("EXTREME_SEED") ?? 1, port))
         {
             await Run(client, broker);
-            Assert.InRange(client.SucceededApiCount, 45, int.MaxValue);
+            Assert.InRange(client.SucceededApiCount, Apis is null ? 45 : 1, int.MaxValue);
         }
 
         using (var process = Process.GetProcessById(broker.ProcessId))
@@ -49,6 +54,36 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
             static line => line.Contains("a bug in") || line.Contains("more memory than"));
     }
 
+    [Fact]
+    public async Task A_client_that_fills_the_heap_with_state_is_refused_and_the_node_starts_again()
+    {
+        await using var broker =
+            await BrokerProcess.StartAt(Limited, "transaction.state.log.num.partitions=1");
+        var accepted = 0;
+        using (var socket = new FrameSocket(broker.Port))
+        {
+            socket.Ask<FindCoordinatorResponse>(new FindCoordinatorRequest { Key = "a", KeyType = 1 }, 3);
+            while (!broker.Log.Contains("has reached the limit for a node with a heap of 384 MiB"))
+            {
+                accepted += TryInit(socket, accepted) ? 1 : 0;
+            }
+        }
+        Assert.InRange(accepted, 1_500, 3_000);    // each id takes 64 KB
+
+        await broker.Kill();
+        await broker.Restart();
+
+        using var again = new FrameSocket(broker.Port);
+        Assert.True(SpinWait.SpinUntil(() => TryInit(again, 0), TimeSpan.FromMinutes(2)), broker.Log);
+    }
+
+    private static bool TryInit(FrameSocket socket, int number)
+    {
+        var id = $"{number}".PadRight(32_000, 't');
+        var request = new InitProducerIdRequest { TransactionalId = id, TransactionTimeoutMs = 1_000 };
+        return socket.Ask<InitProducerIdResponse>(request, 4).ErrorCode == ErrorCode.None;
+    }
+
     private async Task Run(ExtremeClient client, BrokerProcess broker)
     {
         var (time, minutes) = (Stopwatch.StartNew(), Variable("EXTREME_MINUTES") ?? 0);
@@ -56,7 +91,7 @@ public sealed class ExtremeRequestTests(ITestOutputHelper output)
         {
             for (var round = 0; round < RoundsMin || time.Elapsed.TotalMinutes < minutes; round++)
             {
-                client.SendRound();
+                client.SendRound(Apis);
             }
         }
         catch (Exception error) when (error is IOException or SocketException)
