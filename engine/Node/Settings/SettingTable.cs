@@ -40,10 +40,14 @@ public sealed class SettingTable
     /// </summary>
     public string? Nearest(string name)
     {
-        var best = _byName.Keys
+        // The lengths rule most names out, so that a client's long name costs no time.
+        var distanceMax = Math.Max(2, name.Length / 3);
+        return _byName.Keys
+            .Where(known => Math.Abs(known.Length - name.Length) <= distanceMax)
             .Select(known => (known, distance: EditDistance.Between(name, known)))
-            .MinBy(candidate => candidate.distance);
-        return best.known is not null && best.distance <= Math.Max(2, name.Length / 3) ? best.known : null;
+            .Where(candidate => candidate.distance <= distanceMax)
+            .OrderBy(static candidate => candidate.distance)
+            .FirstOrDefault().known;
     }
 
     private static SettingDefinition Read(string[] columns)
