@@ -112,6 +112,12 @@ public sealed class Exchange
         }
         _decodedBytes = reader.EntryCount * MemoryBudget.EntryBytes;
         _connection.Memory.Add(_decodedBytes);
+        if (Bounds.Connections.RefusalOf(RequestBytes + _decodedBytes) is { } refusal)
+        {
+            _connection.TurnAway(refusal);
+            Finish();
+            return null;
+        }
         RepeatedNames.Remove(request);
         return request;
     }

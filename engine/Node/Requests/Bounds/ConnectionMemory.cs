@@ -12,11 +12,23 @@ namespace Testbed.Node.Requests.Bounds;
 /// </summary>
 internal sealed class ConnectionMemory(IShard shard) : IWork
 {
+    private const int SmallRequestBytes = 64 * 1024;
+
     private readonly LinkedList<Account> _accounts = new();
     private readonly long _maxBytes = shard.Memory.ConnectionBytes;
     private long _bytes;
+    private long _orphanBytes;    // of running requests whose connections have closed
 
     public bool IsTight => _bytes > _maxBytes / 2;
+
+    /// <summary>
+    /// Returns why a decoded request must not start, or null. Closing a connection does not free a request
+    /// that is already running, so such requests have a limit of their own.
+    /// </summary>
+    public string? RefusalOf(long requestBytes) =>
+        requestBytes > SmallRequestBytes && _orphanBytes > _maxBytes / 4
+            ? $"running requests of closed connections exceed {_maxBytes / 4} bytes, {shard.Memory.Origin}"
+            : null;
 
     public Account Open(ServerConnection connection) => new(this, connection);
 
@@ -44,7 +56,7 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
         Invariant.Assert(_bytes >= 0);
     }
 
-    /// <summary>One connection's part of the total. It ignores changes after <see cref="Close"/>.</summary>
+    /// <summary>One connection's part of the total.</summary>
     internal sealed class Account
     {
         private readonly ConnectionMemory _all;
@@ -68,11 +80,16 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
                 Bytes += bytes;
                 _all.Add(bytes);
             }
+            else
+            {
+                _all._orphanBytes += bytes;
+            }
         }
 
         /// <summary>Sets the memory of the requests that have not started.</summary>
         public void SetInput(long bytes)
         {
+            bytes = _place.List is null ? 0 : bytes;
             Add(bytes - _inputBytes);
             _inputBytes = bytes;
         }
@@ -91,6 +108,9 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
 
         public void Close()
         {
+            SetInput(0);
+            OnOutput(0, 0);
+            _all._orphanBytes += Bytes;
             Add(-Bytes);
             _all._accounts.Remove(_place);
         }

@@ -123,7 +123,8 @@ internal sealed class ProduceHandler : RequestHandler<ProduceRequest>, IDeadline
                     await _node.Shard.Yield();
                     exchange.LetLaterStart();
                     resumedTicks = _node.Shard.ReadWorkClock();
-                    refusal = exchange.Scheduler.IsReady ? refusal : ErrorCode.NotLeaderOrFollower;
+                    var isWanted = exchange.Scheduler.IsReady && (request.Acks == 0 || !exchange.IsAbandoned);
+                    refusal = isWanted ? refusal : ErrorCode.NotLeaderOrFollower;
                     isDenied = refusal == ErrorCode.None && _node.IsDenied(access, topic.Name, topicId);
                 }
                 isFirst = false;

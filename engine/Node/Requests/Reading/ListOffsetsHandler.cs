@@ -56,7 +56,7 @@ public sealed class ListOffsetsHandler(NodeContext node) : RequestHandler<ListOf
                 {
                     reply.ErrorCode = ErrorCode.UnsupportedVersion;
                 }
-                else
+                else if (!exchange.IsAbandoned)
                 {
                     await Find(reply, topic.Name, group.First(), request);
                 }

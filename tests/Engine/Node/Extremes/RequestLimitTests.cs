@@ -103,6 +103,25 @@ public sealed class RequestLimitTests : IOracle
     }
 
     [Fact]
+    public void Requests_that_outlive_their_connections_keep_large_ones_out_until_they_end()
+    {
+        _bench.Machine.Disks[0].Faults = new SlowWrites(ms: 5_000);
+        var creation = NodeBench.Creation("slow", partitions: 1);
+        creation.Topics.AddRange(Enumerable.Repeat(NodeBench.Creation("", 1).Topics[0], 3_000));
+        foreach (var leaving in new[] { _bench.Connect(), _bench.Connect() })
+        {
+            leaving.Send(creation, 7, 0);
+            _bench.RunForMs(500);
+            leaving.Close();
+        }
+
+        AssertTurnedAway(creation, 7, "closed connections exceed 1048576 bytes");
+        _bench.RunForMs(60_000);
+        var later = _bench.Ask<CreateTopicsResponse>(_client, creation, 7);
+        Assert.Equal(ErrorCode.TopicAlreadyExists, later.Topics[0].ErrorCode);
+    }
+
+    [Fact]
     public void A_group_is_described_at_most_twice()
     {
         var request = new DescribeGroupsRequest { Groups = ["a", "a", "a", "b", "a"] };
