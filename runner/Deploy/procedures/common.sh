@@ -32,14 +32,37 @@ hook() { sh -c "$1" hook "$2" || fail "this command has failed for node $2: $1";
 
 tb() { "${TESTBED:-testbed}" "$@" ${BOOTSTRAP_SERVER:+--bootstrap-server "$BOOTSTRAP_SERVER"}; }
 
+# ask COMMAND...: prints the answer to a question. Without an answer the procedure ends, even from a pipeline or a
+# condition, because a failure must not count as "no".
+trap 'exit 1' USR1
+ask() {
+    for pause in 0 1 2 4; do
+        sleep $pause
+        if answer=$("$@"); then
+            printf '%s\n' "$answer"
+            return
+        fi
+    done
+    kill -USR1 $$
+    fail "stopped, because the state of the cluster is unknown; see testbed health"
+}
+
 # A disk that is almost full endangers no step.
 wait_until_healthy() {
     tb health --wait "${WAIT_SECONDS:-3600}" --ignore disk-almost-full ||
         fail "stopped, because the cluster is not healthy"
 }
 
+# health_of KIND|KIND...: prints the health report, and fails if that report can hide problems of these kinds.
+health_of() {
+    report=$(tb health --json) || true
+    case $report in *'"problems"'*) ;; *) return 1 ;; esac
+    case $1:$report in *-unknown:\{*) ;; *'"cluster-unknown"'* | *'"quorum-unknown"'*) return 1 ;; esac
+    printf '%s\n' "$report"
+}
+
 # problems KIND|KIND...: prints the problems of these kinds, and fails if there is none.
-problems() { tb health --json | grep -Eo "\"kind\":\"($1)\",\"problem\":\"[^\"]*" | cut -d'"' -f8 | grep .; }
+problems() { ask health_of "$1" | grep -Eo "\"kind\":\"($1)\",\"problem\":\"[^\"]*" | cut -d'"' -f8 | grep .; }
 
 # A check of the partitions proves nothing if ACLs hide some. Only a user who may see all names learns that one is free.
 require_full_view() {
@@ -64,24 +87,26 @@ retry() {
 }
 
 # Prints the ids of the running brokers, one on each line.
-brokers() { tb brokers --json | grep -o '"id":[0-9][0-9]*' | cut -d: -f2; }
+brokers() { ask tb brokers --json | grep -o '"id":[0-9][0-9]*' | cut -d: -f2; }
 
 is_broker() { brokers | grep -qx "$1"; }
 
-voters() { tb quorum describe --replication | awk '$NF == "Leader" || $NF == "Follower" { print $1 }'; }
+voters() { ask tb quorum describe --replication | awk '$NF == "Leader" || $NF == "Follower" { print $1 }'; }
 
 is_voter() { voters | grep -qx "$1"; }
 
 is_down() { problems broker-down | grep -q "^broker $1 "; }
 
+has_replicas() { ask tb topics --describe | grep -E "Replicas: ([0-9]+,)*$1([,[:space:]]|\$)" >/dev/null; }
+
 require_member() {
     for given; do
-        is_broker "$given" || is_down "$given" || tb quorum describe --replication | grep -q "^${given}[[:space:]]" ||
+        is_broker "$given" || is_down "$given" || ask tb quorum describe --replication | grep -q "^${given}[[:space:]]" ||
             fail "the cluster has no node $given"
     done
 }
 
-is_dynamic_quorum() { tb features describe | grep -q 'kraft.version .*FinalizedVersionLevel: 1'; }
+is_dynamic_quorum() { ask tb features describe | grep -q 'kraft.version .*FinalizedVersionLevel: 1'; }
 
 require_dynamic_quorum() {
     is_dynamic_quorum || fail "the voters of a static quorum cannot change. See docs/operating.md for a dynamic one"
@@ -89,7 +114,7 @@ require_dynamic_quorum() {
 
 # Moves replicas until they are spread over these brokers, given with commas.
 spread_over() {
-    while tb reassign-partitions --list --json | grep -q '"topic"'; do
+    while ask tb reassign-partitions --list --json | grep -q '"topic"'; do
         say "waiting for the replicas that are still moving; see testbed reassign-partitions --list"
         sleep 5
     done
@@ -100,6 +125,7 @@ spread_over() {
     if grep -q '"topic"' "$plan"; then
         tb reassign-partitions --execute --reassignment-json-file "$plan" --throttle "${THROTTLE:-50000000}" --wait
     fi
+    rm "$plan"
 }
 
 elect_preferred_leaders() { tb leader-election --election-type preferred --all-topic-partitions; }

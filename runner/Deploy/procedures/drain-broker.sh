@@ -10,4 +10,9 @@ require_others_running "$1"
 
 others=$(brokers | grep -vx "$1" | paste -sd, -)
 [ -n "$others" ] || fail "no other broker is running"
-spread_over "$others"
+# A topic that is created during a round can put new replicas on the broker.
+for _ in $(seq 20); do
+    spread_over "$others"
+    has_replicas "$1" || exit 0
+done
+fail "broker $1 keeps getting replicas. Pause the creation of topics, and run this again"

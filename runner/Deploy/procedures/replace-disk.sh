@@ -16,7 +16,7 @@ require_copies() {
 }
 
 # A dynamic quorum knows a voter by the id of its metadata directory. With a new one, the node returns as an observer.
-is_observer() { tb quorum describe --replication | grep -q "^$1[[:space:]].*Observer"; }
+is_observer() { ask tb quorum describe --replication | grep -q "^$1[[:space:]].*Observer"; }
 
 has_returned() { is_observer "$1" || ! problems 'controller-behind|[a-z]*-unknown' >/dev/null; }
 

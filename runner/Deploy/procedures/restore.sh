@@ -5,8 +5,10 @@
 [ -f "$1" ] || fail "$1 does not exist"
 
 mkdir -p "$2"
-if ls -A "$2" | grep -qvx 'lost+found'; then
+files=$(ls -A "$2")
+if printf %s "$files" | grep -qvx 'lost+found'; then
     fail "$2 is not empty. Move its files away first"
 fi
 tar --extract --gzip --directory "$2" --file - <"$1"
+sync --file-system "$2"    # the next start trusts the files of a node that was stopped cleanly
 "${TESTBED:-testbed}" log verify "$2"

@@ -8,6 +8,8 @@ require_full_view
 require_member "$@"
 
 wait_until_healthy
+! ask tb topics --describe --at-min-isr-partitions | grep 'Partition: ' >&2 ||
+    say "these partitions refuse writes with acks=all while one of their brokers restarts"
 for id; do
     say "restarting node $id"
     hook "$NODE_STOP" "$id"

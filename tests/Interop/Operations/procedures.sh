@@ -143,7 +143,19 @@ rm -r data1
 "$procedures/add-node.sh" 1 "$(controller 1)"
 "$procedures/add-node.sh" 1    # has nothing to move
 ls -d data1/t-*
-"$procedures/remove-node.sh" 1
+printf '#!/bin/sh\n[ "$1" != quorum ] && exec ./testbed "$@"\n' >without-quorum
+# An application creates a topic on the broker during the drain.
+cat >with-topic <<'END'
+#!/bin/sh
+case $* in *--execute*)
+    ./testbed topics --create --if-not-exists --topic late --replica-assignment 1 --bootstrap-server "$BOOTSTRAP_SERVER"
+esac
+exec ./testbed "$@"
+END
+chmod +x without-quorum with-topic
+[[ $(TESTBED=./without-quorum "$procedures/remove-node.sh" 1 2>&1) == *'cluster is unknown'* && -e 1.pid ]]
+TESTBED=./with-topic "$procedures/remove-node.sh" 1
+tb topics --delete --topic late
 [[ $(tb health) == 'healthy: 3 of 3'* && ! -e 1.pid ]]
 
 tb topics --create --topic lone --replica-assignment 3
