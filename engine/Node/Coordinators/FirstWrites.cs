@@ -30,7 +30,9 @@ internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
     public FirstWrite Begin(Partition partition, ProducerStamp producer, int sequence)
     {
         var key = (partition.Name, producer.Id.Value);
-        if (_guards.TryGetValue(key, out var known) && known.Producer == producer)
+        if (_guards.TryGetValue(key, out var known)
+            && known.Producer == producer
+            && known.TopicId == partition.TopicId)
         {
             sequence = known.SequenceMin = Math.Min(known.SequenceMin, sequence);
             if (IsValid(known, partition))
@@ -38,7 +40,11 @@ internal sealed class FirstWrites : IDeadlineSink<FirstWrite>
                 return known;
             }
         }
-        var guard = new FirstWrite(partition.Name, producer, partition.Leading) { SequenceMin = sequence };
+        var guard = new FirstWrite(partition.Name, producer, partition.Leading)
+        {
+            SequenceMin = sequence,
+            TopicId = partition.TopicId,
+        };
         OnMarker(partition.Name, producer.Id);
         guard.Expiry = _expiries.Add(_shard.Now.PlusMs(LifetimeMs), guard);
         _guards.Add(key, guard);
@@ -75,6 +81,9 @@ internal sealed class FirstWrite(TopicPartition partition, ProducerStamp produce
     /// unknown producer, so a later batch could otherwise overtake one that must be retried.
     /// </summary>
     public int SequenceMin { get; set; }
+
+    /// <summary>Keeps a recreated topic from waiting for a sequence that the deleted topic has.</summary>
+    public Uuid TopicId { get; init; }
 
     public HeapHandle Expiry { get; set; }
 }

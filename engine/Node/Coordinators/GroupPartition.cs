@@ -106,6 +106,10 @@ internal sealed class GroupPartition
         _writer.AdvanceTo(end);
         IsLoaded = true;
         _shard.Trace.Emit(new GroupsLoaded(_partition.Name, Groups));
+        foreach (var group in Groups.All.Where(static one => one.Members is ReservedMembers))
+        {
+            _shard.Trace.Emit(new GroupReserved(group.Id, group.Members.GroupType));
+        }
 
         // OnDeadline calls MayChange, which starts all groups' timers, and retries while too few replicas are
         // in sync. OnDeadline needs a group id, so "" serves as a placeholder. A real group with the id "" is
@@ -188,9 +192,11 @@ internal sealed class GroupPartition
     /// <summary>Applies or drops a producer's pending offsets, after its marker was appended.</summary>
     public void OnMarker(ProducerId producer, bool isCommit, Offset end)
     {
+        var written = Groups.Pending.WrittenBy(producer);
         _writer.AdvanceTo(end);
         ReplayMarker(producer, isCommit);
         _shard.Trace.Emit(new PendingOffsetsDecided(_partition.Name, producer, isCommit, Groups));
+        Groups.Offsets.ForgetObsolete(written);
     }
 
     public void Replay(ICoordinatorKey key, ICoordinatorValue? value) => Groups.Replay.Add(key, value);

@@ -26,7 +26,18 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
                 {
                     Add(consumer, key, value);
                 }
-                break;    // records of group types that are not supported yet are ignored
+                else if (ReservedMembers.Read(key) is var (id, isShare, member))
+                {
+                    if (value is null)
+                    {
+                        Release(id, key, member);
+                    }
+                    else
+                    {
+                        Reserve(id, isShare, member);
+                    }
+                }
+                break;
         }
     }
 
@@ -37,6 +48,37 @@ public sealed class GroupReplay(GroupTable table, GroupCoordinatorConfig terms, 
         {
             var partition = new TopicPartition(at.Topic, at.Partition);
             table.Pending.Add(producer, at.Group, partition, OffsetRecords.Read(offset));
+        }
+    }
+
+    private void Reserve(string id, bool isShare, string? member)
+    {
+        var group = table.FindOrAdd(id);
+        if (group.Members is not ReservedMembers reserved || reserved.IsShare != isShare)
+        {
+            group.Members = reserved = new ReservedMembers(id, isShare);
+        }
+        if (member is not null)
+        {
+            reserved.MemberIds.Add(member);
+        }
+    }
+
+    /// <summary>Replays a tombstone of a share group or streams group.</summary>
+    private void Release(string id, ICoordinatorKey key, string? member)
+    {
+        if (table.Find(id) is not { Members: ReservedMembers reserved } group)
+        {
+            return;
+        }
+        if (key is ShareGroupMemberMetadataKey or StreamsGroupMemberMetadataKey)
+        {
+            reserved.MemberIds.Remove(member!);
+        }
+        else if (key is ShareGroupMetadataKey or StreamsGroupMetadataKey)
+        {
+            group.Members = new ClassicMembers(new ClassicGroup(id), terms, host);
+            table.DropIfVoid(group);
         }
     }
 

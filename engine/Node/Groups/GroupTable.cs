@@ -129,7 +129,8 @@ public sealed class GroupTable
     /// </summary>
     public void Expire()
     {
-        foreach (var group in _groups.Values.Where(one => Pending.Of(one.Id).Count == 0).ToList())
+        var served = _groups.Values.Where(static one => one.Members is not ReservedMembers);
+        foreach (var group in served.Where(one => Pending.Of(one.Id).Count == 0).ToList())
         {
             var expired = group.Offsets.Expired(group.Expiry(_terms.OffsetsRetentionMs));
             if (group.Members.IsEmpty && expired.Count == group.Offsets.Count)

@@ -24,6 +24,7 @@ public sealed class ClassicRequests(GroupTable groups, GroupMigration protocols,
         else
         {
             var group = groups.FindOrAdd(groupId);
+            protocols.EndStreams(group, request);
             protocols.BeginClassic(group);
             group.Members.Join(request, reply);
             groups.Settle(group);

@@ -15,6 +15,13 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
     /// </summary>
     public HeartbeatResult? BeginConsumers(Group group, HeartbeatCommand request)
     {
+        if (group.Members is ReservedMembers reserved)
+        {
+            return new HeartbeatResult(
+                ErrorCode.GroupIdNotFound,
+                $"Group {group.Id} is not a consumer group, but a {reserved.GroupType} group that Kafka has "
+                    + "stored. Use another group.id, or delete the group");
+        }
         if (group.Members is not ClassicMembers classic)
         {
             return null;
@@ -92,6 +99,17 @@ public sealed class GroupMigration(GroupCoordinatorConfig terms, IGroupHost host
             group.Members = members;
             host.Write([.. consumers.Delete(), ClassicRecords.Write(classic)], static _ => { });
             members.OnLoaded();
+        }
+    }
+
+    /// <summary>Converts a streams group to a classic group when its application joins as one.</summary>
+    internal void EndStreams(Group group, JoinCommand request)
+    {
+        if (group.Members is ReservedMembers reserved && reserved.YieldsTo(request))
+        {
+            var classic = new ClassicGroup(group.Id) { StateSinceMs = host.WallMs };
+            group.Members = new ClassicMembers(classic, terms, host);
+            host.Write([.. reserved.Delete(), ClassicRecords.Write(classic)], static _ => { });
         }
     }
 

@@ -77,7 +77,7 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
         var topics = new SortedSet<Uuid>(groups.All
             .SelectMany(static group => group.Offsets.All)
             .Select(static one => one.Value.TopicId));
-        topics.RemoveWhere(id => id.IsZero || host.Topics.Find(id) is not null);
+        topics.RemoveWhere(id => host.Topics.Find(id) is not null);
         if (topics.Count > 0)
         {
             ForgetTopics(topics);
@@ -92,11 +92,36 @@ public sealed class OffsetRequests(GroupTable groups, IGroupHost host)
     {
         foreach (var group in groups.All.ToList())
         {
-            var obsolete = group.Offsets.Of(deleted).Except(groups.Pending.Of(group.Id)).ToList();
-            if (obsolete.Count > 0)
+            DropSettled(group, group.Offsets.All
+                .Where(one => one.Value.TopicId.IsZero
+                    ? IsObsolete(one.Key, one.Value)
+                    : deleted.Contains(one.Value.TopicId))
+                .Select(static one => one.Key));
+        }
+    }
+
+    /// <summary>Deletes the offsets that a transaction has kept beyond the deletion of their topic.</summary>
+    internal void ForgetObsolete(List<(string Group, TopicPartition Partition)> written)
+    {
+        foreach (var some in written.GroupBy(static one => one.Group, static one => one.Partition))
+        {
+            if (groups.Find(some.Key) is { } group)
             {
-                Drop(group, obsolete);
+                DropSettled(group, some.Where(at => group.Offsets.Find(at) is { } it && IsObsolete(at, it)));
             }
+        }
+    }
+
+    /// <summary>An offset has no topic id if it has an expiry time, or if an older Kafka wrote it.</summary>
+    private bool IsObsolete(TopicPartition partition, CommittedOffset offset) => offset.TopicId.IsZero
+        ? host.Topics.Find(partition.Topic) is null
+        : host.Topics.Find(offset.TopicId) is null;
+
+    private void DropSettled(Group group, IEnumerable<TopicPartition> partitions)
+    {
+        if (partitions.Except(groups.Pending.Of(group.Id)).ToList() is [_, ..] obsolete)
+        {
+            Drop(group, obsolete);
         }
     }
 

@@ -22,6 +22,10 @@ public sealed class PendingOffsets
     public IReadOnlyCollection<TopicPartition> Of(string group) =>
         _groups.TryGetValue(group, out var partitions) ? partitions.Keys : [];
 
+    /// <summary>Returns the groups and partitions to which a producer's transaction has written.</summary>
+    internal List<(string Group, TopicPartition Partition)> WrittenBy(ProducerId producer) =>
+        _written.GetValueOrDefault(producer.Value) ?? [];
+
     public void Add(ProducerId producer, string group, TopicPartition partition, CommittedOffset offset)
     {
         _groups.TryAdd(group, []);

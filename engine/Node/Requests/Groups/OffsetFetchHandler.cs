@@ -121,7 +121,9 @@ internal sealed class OffsetFetchHandler(NodeContext node, GroupCoordinator coor
     {
         wanted ??=
         [
-            .. offsets.All.Select(static one => one.Key).Union(unstable)
+            .. offsets.All.Select(static one => one.Key)
+                .Where(one => Find(offsets, one.Topic, one.Partition) is not null)
+                .Union(unstable.Where(one => node.Image.Topic(one.Topic) is not null))
                 .GroupBy(static one => one.Topic)
                 .Where(topic => access.Covers(AclResource.Topic, topic.Key))
                 .Select(topic => new OffsetFetchRequestTopics

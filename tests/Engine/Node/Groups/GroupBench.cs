@@ -171,7 +171,7 @@ internal sealed class GroupBench : IGroupHost
     public long? Offset(string topic = "t") =>
         Groups.Find(Id)?.Offsets.Find(new TopicPartition(topic, 0))?.Offset;
 
-    private static JoinCommand Wish(string memberId, string? instance, string topic) => new()
+    public static JoinCommand Wish(string memberId, string? instance, string topic) => new()
     {
         MemberId = memberId,
         InstanceId = instance,

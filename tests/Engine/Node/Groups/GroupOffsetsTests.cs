@@ -28,6 +28,20 @@ public sealed class GroupOffsetsTests
         Assert.Equal(5, _bench.Offset());
     }
 
+    [Fact]
+    public void An_offset_without_a_topic_id_is_deleted_with_its_topic()
+    {
+        var id = _bench.Topics.Put("t", 1).Id;
+        _bench.Topics.Put("kept", 1);
+        _bench.CommitOffset(null, 5);
+        _bench.CommitOffset(null, 6, "kept");
+        _bench.Topics.Delete("t");
+        _bench.Groups.Offsets.ForgetTopics(new SortedSet<Uuid> { id });
+
+        Assert.Null(_bench.Offset());
+        Assert.Equal(6, _bench.Offset("kept"));
+    }
+
     /// <summary>An instance may read partitions of its own choice.</summary>
     [Fact]
     public void Who_has_no_generation_commits_while_the_group_has_no_members()
