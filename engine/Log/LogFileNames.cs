@@ -17,6 +17,12 @@ public static class LogFileNames
     /// <summary>Appended to the name of a file that is waiting to be deleted.</summary>
     public const string DeletedSuffix = ".deleted";
 
+    /// <summary>See <see cref="AbortedChecksum"/>.</summary>
+    internal const string AbortedChecksumSuffix = ".txncrc";
+
+    /// <summary>A copy of a truncated log end that has valid batches. Only an operator deletes it.</summary>
+    internal const string TornSuffix = ".torn";
+
     private const int OffsetDigits = 20;
 
     /// <summary>The suffixes of the files that can be rebuilt from the segment.</summary>

@@ -17,6 +17,9 @@ public sealed record LogOpening
     /// <summary>The offset below which compaction, on this or another replica, may have left gaps.</summary>
     public Offset GapsEnd { get; init; }
 
+    /// <summary>Whether <see cref="GapsEnd"/> holds only if the log has a <see cref="GapMarker"/>.</summary>
+    internal bool NeedsGapMarker { get; init; }
+
     /// <summary>
     /// Whether the node shut down cleanly, so that all data is synced and no write is torn.
     /// </summary>

@@ -132,9 +132,11 @@ public sealed class PartitionLog
     /// </summary>
     public SequenceVerdict CanAppend(in SequencedBatch batch)
     {
-        Producers.Expire(_shard.Now, Settings.ProducerExpirationMs);
+        ExpireProducers();
         return Producers.CanAppend(batch);
     }
+
+    internal void ExpireProducers() => Producers.Expire(_shard.Now, Settings.ProducerExpirationMs);
 
     /// <summary>
     /// Appends a validated batch as leader: writes the next offset and the epoch into its header and queues
@@ -157,6 +159,7 @@ public sealed class PartitionLog
         var stored = StoredBatch.Read(batch.Span);
         Invariant.Assert(stored.BaseOffset >= EndOffset);
         Invariant.Assert(stored.Epoch >= Epochs.Latest);
+        ExpireProducers();
         return Add(stored, batch, owner);
     }
 

@@ -30,7 +30,7 @@ public static class ClusterHealth
     internal static string[] Kinds =>
     [
         "broker-down", "controller-behind", "voter-replaced", "directory-offline", "disk-almost-full",
-        .. Troubles.Select(static it => it.Kind),
+        "damaged-records", .. Troubles.Select(static it => it.Kind),
         "cluster-unknown", "quorum-unknown", "topics-unknown", "directories-unknown",
     ];
 
@@ -114,6 +114,16 @@ public static class ClusterHealth
             else if (OfSpace(name, directory.UsableBytes, directory.TotalBytes) is { } full)
             {
                 yield return full;
+            }
+            var damaged = directory.Replicas.Where(static it => it.IsDamaged).ToList();
+            if (damaged.Count > 0)
+            {
+                yield return new(
+                    "damaged-records",
+                    $"the log directory {name} has records that cannot be read: "
+                        + Named(damaged.Select(static it => $"{it.Partition}"), NamesMax),
+                    "testbed log verify lists the damage. If another broker has the records, stop this "
+                        + "broker, move the partition's directory away, and start the broker");
             }
         }
     }

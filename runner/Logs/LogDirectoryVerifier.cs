@@ -93,6 +93,10 @@ internal sealed class LogDirectoryVerifier(string directory, FindingList finding
             findings.Problem(name, "is not a valid offset checkpoint");
             return;
         }
+        if (name == OffsetCheckpoint.CopiedGapsFile)
+        {
+            return;    // its offsets are upper bounds, and Kafka does not remove those of deleted topics
+        }
         var isStopped = PartitionFolder.IsStoppedCleanly(directory);
         foreach (var (partition, offset) in offsets)
         {

@@ -5,6 +5,7 @@ using System.Linq;
 using System.Text;
 using Testbed.Foundation;
 using Testbed.Log;
+using Testbed.Node.Quorum;
 
 namespace Testbed.Runner.Logs;
 
@@ -54,10 +55,19 @@ internal sealed class PartitionFolder : ISnapshotSource
 
     /// <summary>
     /// Returns the offset below which compaction may have left offset gaps, on this replica or on the replica
-    /// that it fetched from. Returns null if that offset is unknown. This applies to deleted, stray and
-    /// future replicas, to a directory with a .swap file, and if the parent directory has no meta.properties.
+    /// that it fetched from. Returns null if that offset is unknown, as in a log that Kafka has written.
     /// </summary>
-    public Offset? GapsEnd()
+    public Offset? GapsEnd() =>
+        CleanedEnd() is { } cleaned
+        && (Name == MetadataQuorum.Directory || File.Exists(PathOf(GapMarker.FileName)))
+            ? Offset.Max(cleaned, OffsetIn(OffsetCheckpoint.CopiedGapsFile))
+            : null;
+
+    /// <summary>
+    /// Returns the offset below which this replica was compacted. Returns null for deleted, stray and future
+    /// replicas, for a directory with a .swap file, and if the parent directory has no meta.properties.
+    /// </summary>
+    public Offset? CleanedEnd()
     {
         // A .swap file means an unfinished compaction, which may have removed segments above the checkpointed
         // offset. The .swap file replaces those segments when the broker opens the log.
@@ -67,12 +77,11 @@ internal sealed class PartitionFolder : ISnapshotSource
         {
             return null;
         }
-        return Offset.Max(
-            OffsetIn(OffsetCheckpoint.CleanerFile), OffsetIn(OffsetCheckpoint.CopiedGapsFile));
+        return OffsetIn(OffsetCheckpoint.CleanerFile);
     }
 
     /// <summary>Returns the partition's offset in a checkpoint file; zero if it has no entry.</summary>
-    private Offset OffsetIn(string file)
+    public Offset OffsetIn(string file)
     {
         var checkpoint = BesideIt(file);
         var bytes = File.Exists(checkpoint) ? ChunkedFileReader.ReadWhole(checkpoint) : [];

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Linq;
 using System.Text;
 using Testbed.Compression;
 using Testbed.Foundation;
@@ -25,7 +26,8 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
 
     public void Run()
     {
-        var gapsEnd = folder.GapsEnd();
+        var (gapsEnd, cleanedEnd) = (folder.GapsEnd(), folder.CleanedEnd());
+        var synced = folder.OffsetIn(OffsetCheckpoint.RecoveryPointFile);
         var check = new PartitionCheck(folder.IsClosedCleanly, gapsEnd, folder, findings, _scratch);
         Guarded(LeaderEpochCheckpoint.FileName, () => CheckEpochs(check));
         for (var i = 0; i < folder.Segments.Count; i++)
@@ -40,6 +42,14 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
         EndOffset = check.EndOffset;
         BatchCount = check.BatchCount;
+        // A running broker may have rolled or truncated the log since the directory was listed.
+        if (EndOffset < synced
+            && !folder.IsClosedCleanly
+            && EndOffset < folder.OffsetIn(OffsetCheckpoint.RecoveryPointFile)
+            && new PartitionFolder(folder.Folder).Segments.SequenceEqual(folder.Segments))
+        {
+            findings.Problem(folder.Name, $"ends at offset {EndOffset}, below its recovery point {synced}");
+        }
         if (_lacksEpochs && BatchCount > 0)
         {
             var shown = folder.Shown(LeaderEpochCheckpoint.FileName);
@@ -47,7 +57,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         }
         foreach (var file in folder.Files)
         {
-            Guarded(file.Name, () => CheckOther(file, gapsEnd));
+            Guarded(file.Name, () => CheckOther(file, cleanedEnd));
         }
     }
 
@@ -88,7 +98,7 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
         check.FinishSegment(inputs, folder.TryRead(segment.Stem + ".txnindex"));
     }
 
-    private void CheckOther(LogFileName file, Offset? gapsEnd)
+    private void CheckOther(LogFileName file, Offset? cleanedEnd)
     {
         switch (file.Kind)
         {
@@ -100,18 +110,23 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
                     Walk(reader, check.Next, () => check.Position);
                 }
                 break;
-            case LogFileKind.Leftover:
+            case LogFileKind.Leftover when file.Name != GapMarker.FileName:
                 findings.Note(
                     folder.Shown(file.Name), "is a leftover temporary file; the next start cleans it up");
                 break;
             case LogFileKind.OffsetIndex or LogFileKind.TimeIndex or LogFileKind.AbortedTransactions
                 when !File.Exists(folder.PathOf(file.Stem + ".log")):
                 findings.Report(
-                    !IsBetweenSegments(file.Offset) || gapsEnd is null || file.Offset <= gapsEnd,
+                    !IsBetweenSegments(file.Offset) || cleanedEnd is null || file.Offset <= cleanedEnd,
                     folder.Shown(file.Name),
                     "belongs to no segment");
                 break;
-            case LogFileKind.Unknown:
+            case LogFileKind.Unknown
+                when file.Name.EndsWith(LogFileNames.TornSuffix, StringComparison.Ordinal):
+                findings.Note(folder.Shown(file.Name), "has batches that recovery has set aside");
+                break;
+            case LogFileKind.Unknown
+                when !LogFileNames.TryParse(file.Name, LogFileNames.AbortedChecksumSuffix, out _):
                 findings.Note(folder.Shown(file.Name), "is not a known type of log file");
                 break;
             default:

@@ -97,7 +97,7 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
         ControllerAwaited or QuorumOfAnotherCluster or QuorumVoteWithheld or SettingWithoutEffect =>
             ("cluster", LogLevel.Warning),
         AcceptingPaused or SettingLowered => ("network", LogLevel.Warning),
-        TransactionTimedOut or CoordinatorFailed => ("coordinator", LogLevel.Warning),
+        TransactionTimedOut or CoordinatorFailed or GroupReserved => ("coordinator", LogLevel.Warning),
         _ => ("storage", LogLevel.Warning),
     };
 
@@ -136,6 +136,10 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
                 + $"this goes on, {MoreFiles} or reduce the number of client connections.",
             DescriptorsAwaited disk => $"{disk.Directory} waits for a file descriptor: the broker has "
                 + $"reached its limit of open files and connections. If this goes on, {MoreFiles}.",
+            LogOpened { KeptIn: { } kept } log => $"{Name(log.Partition)} had an invalid batch before valid "
+                + $"ones, as after a power failure. Offset {log.EndOffset} is next, and the "
+                + $"{log.DroppedBytes} bytes from there on were moved to {kept}. Delete that file if other "
+                + "replicas have its records. If the power has not failed, check the disk.",
             LogOpened { DroppedBytes: > 0 } log => $"{Name(log.Partition)} ended in {log.DroppedBytes} bytes "
                 + $"that were not completely written; they were truncated, and offset {log.EndOffset} is "
                 + "next. That is usual after a crash; nothing needs to be done.",
@@ -149,6 +153,9 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             CoordinatorFailed it => $"{Name(it.Partition)} cannot be loaded, because {it.Reason}. Its groups "
                 + "or transactional ids have no coordinator until another replica leads it.",
             SettingLowered it => $"{it.Setting} is lowered to {it.Value}, {it.Reason}.",
+            GroupReserved it => $"'{it.Group}' is a {it.Type} group of Kafka, which Testbed does not serve. "
+                + "Its records are kept, and its id is reserved until you delete the group."
+                + (it.Type == "streams" ? " Its application can continue with group.protocol=classic." : ""),
             SettingWithoutEffect it => $"topic '{it.Topic}': {it.Setting} is a setting of Kafka that Testbed "
                 + "does not have yet; it is kept and does nothing.",
             QuorumOfAnotherCluster quorum => $"this node belongs to cluster {quorum.ClusterId}, but the "

@@ -64,7 +64,10 @@ public sealed class LogDirectoryAdmin(ClusterClient cluster)
     {
         var replicas = directory.Topics.SelectMany(static topic => topic.Partitions.Select(one =>
             new StoredReplica(
-                new(topic.Name, one.PartitionIndex), one.PartitionSize, one.OffsetLag, one.IsFutureKey)));
+                new(topic.Name, one.PartitionIndex), one.PartitionSize, one.OffsetLag, one.IsFutureKey)
+            {
+                IsDamaged = one.IsDamaged,
+            }));
         return new(directory.LogDir, directory.ErrorCode, [.. replicas.OrderBy(static one => one.Partition)])
         {
             TotalBytes = directory.TotalBytes < 0 ? null : directory.TotalBytes,
@@ -90,4 +93,8 @@ public sealed record LogDirectoryDescription(
 /// How far it is behind the high watermark, or a future replica behind its source.
 /// </param>
 /// <param name="IsFuture">True for the copy that a move between directories is writing.</param>
-public sealed record StoredReplica(TopicPartition Partition, long SizeBytes, long OffsetLag, bool IsFuture);
+public sealed record StoredReplica(TopicPartition Partition, long SizeBytes, long OffsetLag, bool IsFuture)
+{
+    /// <summary>Whether fetches fail on some of its records. Kafka does not report that.</summary>
+    internal bool IsDamaged { get; init; }
+}

@@ -79,6 +79,25 @@ internal static class BatchCheck
     public static bool IsBatch(ReadOnlySpan<byte> bytes) =>
         LooksLikeHeader(bytes) && SizeOf(bytes) == bytes.Length && IsWhole(bytes);
 
+    /// <summary>
+    /// Whether the bytes are exactly one message of format 0 or 1. After the magic, such a message has one
+    /// byte of attributes, a timestamp in format 1, and a key and a value with 32-bit lengths.
+    /// </summary>
+    public static bool IsOldMessage(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length <= MagicPosition || bytes[MagicPosition] >= Magic)
+        {
+            return false;
+        }
+        long at = MagicPosition + 2 + (bytes[MagicPosition] * sizeof(long));
+        var fieldCount = 0;
+        for (; fieldCount < 2 && at + sizeof(int) <= bytes.Length; fieldCount++)
+        {
+            at += sizeof(int) + Math.Max(0L, BinaryPrimitives.ReadInt32BigEndian(bytes[(int)at..]));
+        }
+        return fieldCount == 2 && at == bytes.Length;
+    }
+
     private static bool LooksLikeHeader(ReadOnlySpan<byte> bytes) =>
         bytes.Length >= StoredBatch.HeaderBytes && bytes[MagicPosition] == Magic && SizeOf(bytes) > 0;
 

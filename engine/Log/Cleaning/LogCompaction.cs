@@ -155,6 +155,10 @@ public sealed class LogCompaction : ISegmentSwapper
     {
         var status = await FileOperations.Run(
             _store.Disk, _store.Directory, SegmentSwap.Complete(oldBases, cleaned));
+        if (status == IoStatus.Ok)
+        {
+            status = await new SegmentFiles(_store).RenewChecksums(oldBases, cleaned);
+        }
         if (status != IoStatus.Ok)
         {
             return status;
@@ -168,6 +172,7 @@ public sealed class LogCompaction : ISegmentSwapper
             FirstTimestampMs = cleaned.FirstTimestampMs,
             ModifiedMs = modifiedMs,
         });
+        _store.SetMayHaveAborted(cleaned.Base, cleaned.Aborted.Count > 0);
         foreach (var old in oldBases)
         {
             _log.LogDir.Deletions.Schedule(_store.Directory, old, _log.Settings.FileDeleteDelayMs);

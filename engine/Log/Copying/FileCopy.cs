@@ -14,6 +14,9 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
     /// <summary>Set to ignore the throttle for the final part of the copy, which blocks appends.</summary>
     public bool IsUnthrottled { get; set; }
 
+    /// <summary>The leading bytes of the source that the target omits. Positions shift by as many.</summary>
+    public long SkippedBytes { get; init; }
+
     /// <summary>
     /// Copies the bytes [<paramref name="start"/>, <paramref name="end"/>) to the same position in the target
     /// file, which must already have <paramref name="start"/> bytes.
@@ -53,7 +56,7 @@ internal sealed class FileCopy(IShard shard, IDisk source, LogDirectory target, 
             // Do not write to a target directory that has failed since the copy started.
             var written = target.IsOffline
                 ? IoStatus.Failed
-                : (await target.Disk.Write(output, at, [wanted])).Status;
+                : (await target.Disk.Write(output, at - SkippedBytes, [wanted])).Status;
             outcome = new CopyOutcome(IoStatus.Ok, written);
             at += wanted.Length;
             pace.Spend(wanted.Length);

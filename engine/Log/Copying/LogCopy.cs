@@ -147,6 +147,13 @@ public sealed class LogCopy
         for (var i = 0; i < listing.Names.Count; i++)
         {
             var (name, sizeBytes) = (listing.Names[i], listing.Sizes[i]);
+            if (LogFileNames.TryParse(name, LogFileNames.AbortedChecksumSuffix, out var baseOffset)
+                && baseOffset < below
+                && !_sizes.ContainsKey(name)
+                && !await CopySnapshot(name, sizeBytes))
+            {
+                return false;
+            }
             if (PartitionFile.TryParse(name, out var file)
                 && file is { Stage: PartitionFileStage.Live, Kind: not PartitionFileKind.Log }
                 && file.Base < below
@@ -213,7 +220,7 @@ public sealed class LogCopy
         && file.Kind == PartitionFileKind.Log
         && !_store.Segments.Any(known => known.BaseOffset == file.Base && known.SizeBytes >= end);
 
-    /// <summary>Copies a producer snapshot atomically, because recovery trusts snapshot files.</summary>
+    /// <summary>Copies a producer snapshot or a checksum atomically, because recovery trusts it.</summary>
     private async EngineTask<bool> CopySnapshot(string name, long sizeBytes)
     {
         var (read, content) = await AtomicFile.Read(_log.Disk, _store.PathOf(name));

@@ -70,10 +70,10 @@ public sealed class AbortedTransactionIndex
     public void Collect(
         Offset fetchFrom, Offset upperBound, List<AbortedTransaction> into, out bool isComplete)
     {
-        for (var i = 0; i < Count; i++)
+        for (var i = CountBelow(fetchFrom); i < Count; i++)
         {
             var aborted = At(i);
-            if (aborted.Last >= fetchFrom && aborted.First < upperBound)
+            if (aborted.First < upperBound)
             {
                 into.Add(aborted);
             }
@@ -114,6 +114,13 @@ public sealed class AbortedTransactionIndex
         problem = index.ProblemWith(segmentBase);
         return problem.Length == 0 ? index : null;
     }
+
+    /// <summary>Returns the transaction whose marker has this offset, or null.</summary>
+    internal AbortedTransaction? EndedAt(Offset marker) =>
+        CountBelow(marker) is var i && i < Count && At(i).Last == marker ? At(i) : null;
+
+    private int CountBelow(Offset end) =>
+        Bisection.CountWith(Count, (Index: this, end), static (x, i) => x.Index.At(i).Last < x.end);
 
     private string ProblemWith(Offset segmentBase)
     {

@@ -101,6 +101,14 @@ public sealed class TimeIndex(Offset segmentBase)
         return problem.Length == 0 ? index : null;
     }
 
+    /// <summary>The first entry with a timestamp of at least the given one, or null.</summary>
+    internal TimeIndexEntry? CeilingByTimestamp(long timestampMs)
+    {
+        var count = Bisection.CountWith(
+            Count, (Index: this, timestampMs), static (x, i) => x.Index.At(i).MaxTimestampMs < x.timestampMs);
+        return count == Count ? null : At(count);
+    }
+
     private int CountBelow(Offset end) =>
         Bisection.CountWith(
             Count, (Index: this, end), static (x, i) => x.Index.At(i).Offset < x.end);

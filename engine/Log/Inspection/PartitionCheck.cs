@@ -30,6 +30,7 @@ public sealed class PartitionCheck
     private string _epochFile = "";
     private LeaderEpoch _epoch = LeaderEpoch.None;              // of the last batch
     private bool _hasBegun;
+    private bool _isAfterDamage;                                // batches may be missing before the next one
     private bool _isExact = true;                               // the replay missed no batch or producer
 
     private readonly Offset? _cleanedEnd;
@@ -130,7 +131,7 @@ public sealed class PartitionCheck
     }
 
     /// <summary>Called when corrupt bytes make the replay miss batches.</summary>
-    internal void OnDamage() => _isExact = false;
+    internal void OnDamage() => (_isExact, _isAfterDamage) = (false, true);
 
     internal void OnBatch(
         SegmentInputs segment, in StoredBatch batch, ReadOnlySpan<byte> bytes, long position)
@@ -144,6 +145,15 @@ public sealed class PartitionCheck
             OnDamage();
             return;
         }
+        var expected = Offset.Max(EndOffset, segment.BaseOffset);
+        if (batch.BaseOffset > expected && batch.BaseOffset > _cleanedEnd && !_isAfterDamage)
+        {
+            _findings.Problem(
+                segment.LogFile,
+                $"batch {batch.BaseOffset} at {position} leaves a gap from offset {expected} on, "
+                    + "which no compaction explains");
+        }
+        _isAfterDamage = false;
         CheckEpoch(segment, batch, position);
         _snapshots.Compare(EndOffset, _producers, _isExact);
         _isExact &= batch.BaseOffset == EndOffset;

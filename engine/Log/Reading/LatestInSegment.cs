@@ -6,8 +6,8 @@ using Testbed.Wire.Records;
 namespace Testbed.Log;
 
 /// <summary>
-/// Finds the largest timestamp in an offset range of a segment. Uses the time index if the range includes the
-/// start of the segment, and scans the batches that the index does not cover.
+/// Finds the largest timestamp in an offset range of a segment. Uses the time index unless its entry may be
+/// that of a deleted record, and scans the batches that the index does not cover.
 /// </summary>
 /// <remarks>
 /// The index and the batch headers may hold timestamps of records that compaction has removed. With
@@ -17,31 +17,34 @@ internal sealed class LatestInSegment(
     IShard shard, LogStore store, SegmentLoader loader, bool isExact = false)
 {
     /// <summary>
-    /// Returns the largest timestamp in [<paramref name="start"/>, <paramref name="bound"/>) of a loaded
-    /// segment, or -1 if there is none.
+    /// Returns the largest timestamp in [<paramref name="start"/>, <paramref name="bound"/>) of a pinned
+    /// segment whose largest timestamp is known, or -1 if there is none.
     /// </summary>
     public async EngineTask<(IoStatus Status, long LatestMs)> In(Segment segment, Offset start, Offset bound)
     {
-        if (isExact)
-        {
-            return await Walk(segment, 0, start, bound, -1);
-        }
         var isFromBeginning = start <= segment.BaseOffset;
-        if (isFromBeginning && segment.EndOffset <= bound)
+        if (!isExact && isFromBeginning && segment.EndOffset <= bound)
         {
-            return (IoStatus.Ok, segment.Indexes!.MaxTimestampMs);
+            return (IoStatus.Ok, segment.MaxTimestampMs!.Value);
         }
-        var (status, near) = await loader.Near(segment, (isFromBeginning ? bound : start) - 1);
-        if (status != IoStatus.Ok)
+        var status = await loader.Load(segment);
+        if (status != IoStatus.Ok || isExact)
         {
-            return (status, -1);
+            return status == IoStatus.Ok ? await Walk(segment, 0, start, bound, -1) : (status, -1);
         }
+        (status, var near) = await loader.Near(segment, bound - 1);
         // For each offset index entry, the time index has the largest timestamp up to and including that
         // batch.
-        var latestMs = isFromBeginning && near.Position > 0
-            ? segment.Indexes!.Times.FloorByOffset(near.Offset).MaxTimestampMs
-            : -1;
-        return await Walk(segment, near.Position, start, bound, latestMs);
+        var entry = segment.Indexes!.Times.FloorByOffset(near.Offset);
+        var latestMs = near.Position > 0 ? entry.MaxTimestampMs : -1;
+        if (status == IoStatus.Ok && segment.Indexes.Offsets.FloorByOffset(entry.Offset - 1).Offset < start)
+        {
+            latestMs = -1;
+            (status, near) = await loader.Near(segment, start - 1);
+        }
+        return status == IoStatus.Ok
+            ? await Walk(segment, near.Position, start, bound, latestMs)
+            : (status, -1);
     }
 
     private async EngineTask<(IoStatus Status, long LatestMs)> Walk(
@@ -50,7 +53,7 @@ internal sealed class LatestInSegment(
         var walker = new BatchWalker(shard, store.Disk, segment.File!, near);
         var status = IoStatus.Ok;
         var written = segment.SizeBytes;
-        while (walker.Position < written && status == IoStatus.Ok)
+        while (walker.Position < written && status == IoStatus.Ok && latestMs != segment.MaxTimestampMs)
         {
             if (await walker.Peek(written) is not { } batch)
             {

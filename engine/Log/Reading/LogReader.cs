@@ -36,21 +36,28 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         while (segment is not null && segment.BaseOffset < bound)
         {
             var pin = new SegmentPin(store.Cache, segment);
+            var before = segment.Checked;
             var status = segment.IsLoaded ? IoStatus.Ok : await loader.Load(segment);
             var found = status == IoStatus.Ok ? await ReadIn(segment, request) : Finding.Failed(status);
             if (found.Kind == FindingKind.Bytes)
             {
                 if (await _check.Run(segment, found.Start, found.End, from) is { } damage)
                 {
+                    NoteUnreadable(segment, before, from);
                     pin.Release();
                     return Damaged(segment, damage);
                 }
+                segment.UnreadableAt = segment.UnreadableAt == from ? null : segment.UnreadableAt;
                 await CacheReadEnd(segment, found.End);
                 return new LogSlice(IoStatus.Ok, Range(segment, found), UpperBound(segment, found.End), pin)
                 {
                     IsLimited = found.IsLimited,
                     IsInOlderSegment = segment.EndOffset < bound,
                 };
+            }
+            if (found.Kind == FindingKind.Damaged || found.Status == IoStatus.Failed)
+            {
+                NoteUnreadable(segment, before, from);
             }
             pin.Release();
             if (found.Kind == FindingKind.Damaged)
@@ -74,6 +81,10 @@ internal sealed class LogReader(IShard shard, LogStore store, SegmentLoader load
         }
         return LogSlice.Nothing;
     }
+
+    /// <summary>Notes a failed read for health checks, unless a truncation has caused the failure.</summary>
+    private static void NoteUnreadable(Segment segment, Segment.CheckedRanges before, Offset from) =>
+        segment.UnreadableAt = segment.Checked == before ? from : segment.UnreadableAt;
 
     /// <summary>Fails the read. The corruption is logged only once per segment.</summary>
     private LogSlice Damaged(Segment segment, string damage)

@@ -1,4 +1,7 @@
+using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire.Records;
 
 namespace Testbed.Log;
 
@@ -54,6 +57,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
     {
         var found = new Finding(walker.Position, segment.BaseOffset, null);
         var epoch = LeaderEpoch.None;
+        Dictionary<ProducerId, Offset>? open = null;
         while (walker.Position < end)
         {
             if (await walker.Peek(end) is not { } batch)
@@ -75,10 +79,39 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
             {
                 return found;
             }
+            if (batch.Attributes.IsTransactional && !segment.IsAbortedProven)
+            {
+                CheckAborted(segment, batch, bytes.Span, open ??= []);
+            }
             epoch = batch.Epoch;
             walker.Advance(batch);
         }
         return found;
+    }
+
+    /// <summary>
+    /// Compares the transactions that start and end in the slice with the transaction index, which has no
+    /// checksum if Kafka wrote it. The next search rebuilds an index that differs.
+    /// </summary>
+    private void CheckAborted(
+        Segment segment, in StoredBatch batch, ReadOnlySpan<byte> bytes, Dictionary<ProducerId, Offset> open)
+    {
+        var producer = batch.Producer.ProducerId;
+        if (!batch.Attributes.IsControl)
+        {
+            open.TryAdd(producer, batch.BaseOffset);
+        }
+        else if (open.Remove(producer, out var first) && BatchMarker.TryRead(bytes, out var marker))
+        {
+            var isListed = segment.Aborted!.EndedAt(batch.BaseOffset) is { } entry
+                && entry.ProducerId == producer
+                && entry.First <= first;
+            if (isListed != (marker.Type == ControlRecordType.Abort) && !segment.IsRetired)
+            {
+                segment.IsAbortedDoubted = true;
+                store.SetMayHaveAborted(segment.BaseOffset, true);
+            }
+        }
     }
 
     /// <param name="Position">The file position of the last batch checked.</param>

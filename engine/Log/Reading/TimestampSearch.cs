@@ -52,13 +52,14 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
     {
         var latestMs = -1L;
         var latestBase = Offset.None;
-        var segment = store.SegmentOf(start);
-        while (segment is not null && segment.BaseOffset < bound)
+        // Start with the newest segment, because it usually rules out all others.
+        var end = store.HasActive ? Offset.Min(bound, store.Active.EndOffset) : start;
+        while (end > start && store.SegmentOf(end - 1) is { } segment && segment.BaseOffset < end)
         {
             var hold = new SegmentPin(store.Cache, segment);
-            var status = await loader.Load(segment);
+            var status = await loader.LoadMaxTimestamp(segment);
             var foundMs = -1L;
-            if (status == IoStatus.Ok)
+            if (status == IoStatus.Ok && segment.MaxTimestampMs >= latestMs)
             {
                 (status, foundMs) = await search.In(segment, start, bound);
             }
@@ -67,11 +68,11 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             {
                 return new TimeSearchResult(status, null);
             }
-            if (foundMs > latestMs)
+            if (foundMs >= latestMs)
             {
                 (latestMs, latestBase) = (foundMs, segment.BaseOffset);
             }
-            segment = store.SegmentOf(segment.EndOffset);
+            end = segment.BaseOffset;
         }
         if (latestMs < 0)
         {
@@ -83,16 +84,16 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
 
     private async EngineTask<TimeSearchResult> FirstIn(Segment segment, Wanted wanted)
     {
-        var status = await loader.Load(segment);
-        if (status != IoStatus.Ok)
+        var status = await loader.LoadMaxTimestamp(segment);
+        if (status == IoStatus.Ok && segment.MaxTimestampMs >= wanted.TimestampMs)
+        {
+            status = await loader.Load(segment);
+        }
+        if (status != IoStatus.Ok || segment.MaxTimestampMs < wanted.TimestampMs)
         {
             return new TimeSearchResult(status, null);
         }
-        if (segment.Indexes!.MaxTimestampMs < wanted.TimestampMs)
-        {
-            return TimeSearchResult.Nothing;
-        }
-        var earlier = segment.Indexes.Times.FloorByTimestamp(wanted.TimestampMs - 1);
+        var earlier = await Beginning(segment, wanted);
         (status, var near) = await loader.Near(segment, earlier.Offset);
         if (status != IoStatus.Ok)
         {
@@ -107,6 +108,32 @@ internal sealed class TimestampSearch(IShard shard, LogStore store, SegmentLoade
             ? await FirstIn(segment, 0, new TimeIndexEntry(-1, segment.BaseOffset), wanted)
                 ?? TimeSearchResult.Nothing
             : new TimeSearchResult(status, null);
+    }
+
+    /// <summary>
+    /// Returns the time index entry at which the scan starts. An entry without a timestamp is only an offset,
+    /// which the scan need not verify.
+    /// </summary>
+    private async EngineTask<TimeIndexEntry> Beginning(Segment segment, Wanted wanted)
+    {
+        var indexes = segment.Indexes!;
+        var earlier = indexes.Times.FloorByTimestamp(wanted.TimestampMs - 1);
+        var later = indexes.Times.CeilingByTimestamp(wanted.TimestampMs)
+            ?? new TimeIndexEntry(indexes.MaxTimestampMs, indexes.MaxTimestampOffset);
+        // The time index gets no entries while timestamps do not rise. They had not risen at the last offset
+        // index entry below the later entry, because that would have added a time index entry.
+        if (PositionOf(later.Offset - 1) - PositionOf(earlier.Offset) > BatchWalker.LongPieceBytes
+            && (earlier.MaxTimestampMs < 0 || await IsRight(earlier))
+            && await IsRight(later))
+        {
+            earlier = new TimeIndexEntry(-1, later.Offset - 1);
+        }
+        return earlier.Offset < wanted.Start ? new TimeIndexEntry(-1, wanted.Start) : earlier;
+
+        int PositionOf(Offset offset) => indexes.Offsets.FloorByOffset(offset).Position;
+
+        EngineTask<bool> IsRight(TimeIndexEntry entry) => MaxTimestampCheck.Matches(
+            new(shard, store.Disk, segment.File!, PositionOf(entry.Offset)), entry, segment.SizeBytes);
     }
 
     /// <summary>Returns null if the time index entry matches no batch, so the index is corrupt.</summary>

@@ -11,6 +11,8 @@ namespace Testbed.Log;
 /// </summary>
 internal sealed class LogContents(IShard shard, IDisk disk, string directory, Predicate<Offset> mayHaveGap)
 {
+    private HashSet<string> _names = [];
+
     /// <summary>The segment files, by ascending base offset.</summary>
     public List<(Offset BaseOffset, long SizeBytes, long ModifiedMs)> Segments { get; } = [];
 
@@ -19,6 +21,10 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
 
     /// <summary>The leader epoch checkpoint, or null if the file is missing or malformed.</summary>
     public LeaderEpochs? Epochs { get; private set; }
+
+    public bool Has(string name) => _names.Contains(name);
+
+    public bool Has(Offset baseOffset, string suffix) => Has(LogFileNames.OfSegment(baseOffset, suffix));
 
     /// <summary>Reads and cleans up the directory. Returns an error message, or null.</summary>
     public async EngineTask<string?> Read()
@@ -32,6 +38,7 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
         {
             return $"directory {directory} in {disk.Name} cannot be listed";
         }
+        _names = [.. listing.Names];
         var indexes = new List<(string Name, Offset Base)>();
         var leftovers = new List<string>();
         for (var i = 0; i < listing.Names.Count; i++)
@@ -45,7 +52,9 @@ internal sealed class LogContents(IShard shard, IDisk disk, string directory, Pr
             {
                 Snapshots.Add(at);
             }
-            else if (name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal))
+            else if (name.EndsWith(AtomicFile.TemporarySuffix, StringComparison.Ordinal)
+                || (LogFileNames.TryParse(name, LogFileNames.AbortedChecksumSuffix, out at)
+                    && !Has(at, LogFileNames.SegmentSuffix)))
             {
                 leftovers.Add(name);
             }

@@ -20,9 +20,12 @@ public static class LogOpener
         LogSettings settings,
         LogOpening opening)
     {
+        var cleanedEnd = logDir.CleanerOffsets.Of(partition);
         var contents = new LogContents(
-            shard, logDir.Disk, directory, at => settings.IsCompacted || at <= opening.GapsEnd);
+            shard, logDir.Disk, directory, at => settings.IsCompacted || at <= cleanedEnd);
         var problem = logDir.OfflineReason ?? await contents.Read();
+        var isAdopted = opening.NeedsGapMarker && !contents.Has(GapMarker.FileName);
+        opening = isAdopted ? opening with { GapsEnd = new Offset(long.MaxValue) } : opening;
         var recovery = New(isClean: opening.IsClean);
         if (problem is null)
         {
@@ -54,10 +57,14 @@ public static class LogOpener
         {
             logDir.Fail(problem);
         }
+        if (problem is null && isAdopted && !logDir.IsOffline)
+        {
+            await GapMarker.Adopt(recovery.Store, recovery.State.EndOffset);
+        }
         // The log directory may have failed during the recovery.
         recovery.State.OfflineReason = problem ?? logDir.OfflineReason;
         var log = new PartitionLog(shard, recovery.Store, recovery.State);
-        TraceOpened(shard.Trace, log, recovery.State.DroppedBytes);
+        TraceOpened(shard.Trace, log, recovery.State);
         return log;
 
         LogRecovery New(bool isClean)
@@ -82,11 +89,11 @@ public static class LogOpener
         var state = new LogState(Offset.Zero) { OfflineReason = reason };
         var store = new LogStore(shard, partition, logDir, directory, settings);
         var log = new PartitionLog(shard, store, state);
-        TraceOpened(shard.Trace, log, dropped: 0);
+        TraceOpened(shard.Trace, log, state);
         return log;
     }
 
-    private static void TraceOpened(ITrace trace, PartitionLog log, long dropped)
+    private static void TraceOpened(ITrace trace, PartitionLog log, LogState state)
     {
         if (!trace.IsListening)
         {
@@ -98,7 +105,10 @@ public static class LogOpener
         }
         else
         {
-            trace.Emit(new LogOpened(log.Partition, log.StartOffset, log.EndOffset, dropped));
+            trace.Emit(new LogOpened(log.Partition, log.StartOffset, log.EndOffset, state.DroppedBytes)
+            {
+                KeptIn = state.KeptIn,
+            });
         }
     }
 }

@@ -106,7 +106,14 @@ internal sealed class LogRecovery
             }
             var isLast = i == _contents.Segments.Count - 1;
             var end = isLast ? baseOffset : _contents.Segments[i + 1].BaseOffset;
-            Store.Add(new Segment(baseOffset, end, sizeBytes) { ModifiedMs = modifiedMs });
+            var hasAborted = _contents.Has(baseOffset, LogFileNames.AbortedIndexSuffix)
+                || _contents.Has(baseOffset, LogFileNames.AbortedChecksumSuffix);
+            Store.Add(new Segment(baseOffset, end, sizeBytes)
+            {
+                ModifiedMs = modifiedMs,
+                IsAbortedDoubted = !hasAborted && !_contents.Has(baseOffset, LogFileNames.OffsetIndexSuffix),
+            });
+            Store.SetMayHaveAborted(baseOffset, hasAborted || Store.Active.IsAbortedDoubted);
         }
         foreach (var at in _contents.Snapshots)
         {
@@ -145,7 +152,17 @@ internal sealed class LogRecovery
         {
             return null;
         }
+        if (State.Epochs.Starts is [var first, ..] && first.Start < from)
+        {
+            // If the log starts with an offset gap, the first epoch rightly starts above that gap.
+            var below = new EpochReading(_shard, Store);
+            if (await below.Run(start, first.Start) is null && below.Epochs.Starts.Count == 0)
+            {
+                return null;
+            }
+        }
         _shard.Trace.Mark("epochs-read-from-log");
+        Store.HasUnsavedRepairs = true;
         var reading = new EpochReading(_shard, Store);
         var problem = await reading.Run(start, from);
         foreach (var known in State.Epochs.Starts)
@@ -179,8 +196,7 @@ internal sealed class LogRecovery
     private async EngineTask<string?> Examine(Offset from)
     {
         var first = Math.Min(Store.IndexOf(from), Store.Segments.Count - 1);
-        var mayHaveGaps = _settings.IsCompacted || from < _opening.GapsEnd;
-        var scan = new SegmentScan(_shard, Store, State, _opening, mayHaveGaps, producersFrom: from);
+        var scan = new SegmentScan(_shard, Store, State, _opening, producersFrom: from);
         string? problem = null;
         for (var i = first; i < Store.Segments.Count && problem is null; i++)
         {
@@ -217,6 +233,8 @@ internal sealed class LogRecovery
         var status = await start.Find(file, from);
         segment.Load(file, start.Indexes, start.Aborted);
         segment.Saved = start.Saved;
+        segment.IsAbortedDoubted = false;    // the scan of a doubted segment starts at its base offset
+        Store.HasUnsavedRepairs |= start.Position == 0 && file.Length > BatchWalker.LongPieceBytes;
         segment.Truncate(segment.BaseOffset, start.Position);
         State.FirstTimestampMs = start.FirstTimestampMs;
         return status == IoStatus.Ok ? await scan.Run(segment, start.Expected) : "cannot be read";
@@ -229,7 +247,8 @@ internal sealed class LogRecovery
     {
         if (segment.SizeBytes < segment.File!.Length)
         {
-            return $"has damaged bytes at {segment.SizeBytes} although another segment follows";
+            return scan.Misplaced
+                ?? $"has damaged bytes at {segment.SizeBytes} although another segment follows";
         }
         var mayHaveGap = _settings.IsCompacted || next <= _opening.GapsEnd;
         if (next < scan.Expected || (next > scan.Expected && !mayHaveGap))
@@ -253,8 +272,19 @@ internal sealed class LogRecovery
         {
             return null;
         }
-        return _isTailWhole
-            ? $"has damaged bytes at {segment.SizeBytes} although the node was stopped cleanly"
-            : await new LogTail(_shard, Store.Disk, _settings, State).Truncate(segment, scan.Expected);
+        if (_isTailWhole)
+        {
+            return $"has damaged bytes at {segment.SizeBytes} although the node was stopped cleanly";
+        }
+        var tail = new LogTail(_shard, Store, State, scan.Expected);
+        if (await tail.Examine() is { } problem)
+        {
+            return scan.Misplaced ?? problem;
+        }
+        IsShort = scan.Expected < _opening.RecoveryPoint;
+        return IsShort
+            ? $"has damaged bytes at {segment.SizeBytes} and ends at offset {scan.Expected}, although its "
+                + $"recovery point is {_opening.RecoveryPoint}"
+            : await tail.Truncate();
     }
 }

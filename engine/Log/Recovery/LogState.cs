@@ -34,6 +34,9 @@ internal sealed class LogState(Offset startOffset)
     /// <summary>The number of bytes truncated after the last valid batch.</summary>
     public long DroppedBytes { get; set; }
 
+    /// <inheritdoc cref="LogOpened.KeptIn"/>
+    public string? KeptIn { get; set; }
+
     /// <summary>Whether syncing a segment failed. The whole log directory must then go offline.</summary>
     public bool HasSyncFailed { get; set; }
 

@@ -3,38 +3,69 @@ using Testbed.Foundation;
 namespace Testbed.Log;
 
 /// <summary>
-/// Truncates a torn write after the last valid batch of a log. If the log syncs every write, the tail is
-/// truncated only if a power failure can explain it. Other logs cannot tell synced data from torn data, so
-/// their invalid tail is always truncated.
+/// Truncates the bytes after the last valid batch of a log, if a crash can explain them. If they include
+/// valid batches, they are first copied to a file beside the segment.
 /// </summary>
-internal sealed class LogTail(IShard shard, IDisk disk, LogSettings settings, LogState state)
+internal sealed class LogTail(IShard shard, LogStore store, LogState state, Offset expected)
 {
-    /// <summary>Truncates and syncs the segment. Returns an error message, or null.</summary>
-    public async EngineTask<string?> Truncate(Segment segment, Offset expected)
+    private readonly IFile _file = store.Active.File!;
+    private readonly int _start = store.Active.SizeBytes;
+    private TailVerdict _verdict;
+
+    /// <summary>Returns the reason why the tail must not be truncated, or null.</summary>
+    public async EngineTask<string?> Examine()
     {
-        var file = segment.File!;
-        if (settings.SyncBeforeAcknowledge)
+        _verdict = await new TailExaminer(shard, store.Disk, _file, _start, expected).Run();
+        switch (_verdict)
         {
-            var examiner = new TailExaminer(shard, disk, file, segment.SizeBytes, expected);
-            switch (await examiner.Run())
-            {
-                case TailVerdict.Damaged:
-                    return $"has damaged bytes at {segment.SizeBytes} although a valid batch follows";
-                case TailVerdict.Unreadable:
-                    return "cannot be read";
-                default:
-                    break;
-            }
+            case TailVerdict.Damaged:
+                return $"has damaged bytes at {_start} although a valid batch follows";
+            case TailVerdict.OldFormat:
+                return $"has a message at byte {_start} in a format from before Kafka 0.11; start Kafka on "
+                    + "this directory, and copy the topic with MirrorMaker";
+            case TailVerdict.Unreadable:
+                return "cannot be read";
+            default:
+                return null;
+        }
+    }
+
+    /// <summary>Truncates and syncs the segment. Returns an error message, or null.</summary>
+    public async EngineTask<string?> Truncate()
+    {
+        if (_verdict == TailVerdict.TornBeforeValid && !await Keep())
+        {
+            return $"has an incomplete write at {_start}, and the batches after it cannot be copied to "
+                + $"{state.KeptIn}; check that the disk has {_file.Length - _start} bytes free";
         }
         shard.Trace.Mark("torn-tail-cut");
-        state.DroppedBytes = file.Length - segment.SizeBytes;
-        var truncated = await disk.Truncate(file, segment.SizeBytes);
-        if (!truncated.IsOk)
+        state.DroppedBytes = _file.Length - _start;
+        if (!(await store.Disk.Truncate(_file, _start)).IsOk)
         {
             return "cannot be truncated";
         }
-        var synced = await disk.Sync(file);
-        state.HasSyncFailed = !synced.IsOk;
-        return synced.IsOk ? null : "cannot be synced";
+        state.HasSyncFailed = !(await store.Disk.Sync(_file)).IsOk;
+        return state.HasSyncFailed ? "cannot be synced" : null;
+    }
+
+    /// <summary>
+    /// Copies the tail durably, because a damaged batch whose records contain zeros also looks torn.
+    /// </summary>
+    private async EngineTask<bool> Keep()
+    {
+        var path = store.PathOf(
+            LogFileNames.OfSegment(expected, $"-{_file.Length - _start}{LogFileNames.TornSuffix}"));
+        state.KeptIn = $"{store.Disk.Name}/{path}";
+        var copy = new FileCopy(shard, store.Disk, store.LogDir, new ByteRateLimiter(0, shard.Now))
+        {
+            SkippedBytes = _start,
+        };
+        if ((await copy.Run(_file.Path, path, _start, _file.Length)).IsOk)
+        {
+            return (await store.Disk.SyncDirectory(store.Directory)).IsOk;
+        }
+        state.HasSyncFailed = store.Disk.HasFailedSync;
+        await store.Disk.Delete(path);
+        return false;
     }
 }

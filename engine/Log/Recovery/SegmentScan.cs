@@ -9,7 +9,7 @@ namespace Testbed.Log;
 /// <see cref="LogOpening.NewestEpoch"/>, normally the partition's leader epoch in the cluster metadata.
 /// </summary>
 internal sealed class SegmentScan(
-    IShard shard, LogStore store, LogState state, LogOpening opening, bool mayHaveGaps, Offset producersFrom)
+    IShard shard, LogStore store, LogState state, LogOpening opening, Offset producersFrom)
 {
     private const int PieceBytes = 1024 * 1024;
 
@@ -19,6 +19,9 @@ internal sealed class SegmentScan(
 
     /// <summary>The end offset of the last valid batch.</summary>
     public Offset Expected { get; private set; } = state.StartOffset;
+
+    /// <summary>An error message if the scan ended at a valid batch with an unexpected offset.</summary>
+    public string? Misplaced { get; private set; }
 
     public void Release() => _piece.Release();
 
@@ -91,22 +94,29 @@ internal sealed class SegmentScan(
             Take(segment, batch, bytes[..batch.SizeBytes]);
             taken += batch.SizeBytes;
         }
-        _impossible ??= Contradiction(segment, _piece.Span[taken..count]);
+        Misplaced = Contradiction(segment, _piece.Span[taken..count]);
         return taken;
     }
 
     /// <summary>
-    /// Detects offsets that go backwards in a log where compaction may have left gaps. The CRC does not cover
-    /// the base offset, so a base offset that corruption has raised looks like a gap. Only the lower offset
-    /// of the next batch reveals the corruption. A torn write cannot cause this.
+    /// Describes a whole batch that does not continue the log. The CRC does not cover the base offset. Where
+    /// gaps are allowed, only the next batch reveals a base offset that corruption has raised.
     /// </summary>
-    private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes) =>
-        mayHaveGaps && BatchCheck.IsValidAbove(bytes, segment.BaseOffset - 1)
-            ? $"has a batch at byte {segment.SizeBytes} with offset {StoredBatch.Read(bytes).BaseOffset} "
-                + $"after a batch that ends at {Expected}"
-            : null;
+    private string? Contradiction(Segment segment, ReadOnlySpan<byte> bytes)
+    {
+        var size = BatchCheck.SizeOf(bytes);
+        if (size > bytes.Length || !BatchCheck.IsBatch(bytes[..(int)size]))
+        {
+            return null;
+        }
+        var offset = StoredBatch.Read(bytes).BaseOffset;
+        return $"has a batch at byte {segment.SizeBytes} with offset {offset} after a batch that ends at "
+            + $"{Expected}" + (offset > Expected && opening.NeedsGapMarker
+                ? $"; if compaction has left that gap, delete the file {GapMarker.FileName} beside it"
+                : "");
+    }
 
-    private bool IsNext(ReadOnlySpan<byte> bytes) => mayHaveGaps
+    private bool IsNext(ReadOnlySpan<byte> bytes) => store.Settings.IsCompacted || Expected < opening.GapsEnd
         ? BatchCheck.IsValidAbove(bytes, Expected - 1)
         : BatchCheck.IsValid(bytes, Expected);
 

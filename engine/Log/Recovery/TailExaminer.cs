@@ -22,13 +22,23 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
 
     private const int BaseOffsetBytes = 8;
     private const int LengthBits = 32;
+    private const int LengthEnd = 12;
 
     private readonly FileWindow _window = new(shard, disk, file);
 
     public async EngineTask<TailVerdict> Run()
     {
-        var sound = await FindNextValid();
+        var size = await _window.Load(start, LengthEnd)
+            ? LengthEnd + (long)BatchCheck.LengthField(_window.Span)
+            : 0;
+        var isComplete = size is > LengthEnd and <= Limits.StoredBatchMaxBytes
+            && await _window.Load(start, size);
+        var isOld = isComplete && BatchCheck.IsOldMessage(_window.Span);
+        // A whole batch can lack only its base offset, which starts in the sector of its first byte.
+        var sound = isComplete && BatchCheck.IsBatch(_window.Span) ? start + 1 : await FindNextValid();
         var isTorn = sound < 0 || await HasLostSector(sound);
+        // Such a batch may be record data, so it is a reason to keep a copy, but not to go offline.
+        var mayHaveValid = sound >= 0 || await FindByScanning() >= 0;
         _window.Release();
         if (_window.HasFailed)
         {
@@ -38,7 +48,10 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
         {
             shard.Trace.Mark("torn-before-a-sound-batch");
         }
-        return isTorn ? TailVerdict.Torn : TailVerdict.Damaged;
+        return isOld ? TailVerdict.OldFormat
+            : !isTorn ? TailVerdict.Damaged
+            : mayHaveValid ? TailVerdict.TornBeforeValid
+            : TailVerdict.Torn;
     }
 
     /// <summary>Returns the position of a valid batch after the invalid one, or -1.</summary>
@@ -96,6 +109,10 @@ internal sealed class TailExaminer(IShard shard, IDisk disk, IFile file, long st
     /// <summary>Index of the first bytes that look like the header of a later batch; -1 for none.</summary>
     private int NextHeader(ReadOnlySpan<byte> bytes)
     {
+        if (!bytes.ContainsAnyExcept((byte)0))
+        {
+            return -1;    // Kafka's preallocated segments end with up to a gigabyte of zeros
+        }
         for (var i = 0; i + StoredBatch.HeaderBytes <= bytes.Length; i++)
         {
             if (BatchCheck.HasHeaderAbove(bytes[i..], expected))
@@ -152,6 +169,12 @@ internal enum TailVerdict
 {
     /// <summary>A crash during a write can explain the bytes.</summary>
     Torn,
+
+    /// <summary>A crash can explain the bytes, but they include a valid batch.</summary>
+    TornBeforeValid,
+
+    /// <summary>The bytes start with a message of format 0 or 1, which only Kafka reads.</summary>
+    OldFormat,
 
     /// <summary>No crash can explain the bytes, so stored data was corrupted.</summary>
     Damaged,

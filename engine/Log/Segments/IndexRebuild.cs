@@ -18,14 +18,18 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
 
     /// <summary>
     /// Verifies the transaction index of an open segment, and replaces the indexes if it does not match the
-    /// batches. This is needed because a `.txnindex` file has no checksum, and a lost one looks like a
-    /// segment without aborted transactions.
+    /// batches. Kafka writes no checksum for a `.txnindex` file, and a lost one looks like a segment without
+    /// aborted transactions.
     /// </summary>
     public EngineTask<IoStatus> Prove(Segment segment, bool isExact) =>
         Make(segment, segment.File!, new AbortedIndexVerifier(isExact));
 
     private async EngineTask<IoStatus> Make(Segment segment, IFile file, AbortedIndexVerifier? proof)
     {
+        if (segment.IsBeyondRebuild)
+        {
+            return IoStatus.Failed;
+        }
         var checkedAtStart = segment.Checked;
         var indexes = new SegmentIndexes(segment.BaseOffset, indexIntervalBytes);
         var aborted = new AbortedTransactionIndex();
@@ -52,6 +56,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
                 segment.Damage ??= walker.HasRead
                     ? $"no valid record batch at position {walker.Position} of {file.Path}"
                     : null;
+                segment.IsBeyondRebuild = walker.HasRead && segment.Checked == checkedAtStart;
                 break;
             }
             previousEnd = batch.EndOffset;
@@ -73,6 +78,7 @@ internal sealed class IndexRebuild(IShard shard, LogStore store, int indexInterv
             indexes.Seal();
             segment.Load(file, indexes, aborted);
             segment.Saved = default;
+            store.HasUnsavedRepairs |= !segment.IsRetired && segment == store.Active;
         }
         segment.MarkAbortedProven();
         return IoStatus.Ok;

@@ -11,6 +11,7 @@ internal sealed class LogStore(
     IShard shard, TopicPartition partition, LogDirectory logDirectory, string directory, LogSettings settings)
 {
     private readonly List<Segment> _segments = [];
+    private readonly List<long> _withAborted = [];    // ascending base offsets
 
     public TopicPartition Partition => partition;
 
@@ -47,10 +48,41 @@ internal sealed class LogStore(
         }
     }
 
+    /// <summary>Whether recovery has rebuilt indexes or epochs, which the next flush must save.</summary>
+    public bool HasUnsavedRepairs { get; set; }
+
     public string PathOf(string file) => $"{Directory}/{file}";
 
     /// <summary>Whether compaction may have left a gap just below the offset.</summary>
     public bool MayHaveGap(Offset offset) => Settings.IsCompacted || offset <= LogDir.GapsEnd(partition);
+
+    /// <summary>False if the segment is known to have no `.txnindex` file and to need none.</summary>
+    public bool MayHaveAborted(Offset baseOffset) => _withAborted.BinarySearch(baseOffset.Value) >= 0;
+
+    public void SetMayHaveAborted(Offset baseOffset, bool mayHave)
+    {
+        var index = _withAborted.BinarySearch(baseOffset.Value);
+        if (mayHave && index < 0)
+        {
+            _withAborted.Insert(~index, baseOffset.Value);
+        }
+        else if (!mayHave && index >= 0)
+        {
+            _withAborted.RemoveAt(index);
+        }
+    }
+
+    /// <summary>Like <see cref="SegmentOf"/>, but skips inactive segments without abort markers.</summary>
+    public Segment? NextWithAborted(Offset offset)
+    {
+        if (SegmentOf(offset) is not { } first)
+        {
+            return null;
+        }
+        var index = _withAborted.BinarySearch(first.BaseOffset.Value);
+        index = index < 0 ? ~index : index;
+        return SegmentOf(index < _withAborted.Count ? new Offset(_withAborted[index]) : Active.BaseOffset);
+    }
 
     /// <summary>Makes a segment the active one.</summary>
     public void Add(Segment segment)
@@ -107,6 +139,7 @@ internal sealed class LogStore(
         for (var i = index; i < index + count; i++)
         {
             Cache.Retire(_segments[i]);
+            SetMayHaveAborted(_segments[i].BaseOffset, false);
         }
         var isActiveRemoved = index + count == _segments.Count;
         if (isActiveRemoved)

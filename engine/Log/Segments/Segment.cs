@@ -37,6 +37,12 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
 
     public bool IsDamageReported { get; set; }
 
+    /// <summary>The offset of the last fetch that failed on damage, until such a fetch succeeds.</summary>
+    public Offset? UnreadableAt { get; set; }
+
+    /// <summary>Whether damage has stopped an index rebuild, so that another scan would be in vain.</summary>
+    public bool IsBeyondRebuild { get; set; }
+
     /// <summary>The open file, or null while the segment is not loaded.</summary>
     public IFile? File { get; private set; }
 
@@ -49,6 +55,15 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
     /// Whether this process built <see cref="Aborted"/> or verified it against the batches.
     /// </summary>
     public bool IsAbortedProven { get; private set; }
+
+    /// <summary>Whether a marker contradicts the transaction index, or all index files are lost.</summary>
+    public bool IsAbortedDoubted { get; set; }
+
+    /// <summary>
+    /// The lowest first offset and the highest last stable offset in the transaction index of a segment that
+    /// is not loaded. Null if unknown.
+    /// </summary>
+    public (Offset First, Offset LastStable)? AbortedBounds { get; set; }
 
     /// <summary>The largest timestamp; -1 if there is none, null if not loaded yet.</summary>
     public long? MaxTimestampMs { get; set; }
@@ -90,6 +105,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         File = file;
         Indexes = indexes;
         Aborted = aborted;
+        AbortedBounds = null;
         IsAbortedProven = _provenCrc == Crc32C.Of(aborted.Bytes.Span);
         MaxTimestampMs = indexes.MaxTimestampMs;
     }
@@ -109,7 +125,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         _isUndated = false;
     }
 
-    public void MarkAbortedProven() => IsAbortedProven = true;
+    public void MarkAbortedProven() => (IsAbortedProven, IsAbortedDoubted) = (true, false);
 
     public void Unload()
     {
@@ -171,6 +187,7 @@ internal sealed class Segment(Offset baseOffset, Offset endOffset, long sizeByte
         EndOffset = endOffset;
         SizeBytes = sizeBytes;
         Checked = Checked.UpTo(sizeBytes);
+        (UnreadableAt, IsBeyondRebuild) = (null, false);
         MaxTimestampMs = Indexes!.MaxTimestampMs;
         _written = null;
         _readEnds = null;

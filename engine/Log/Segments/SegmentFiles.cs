@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using Testbed.Foundation;
 
 namespace Testbed.Log;
@@ -20,16 +21,32 @@ internal sealed class SegmentFiles(LogStore store)
         var (offsets, times, aborted) =
             (segment.Indexes!.Offsets.Bytes, segment.Indexes.Times.Bytes, segment.Aborted!.Bytes);
         var saved = segment.Saved;
+        if (aborted.Length > 0)
+        {
+            store.SetMayHaveAborted(segment.BaseOffset, true);
+        }
         var status = await Append(
             segment, LogFileNames.OffsetIndexSuffix, offsets, saved.OffsetBytes, isSynced);
         if (status == IoStatus.Ok)
         {
             status = await Append(segment, LogFileNames.TimeIndexSuffix, times, saved.TimeBytes, isSynced);
         }
-        if (status == IoStatus.Ok && (aborted.Length > 0 || saved.AbortedBytes > 0))
+        if (status == IoStatus.Ok && aborted.Length > 0)
         {
             status = await Append(
                 segment, LogFileNames.AbortedIndexSuffix, aborted, saved.AbortedBytes, isSynced);
+        }
+        if (status == IoStatus.Ok && aborted.Length > saved.AbortedBytes)
+        {
+            status = await WriteChecksum(segment.BaseOffset, aborted);
+        }
+        if (status == IoStatus.Ok && aborted.Length == 0 && store.MayHaveAborted(segment.BaseOffset))
+        {
+            // The files may list transactions whose markers a crash has lost.
+            status = await Delete(
+                segment.BaseOffset, [LogFileNames.AbortedIndexSuffix, LogFileNames.AbortedChecksumSuffix]);
+            store.SetMayHaveAborted(
+                segment.BaseOffset, segment.IsAbortedDoubted || segment.Aborted is { Count: > 0 });
         }
         if (status == IoStatus.Ok)
         {
@@ -53,23 +70,63 @@ internal sealed class SegmentFiles(LogStore store)
     }
 
     /// <summary>
-    /// Reads the transaction index. Returns an empty index if the file is missing or unreadable, and null if
-    /// its content is invalid.
+    /// Reads the transaction index. Returns an empty index if the segment has none, and null if the index
+    /// must be rebuilt.
     /// </summary>
     public async EngineTask<AbortedTransactionIndex?> ReadAborted(Segment segment)
     {
-        if (await Bytes(segment, LogFileNames.AbortedIndexSuffix) is not { } bytes)
+        if (segment.IsAbortedDoubted || !store.MayHaveAborted(segment.BaseOffset))
         {
-            return new AbortedTransactionIndex();
+            return segment.IsAbortedDoubted ? null : new AbortedTransactionIndex();
+        }
+        if (await Bytes(segment, LogFileNames.AbortedIndexSuffix) is not { } bytes
+            || (await Bytes(segment, LogFileNames.AbortedChecksumSuffix) is { } checksum
+                && !AbortedChecksum.Matches(checksum, bytes)))
+        {
+            return null;
         }
         var index = AbortedTransactionIndex.TryParse(segment.BaseOffset, bytes, out _);
         return index is { Count: > 0 } && index.At(index.Count - 1).Last >= EndOf(segment) ? null : index;
     }
 
     /// <summary>Deletes the index files of a segment, if any. Does not sync the directory.</summary>
-    public async EngineTask<IoStatus> Delete(Offset baseOffset)
+    public EngineTask<IoStatus> Delete(Offset baseOffset) =>
+        Delete(baseOffset, [.. LogFileNames.IndexSuffixes, LogFileNames.AbortedChecksumSuffix]);
+
+    /// <summary>
+    /// Replaces the checksums of compacted segments. A full disk is no error, because a checksum is optional.
+    /// </summary>
+    public async EngineTask<IoStatus> RenewChecksums(IReadOnlyList<Offset> oldBases, CleanedSegment cleaned)
     {
-        foreach (var suffix in LogFileNames.IndexSuffixes)
+        var status = IoStatus.Ok;
+        foreach (var old in oldBases)
+        {
+            if (status == IoStatus.Ok && store.MayHaveAborted(old))
+            {
+                status = await Delete(old, [LogFileNames.AbortedChecksumSuffix]);
+            }
+        }
+        var index = new AbortedTransactionIndex();
+        foreach (var aborted in cleaned.Aborted)
+        {
+            index.Add(aborted);
+        }
+        if (status == IoStatus.Ok && index.Count > 0)
+        {
+            status = await WriteChecksum(cleaned.Base, index.Bytes);
+        }
+        return status == IoStatus.NoSpace ? IoStatus.Ok : status;
+    }
+
+    private EngineTask<IoStatus> WriteChecksum(Offset baseOffset, ReadOnlyMemory<byte> aborted) =>
+        AtomicFile.Write(
+            store.Disk,
+            store.PathOf(LogFileNames.OfSegment(baseOffset, LogFileNames.AbortedChecksumSuffix)),
+            AbortedChecksum.Of(aborted.Span));
+
+    private async EngineTask<IoStatus> Delete(Offset baseOffset, string[] suffixes)
+    {
+        foreach (var suffix in suffixes)
         {
             var deleted = await store.Disk.Delete(store.PathOf(LogFileNames.OfSegment(baseOffset, suffix)));
             if (deleted.Status is not (IoStatus.Ok or IoStatus.NotFound))

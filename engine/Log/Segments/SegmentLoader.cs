@@ -19,13 +19,21 @@ internal sealed class SegmentLoader(IShard shard, LogStore store)
     }
 
     /// <summary>
-    /// Loads a segment and verifies its transaction index, on which read_committed fetches and compaction
-    /// rely. The first verification scans the whole segment.
+    /// Loads a segment and verifies its transaction index, before compaction or after a doubt. The first
+    /// verification scans the whole segment.
     /// </summary>
     public async EngineTask<IoStatus> LoadProven(Segment segment)
     {
         var status = await Load(segment);
         return status == IoStatus.Ok && !segment.IsAbortedProven ? await Once(segment, Prove) : status;
+    }
+
+    /// <summary>Sets the largest timestamp of a pinned segment, if possible without loading it.</summary>
+    public async EngineTask<IoStatus> LoadMaxTimestamp(Segment segment)
+    {
+        var latestMs = segment.MaxTimestampMs ?? await MaxTimestampCheck.Read(shard, store, segment);
+        segment.MaxTimestampMs ??= latestMs;
+        return latestMs is null ? await Load(segment) : IoStatus.Ok;
     }
 
     /// <summary>Rebuilds the indexes and their files after a reader has found a wrong entry.</summary>
@@ -94,7 +102,7 @@ internal sealed class SegmentLoader(IShard shard, LogStore store)
 
     private async EngineTask SaveIfEnded(Segment segment, IoStatus status)
     {
-        if (status == IoStatus.Ok && segment != store.Active)
+        if (status == IoStatus.Ok && !segment.IsRetired && segment != store.Active)
         {
             // Errors are ignored, because indexes can be rebuilt and the next log write detects a bad disk.
             // Sync so that a power failure cannot leave a partial index that looks complete. LogWriter saves

@@ -21,12 +21,23 @@ public static class SwapCompletion
         {
             return $"directory {directory} in {disk.Name} cannot be listed";
         }
+        var active = Offset.None;
+        foreach (var name in listing.Names)
+        {
+            active = LogFileNames.TryParseSegment(name, out var baseOffset) ? baseOffset : active;
+        }
         var ends = new SortedDictionary<Offset, Offset>();
         foreach (var swapBase in SwapRecovery.SwapsToRead(listing.Names))
         {
             shard.Trace.Mark("swap-completed-at-opening");
             var file = new PartitionFile(swapBase, PartitionFileKind.Log, PartitionFileStage.Swap);
             var problem = await ReadEnd(shard, disk, $"{directory}/{file.Name}", swapBase, ends);
+            // Compaction never includes the active segment, and the CRC does not cover a batch's offset.
+            if (problem is null && swapBase < active && ends[swapBase] > active)
+            {
+                problem = $"file {directory}/{file.Name} in {disk.Name} ends at offset {ends[swapBase]}, "
+                    + $"although the active segment begins at {active}";
+            }
             if (problem is not null)
             {
                 return problem;

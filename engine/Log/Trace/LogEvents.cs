@@ -80,6 +80,9 @@ public readonly record struct LogOpened(
 {
     public string Name => "log-opened";
 
+    /// <summary>The file that has the dropped bytes, if they include valid batches.</summary>
+    internal string? KeptIn { get; init; }
+
     public void Describe(ITraceFields fields)
     {
         fields.Add("topic", Partition.Topic);

@@ -19,7 +19,9 @@ internal sealed class LogUpkeep(IShard shard, PartitionLog log, LogWriter writer
     {
         await SegmentLock.Take();
         var end = log.EndOffset;
-        var isSettled = end == Offset.Zero || (log.RecoveryPoint == end && log.Store.Snapshots.Has(end));
+        var isSettled = end == Offset.Zero
+            || (log.RecoveryPoint == end && log.Store.Snapshots.Has(end) && !log.Store.HasUnsavedRepairs);
+        log.Store.HasUnsavedRepairs = false;
         var isDone = log.IsUsable && (isSettled || await QueueCheckpoint(beginsSegment: false));
         SegmentLock.End();
         return isDone;

@@ -147,6 +147,7 @@ public sealed class LogManager : IWork
         {
             if (!_isStopping && !partition.IsRemoved && !partition.Log.IsOffline)
             {
+                partition.Log.ExpireProducers();    // an idle log has no append that would do so
                 await partition.Log.DeleteOldSegments(partition.HighWatermark, _node.Shard.WallMs);
             }
         }

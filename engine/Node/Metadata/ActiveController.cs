@@ -172,7 +172,7 @@ public sealed class ActiveController : IMetadataWatcher, IWork
         var decision = core.Decide(_quorum.LogEnd, draft => rule(core, draft));
         var facts = new DecisionFacts(decision.Records, before, core.Image, _self.Id);
         var outcome = decision.Records.Count > 0
-            ? await _quorum.Append(decision.Records)
+            ? await _quorum.Append(decision.Records, MetadataVersions.Fit(decision.Records, core.Image))
             : await _quorum.WaitForAppended();
         if (outcome != AppendOutcome.Committed)
         {

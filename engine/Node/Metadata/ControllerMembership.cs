@@ -36,6 +36,8 @@ public sealed class ControllerMembership(
         while (metadata.Problem is null && !await Tell())
         {
             await shard.Delay(RetryMs);
+            await metadata.Until(() =>
+                HasMoved() || MetadataVersions.LevelOf(metadata.Image) >= MetadataVersions.WithControllers);
         }
     }
 

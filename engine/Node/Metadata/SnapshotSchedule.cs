@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using Testbed.Foundation;
 using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
@@ -63,6 +64,7 @@ internal sealed class SnapshotSchedule : IMetadataWatcher, IWork
     private void Take()
     {
         _bytesBefore = _quorum.CommittedBytes;
-        _ = _quorum.TakeSnapshot([.. ImageRecords.Of(_metadata.Image)]);
+        var records = ImageRecords.Of(_metadata.Image).ToList();
+        _ = _quorum.TakeSnapshot(records, MetadataVersions.Fit(records, _metadata.Image));
     }
 }

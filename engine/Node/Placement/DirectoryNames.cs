@@ -1,5 +1,6 @@
 using System;
 using System.Globalization;
+using System.Linq;
 using System.Text;
 using Testbed.Foundation;
 
@@ -21,10 +22,12 @@ internal static class DirectoryNames
     private const string Stray = "-stray";
     private const string Future = "-future";
     private const string None = "-none";
+    private const int KafkaIdLength = 32;    // Kafka writes the UUID in hexadecimal digits
 
     public static string OfDeleted(string directory, Uuid unique) => Aside(directory, unique, Deleted);
 
-    public static string OfStray(string directory, Uuid unique) => Aside(directory, unique, Stray);
+    public static string OfStray(string directory, Uuid unique) =>
+        Aside(IsFuture(directory) ? directory[..directory.LastIndexOf('.')] : directory, unique, Stray);
 
     public static string OfFuture(string directory, Uuid unique) => Aside(directory, unique, Future);
 
@@ -33,7 +36,9 @@ internal static class DirectoryNames
     /// </summary>
     public static string OfNone(string directory, Uuid topicId) => Aside(directory, topicId, None);
 
-    public static bool IsFuture(string directory) => directory.EndsWith(Future, StringComparison.Ordinal);
+    public static bool IsFuture(string directory) => IdIn(directory, Future) is not null;
+
+    public static bool IsFutureOfKafka(string directory) => IdIn(directory, Future)?.Length == KafkaIdLength;
 
     /// <summary>
     /// Returns the partition number of a future directory; null if the name has another format.
@@ -43,7 +48,7 @@ internal static class DirectoryNames
             ? partition.Partition
             : null;
 
-    public static bool IsDeleted(string directory) => directory.EndsWith(Deleted, StringComparison.Ordinal);
+    public static bool IsDeleted(string directory) => IdIn(directory, Deleted) is not null;
 
     /// <summary>Parses a name of the form topic-7.</summary>
     public static bool TryParse(string directory, out TopicPartition partition)
@@ -56,6 +61,22 @@ internal static class DirectoryNames
             partition = new TopicPartition(directory[..dash], index);
         }
         return dash > 0 && partition.ToString() == directory;
+    }
+
+    /// <summary>
+    /// Returns the UUID in a name of this kind. Returns null for a name that no broker has made, such as an
+    /// operator's "do-not-delete".
+    /// </summary>
+    private static string? IdIn(string directory, string kind)
+    {
+        if (!directory.EndsWith(kind, StringComparison.Ordinal) || IndexOfFuture(directory) is null)
+        {
+            return null;
+        }
+        var id = directory[(directory.LastIndexOf('.') + 1)..^kind.Length];
+        return Uuid.TryParse(id, out _) || (id.Length == KafkaIdLength && id.All(char.IsAsciiHexDigit))
+            ? id
+            : null;
     }
 
     /// <summary>

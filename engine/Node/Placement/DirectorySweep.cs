@@ -42,6 +42,24 @@ internal sealed class DirectorySweep(
         }
     }
 
+    /// <summary>
+    /// Gives the partition's name to each future replica of Kafka that has replaced its source. Kafka assigns
+    /// the new directory in the metadata before it renames the copy (KIP-858). Runs before logs are opened.
+    /// </summary>
+    public async EngineTask FinishMovesOfKafka()
+    {
+        foreach (var directory in Working().ToList())
+        {
+            foreach (var entry in (await directory.Disk.List("")).Names)
+            {
+                if (entry.EndsWith('/') && DirectoryNames.IsFutureOfKafka(entry[..^1]))
+                {
+                    await Promote(directory, entry[..^1]);
+                }
+            }
+        }
+    }
+
     private IEnumerable<LogDirectory> Working() =>
         directories.Where(static directory => !directory.IsOffline);
 
@@ -64,16 +82,52 @@ internal sealed class DirectorySweep(
         }
     }
 
-    /// <summary>Deletes a future replica that was unfinished at shutdown, and restarts its move.</summary>
+    /// <summary>
+    /// Deletes a future replica that was unfinished at shutdown, and restarts its move. If the source is
+    /// offline, empty or gone, the future replica may be the only copy, and is set aside instead.
+    /// </summary>
     private async EngineTask RestartMove(LogDirectory logDir, string directory)
     {
-        var topic = await PartitionDirectory.TopicOf(logDir.Disk, directory);
-        await PartitionRemoval.Delete(logDir.Disk, directory);
-        if (DirectoryNames.IndexOfFuture(directory) is { } index
-            && topic is { } id
-            && node.Partitions.Find(id, index) is { } partition)
+        var partition = await PartitionDirectory.TopicOf(logDir.Disk, directory) is { } topic
+            ? node.Partitions.Find(topic, DirectoryNames.IndexOfFuture(directory)!.Value)
+            : null;
+        if (partition?.Log is { IsOffline: false, LacksRecords: false, SizeBytes: > 0 }
+            || (await logDir.Disk.List(directory) is { Status: IoStatus.Ok } listing
+                && !listing.Names.Any(static name => LogFileNames.TryParseSegment(name, out _))))
+        {
+            await PartitionRemoval.Delete(logDir.Disk, directory);
+        }
+        else
+        {
+            await PartitionDirectory.RenameToStray(node.Shard, logDir.Disk, directory);
+        }
+        if (partition is not null)
         {
             await moves.Request(partition, logDir);
+        }
+    }
+
+    private async EngineTask Promote(LogDirectory logDir, string future)
+    {
+        var index = DirectoryNames.IndexOfFuture(future)!.Value;
+        if (await PartitionDirectory.TopicOf(logDir.Disk, future) is not { } id
+            || node.Image.Topic(id) is not { } topic
+            || !topic.Has(index)
+            || topic.Partitions[index].DirectoryOf(node.Settings.NodeId.Value) != logDir.Id)
+        {
+            return;
+        }
+        var name = new TopicPartition(topic.Name, index).ToString();
+        foreach (var other in Working().ToList())
+        {
+            if (await PartitionDirectory.MayBeOf(other.Disk, name, id))
+            {
+                return;
+            }
+        }
+        if (!(await logDir.Disk.Rename(future, name)).IsOk)
+        {
+            logDir.Fail($"{logDir.Disk.Name}/{future} cannot be renamed");
         }
     }
 

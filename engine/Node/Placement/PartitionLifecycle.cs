@@ -54,6 +54,7 @@ public sealed class PartitionLifecycle : IMetadataWatcher
     /// <summary>Opens all replicas assigned to this node, then cleans up leftover directories.</summary>
     public async EngineTask OpenAll()
     {
+        await _sweep.FinishMovesOfKafka();
         foreach (var topic in _node.Image.Topics)
         {
             _opener.Add(topic);

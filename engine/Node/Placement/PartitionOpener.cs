@@ -178,6 +178,7 @@ internal sealed class PartitionOpener(NodeContext node, IReadOnlyList<LogDirecto
         StartOffset = logDir.LogStarts.Of(name),
         RecoveryPoint = logDir.RecoveryPoints.Of(name),
         GapsEnd = logDir.GapsEnd(name),
+        NeedsGapMarker = true,
         // A clean shutdown does not cover a log that was offline at the time.
         IsClean = node.CleanDirectories.Contains(logDir.Id) && !image.IsLost(node.Settings.NodeId.Value),
         NewestEpoch = image.LeaderEpoch,

@@ -100,6 +100,7 @@ public sealed class ReplicaMove(NodeContext node, Partition partition, LogDirect
             GapsEnd = log.LogDir.GapsEnd(name),
             IsClean = true,
         };
+        await GapMarker.Leave(target.Disk, directory);
         var opened = await LogOpener.Open(
             node.Shard, target, directory, name, partition.Settings.Log, opening);
         if (!opened.IsOffline && opened.EndOffset != log.EndOffset)

@@ -51,7 +51,7 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
         _core = core;
         _appends = new PendingAppends(shard);
         _committed = new CommittedLog(log, listener, _appends);
-        _snapshots = new SnapshotKeeper(shard, log, snapshots, settings.VersionOf);
+        _snapshots = new SnapshotKeeper(shard, log, snapshots);
         _peers = new QuorumPeers(shard, settings, this);
         _effects = new EffectRunner(shard, log, _snapshots, core, _peers, _committed, Do);
         _batches = new BatchMaker(shard);
@@ -132,13 +132,17 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// Appends the records as one atomic batch. The result is NotLeader until the listener has been notified
     /// that this node leads.
     /// </summary>
-    public EngineOp<AppendOutcome> Append(IReadOnlyList<IMetadataRecord> records)
+    public EngineOp<AppendOutcome> Append(IReadOnlyList<IMetadataRecord> records) =>
+        Append(records, _settings.VersionOf);
+
+    internal EngineOp<AppendOutcome> Append(
+        IReadOnlyList<IMetadataRecord> records, Func<IMetadataRecord, short> versionOf)
     {
         Invariant.Assert(records.Count > 0);
         LogBatch? batch = null;
         if (CanAppend)
         {
-            var bytes = _batches.Records(records, _settings.VersionOf);
+            var bytes = _batches.Records(records, versionOf);
             Do(core => batch = core.Append(_shard.Now, bytes, records.Count));
         }
         if (batch is not null)
@@ -197,7 +201,11 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
     /// all metadata up to the last batch delivered to the listener. Returns false if there is nothing new,
     /// another snapshot is being written, or the write fails.
     /// </summary>
-    public async EngineTask<bool> TakeSnapshot(IReadOnlyList<IMetadataRecord> records)
+    public EngineTask<bool> TakeSnapshot(IReadOnlyList<IMetadataRecord> records) =>
+        TakeSnapshot(records, _settings.VersionOf);
+
+    internal async EngineTask<bool> TakeSnapshot(
+        IReadOnlyList<IMetadataRecord> records, Func<IMetadataRecord, short> versionOf)
     {
         var last = _core.Log.Snapshot;
         var voters = _core.VotersAt(_committed.Delivered.End);
@@ -207,7 +215,7 @@ public sealed class MetadataQuorum : IWork, IPeerResponseSink, ILogListener
             return false;
         }
         _isTakingSnapshot = true;
-        var isTaken = await _snapshots.Take(snapshot, last);
+        var isTaken = await _snapshots.Take(snapshot, last, versionOf);
         _isTakingSnapshot = false;
         _shard.Trace.Mark("quorum-snapshot-taken");
         // During the write, a newer snapshot may have been fetched or may have begun to replace the log.

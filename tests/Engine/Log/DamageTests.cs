@@ -1,3 +1,4 @@
+using System;
 using System.Buffers.Binary;
 using System.Collections.Generic;
 using System.Linq;
@@ -116,15 +117,54 @@ public sealed class DamageTests
     }
 
     [Fact]
-    public void A_log_without_sync_is_cut_at_damage()
+    public void A_log_without_sync_keeps_the_valid_batches_after_damage()
     {
         var bench = new LogBench(1, LogSettings.Default);
-        Fill(bench, 4);
-        bench.Flip(Path, (bench.Device.Contents(Path)!.Length / 2) * 8);
-        bench.Reopen();
+        bench.Flip(Path, (Fill(bench, 4) - 1) * 8);
+        AssertOfflineAndUnchanged(bench, "a valid batch follows");
+    }
 
-        Assert.Null(bench.Log.OfflineReason);
-        Assert.InRange(bench.Log.EndOffset.Value, 1, 3);
+    [Fact]
+    public void Nothing_is_truncated_below_the_recovery_point()
+    {
+        var bench = new LogBench(1) { Opening = new() { RecoveryPoint = new Offset(4), IsClean = true } };
+        bench.Flip(Path, (Fill(bench, 4) * 8) + HeaderBits);
+        AssertOfflineAndUnchanged(bench, "its recovery point is 4");
+    }
+
+    [Fact]
+    public void A_message_of_an_old_format_is_no_torn_write()
+    {
+        var bench = new LogBench(1);
+        bench.Create(Path, Convert.FromHexString("00000000000000000000000F51DF3A320000FFFFFFFF0000000161"));
+        AssertOfflineAndUnchanged(bench, "before Kafka 0.11");
+    }
+
+    [Fact]
+    public void A_swap_with_a_damaged_offset_does_not_replace_the_active_segment()
+    {
+        var bench = new LogBench(1, LogSettings.Default with { SegmentBytes = 1 });
+        Fill(bench, 4);
+        bench.Create(Path + ".swap", bench.Device.Contents(Path)!);
+        bench.Overwrite(Path + ".swap", 7, 64);
+        AssertOfflineAndUnchanged(bench, "the active segment begins at 3");
+    }
+
+    [Fact]
+    public void Valid_batches_after_a_batch_that_looks_torn_are_set_aside()
+    {
+        var bench = new LogBench(1);
+        bench.AppendAndWait("first");
+        var start = bench.Device.Contents(Path)!.Length;
+        bench.AppendAndWait(new string('\0', 2_000));
+        bench.AppendAndWait("valid");
+        bench.Flip(Path, (start * 8) + HeaderBits);
+        var tail = bench.Device.Contents(Path)![start..];
+        bench.Reopen();
+        bench.Crash(CrashKind.PowerCut);
+
+        Assert.Equal(["0:first"], bench.Read(0));
+        Assert.Equal(tail, bench.Device.Contents($"t-0/{1:D20}-{tail.Length}.torn"));
     }
 
     [Fact]
@@ -160,6 +200,14 @@ public sealed class DamageTests
         Assert.Equal(
             new TimeSearchResult(IoStatus.Failed, null),
             bench.Wait(bench.Log.FindByTimestamp(0, bench.Log.WrittenEnd)));
+    }
+
+    private static void AssertOfflineAndUnchanged(LogBench bench, string reason)
+    {
+        var before = bench.Device.Contents(Path);
+        bench.Reopen();
+        Assert.Contains(reason, bench.Log.OfflineReason);
+        Assert.Equal(before, bench.Device.Contents(Path));
     }
 
     private static void ReadEveryWay(LogBench bench)

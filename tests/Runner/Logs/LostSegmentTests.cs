@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Threading.Tasks;
+using Testbed.Log;
 using Testbed.Runner;
 using Xunit;
 
@@ -34,7 +35,32 @@ public sealed class LostSegmentTests(GoldenDirectories golden) : IClassFixture<G
             }
         }
 
+        File.WriteAllText(PathOf("txn-0/gaps-recorded.deleted"), "");
         await Verify(" but the segment before it ends at 92");
+    }
+
+    [Fact]
+    public async Task A_gap_inside_a_segment_is_a_problem_if_the_broker_would_refuse_it()
+    {
+        Copy();
+        var bytes = File.ReadAllBytes(PathOf(Middle + ".log"));
+        File.WriteAllBytes(PathOf(Middle + ".log"), bytes[StoredBatch.Read(bytes).SizeBytes..]);
+        File.Delete(PathOf(Middle + ".index"));
+        File.Delete(PathOf(Middle + ".timeindex"));
+        Assert.Equal(ExitCode.Ok, (await Invocation.Run("log", "verify", _folder.FullName)).ExitCode);
+        File.WriteAllText(PathOf("txn-0/gaps-recorded.deleted"), "");
+
+        await Verify("leaves a gap from offset 92 on");
+    }
+
+    [Fact]
+    public async Task A_log_that_ends_below_its_recovery_point_is_a_problem_after_a_crash_too()
+    {
+        Copy();
+        File.Delete(PathOf(".kafka_cleanshutdown"));
+        File.WriteAllText(PathOf("txn-0/00000000000000000350.log"), "torn");
+
+        await Verify("ends at offset 350, below its recovery point");
     }
 
     [Fact]

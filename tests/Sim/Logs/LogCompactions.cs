@@ -78,6 +78,12 @@ internal sealed class LogCompactions(LogMachine machine, ModelLog model)
     {
         if (_running is { } running)
         {
+            if (isStopped && model.End.Value % 2 == 0)
+            {
+                // Otherwise nearly every stop arrives while the compaction still verifies indexes.
+                machine.Run(() => running.IsCompleted
+                    || machine.Device.FilePaths().Any(static path => path.EndsWith(".cleaned")));
+            }
             _isStopped |= isStopped;
             var ending = isStopped ? Log.Compaction.End() : default;
             machine.Run(() => running.IsCompleted && (!isStopped || ending.IsCompleted));

@@ -150,6 +150,10 @@ internal sealed class DelegationTokens(IShard shard, SettingValues values)
         {
             return ErrorCode.InvalidPrincipalType;
         }
+        if (error == ErrorCode.None && MetadataVersions.LevelOf(draft.Image) < MetadataVersions.WithTokens)
+        {
+            return ErrorCode.UnsupportedVersion;
+        }
         var namesLength = owner.Length + request.Renewers.Sum(static one => one.PrincipalName.Length);
         var ownCount = All(draft.Image).Count(token => token.Requester == requester && IsValid(token));
         var isTooMuch = request.Renewers.Count > Limits.TokenRenewers

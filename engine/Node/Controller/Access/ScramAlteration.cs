@@ -74,6 +74,10 @@ public static class ScramAlteration
     private static AdminError? Set(
         MetadataDraft draft, AlterUserScramCredentialsRequestScramCredentialUpsertion entry)
     {
+        if (MetadataVersions.Lack(draft.Image, MetadataVersions.WithScram, "SCRAM") is { } lack)
+        {
+            return new AdminError(ErrorCode.UnsupportedVersion, lack);
+        }
         if (Problem(new ScramUser(entry.Name, entry.Mechanism)) is { } problem)
         {
             return problem;

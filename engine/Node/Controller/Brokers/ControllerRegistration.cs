@@ -1,4 +1,5 @@
 using System.Linq;
+using Testbed.Wire;
 using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Controller;
@@ -12,6 +13,11 @@ public static class ControllerRegistration
     public static ControllerRegistrationResponse Respond(
         MetadataDraft draft, ControllerRegistrationRequest request)
     {
+        if (MetadataVersions.Lack(draft.Image, MetadataVersions.WithControllers, "controller registrations")
+            is { } lack)
+        {
+            return new() { ErrorCode = ErrorCode.UnsupportedVersion, ErrorMessage = lack };
+        }
         draft.Add(new RegisterControllerRecord
         {
             ControllerId = request.ControllerId,

@@ -19,7 +19,7 @@ public static class FeatureUpdates
         MetadataDraft draft, UpdateFeaturesRequest request, QuorumLevel quorum)
     {
         var problem = request.FeatureUpdates.Select(entry => Problem(draft.Image, entry, quorum))
-            .FirstOrDefault(static problem => problem is not null);
+            .FirstOrDefault(static problem => problem is not null) ?? Dependency(draft.Image, request);
         if (problem is not null)
         {
             var error = new AdminError(ErrorCode.InvalidUpdateVersion, problem);
@@ -75,6 +75,17 @@ public static class FeatureUpdates
         return reason is null
             ? null
             : $"Invalid update version {level} for feature {entry.Feature}. {reason}";
+    }
+
+    private static string? Dependency(MetadataImage image, UpdateFeaturesRequest request)
+    {
+        const short Needed = MetadataVersions.WithEligibleLeaders;
+        return Raises(Features.EligibleLeaderReplicas, 1) && !Raises(Features.MetadataVersion, Needed)
+            ? MetadataVersions.Lack(image, Needed, Features.EligibleLeaderReplicas)
+            : null;
+
+        bool Raises(string feature, short level) =>
+            request.FeatureUpdates.Exists(it => it.Feature == feature && it.MaxVersionLevel >= level);
     }
 
     private static string? Unsupported(MetadataImage image, string feature, short level)

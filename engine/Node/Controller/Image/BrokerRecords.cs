@@ -85,7 +85,7 @@ internal static class BrokerRecords
         ],
         record.Rack,
         record.Fenced,
-        record.LogDirs)
+        record.EarlyLogDirs ?? record.LogDirs)
     {
         IsShuttingDown = record.InControlledShutdown,
         SupportedFeatures =
@@ -101,7 +101,8 @@ internal static class BrokerRecords
         {
             IsFenced = change.Fenced == 0 ? before.IsFenced : change.Fenced > 0,
             IsShuttingDown = before.IsShuttingDown || change.InControlledShutdown > 0,
-            Directories = change.LogDirs.Count == 0 ? before.Directories : change.LogDirs,
+            Directories = change.EarlyLogDirs
+                ?? (change.LogDirs.Count == 0 ? before.Directories : change.LogDirs),
             CordonedDirectories = change.CordonedLogDirs ?? before.CordonedDirectories,
         };
 }

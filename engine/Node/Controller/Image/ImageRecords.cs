@@ -28,7 +28,8 @@ public static class ImageRecords
         {
             yield return (broker, () => [BrokerRecords.Write(broker)]);
         }
-        foreach (var controller in image.Controllers)
+        var hasControllers = MetadataVersions.LevelOf(image) >= MetadataVersions.WithControllers;
+        foreach (var controller in image.Controllers.Where(_ => hasControllers))
         {
             yield return (controller, () => [controller]);
         }

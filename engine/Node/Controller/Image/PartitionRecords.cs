@@ -41,7 +41,7 @@ public static class PartitionRecords
         record.Isr,
         record.Directories.Count > 0
             ? record.Directories
-            : [.. record.Replicas.Select(static _ => DirectoryIds.Migrating)])
+            : record.EarlyDirectories ?? [.. record.Replicas.Select(static _ => DirectoryIds.Migrating)])
     {
         AddingReplicas = record.AddingReplicas,
         RemovingReplicas = record.RemovingReplicas,
@@ -68,7 +68,8 @@ public static class PartitionRecords
             LeaderRecoveryState = isRecoveryChange ? Recovery(after) : NoRecoveryChange,
             EligibleLeaderReplicas = Changed(before.Elr, after.Elr),
             LastKnownElr = Changed(before.LastKnownElr, after.LastKnownElr),
-            Directories = Changed(before.Directories, after.Directories),
+            Directories = Changed(before.Directories, after.Directories)
+                ?? Changed(Kept(before, Changed(before.Replicas, after.Replicas)), after.Directories),
         };
         var isChange = isElection || isRecoveryChange || record.Isr is not null
             || record.Replicas is not null || record.RemovingReplicas is not null
@@ -90,7 +91,7 @@ public static class PartitionRecords
             Replicas = change.Replicas ?? before.Replicas,
             RemovingReplicas = change.RemovingReplicas ?? before.RemovingReplicas,
             AddingReplicas = change.AddingReplicas ?? before.AddingReplicas,
-            Directories = change.Directories ?? before.Directories,
+            Directories = change.Directories ?? change.EarlyDirectories ?? Kept(before, change.Replicas),
             Elr = change.EligibleLeaderReplicas ?? before.Elr,
             LastKnownElr = change.LastKnownElr ?? before.LastKnownElr,
             IsRecovering = change.LeaderRecoveryState == NoRecoveryChange
@@ -101,6 +102,18 @@ public static class PartitionRecords
             PartitionEpoch = before.PartitionEpoch + 1,
         };
     }
+
+    /// <summary>Below metadata.version 3.7-IV2, Kafka changes replicas without naming directories.</summary>
+    private static IReadOnlyList<Uuid> Kept(PartitionImage before, List<int>? replicas) => replicas is null
+        ? before.Directories
+        : replicas.ConvertAll(
+            replica => before.Replicas.Contains(replica) ? before.DirectoryOf(replica) : Unnamed(before));
+
+    /// <summary>A record also omits a list in which one unassigned replica has replaced another.</summary>
+    private static Uuid Unnamed(PartitionImage before) =>
+        before.Directories.Contains(DirectoryIds.Unassigned)
+            ? DirectoryIds.Unassigned
+            : DirectoryIds.Migrating;
 
     private static sbyte Recovery(PartitionImage partition) => (sbyte)(partition.IsRecovering ? 1 : 0);
 

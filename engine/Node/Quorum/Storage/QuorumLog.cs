@@ -14,7 +14,8 @@ internal sealed class QuorumLog
     public const string Directory = Topic + "-0";
     private const string StatePath = Directory + "/" + QuorumStateText.FileName;
 
-    private static readonly LogSettings Settings = new(1 << 30, 4096, SyncBeforeAcknowledge: true);
+    // Segments are small, because a start scans all of them and a snapshot frees only whole segments.
+    private static readonly LogSettings Settings = new(8 << 20, 4096, SyncBeforeAcknowledge: true);
 
     // The highest epoch that recovery accepts. It leaves one more epoch for the next leader.
     private static readonly LeaderEpoch NewestEpoch = new(int.MaxValue - 1);

@@ -9,8 +9,7 @@ namespace Testbed.Node.Quorum;
 /// deleted, so that a crash cannot lose both. The latest two snapshots and all records after the older
 /// snapshot are kept, so that a slightly lagging replica can still fetch records.
 /// </summary>
-internal sealed class SnapshotKeeper(
-    IShard shard, QuorumLog log, SnapshotStore store, Func<IMetadataRecord, short> versionOf)
+internal sealed class SnapshotKeeper(IShard shard, QuorumLog log, SnapshotStore store)
 {
     private readonly BatchMaker _batches = new(shard);
 
@@ -18,7 +17,8 @@ internal sealed class SnapshotKeeper(
     /// Writes a snapshot and deletes the log below the previous snapshot, <paramref name="last"/> (default if
     /// none). Returns false on a disk error or if a newer snapshot was fetched meanwhile.
     /// </summary>
-    public async EngineTask<bool> Take(MetadataSnapshot snapshot, SnapshotId last)
+    public async EngineTask<bool> Take(
+        MetadataSnapshot snapshot, SnapshotId last, Func<IMetadataRecord, short> versionOf)
     {
         var status = await store.Write(snapshot.Id, snapshot.Write(_batches, versionOf));
         var isSuperseded = status == IoStatus.NotFound && log.Start >= snapshot.Id.End;

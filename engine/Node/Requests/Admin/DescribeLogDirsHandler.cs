@@ -69,6 +69,8 @@ public sealed class DescribeLogDirsHandler(AdminContext admin) : RequestHandler<
             {
                 PartitionIndex = partition.Name.Partition,
                 PartitionSize = partition.Log.SizeBytes,
+                IsDamaged = partition.Log.Store.Segments.Any(
+                    segment => segment.UnreadableAt >= partition.Log.StartOffset),
             };
         }
         return admin.Partitions.Moves.Find(partition) is { } move && move.Target == directory

@@ -9,11 +9,9 @@ namespace Testbed.Tests.Sim.Logs;
 /// <summary>
 /// One flipped bit at every byte of a log's segments, while all of it is examined.
 /// <code>
-/// where                          without sync            with sync
-/// a segment that others follow   offline                 offline
-/// the last, before its last      cut at the bad batch    offline
-/// its last batch                 cut at the bad batch    cut at the bad batch
-/// a leader epoch that cannot be  offline                 offline
+/// before the last batch                  offline
+/// its base offset or leader epoch        offline
+/// elsewhere in the last batch            truncated at that batch
 /// </code>
 /// </summary>
 public sealed class BitRotTests(ITestOutputHelper output)
@@ -41,7 +39,7 @@ public sealed class BitRotTests(ITestOutputHelper output)
                 for (var at = 0; at < batch.Bytes.Length; at += Step(at))
                 {
                     var isEpoch = at is >= EpochStart and < EpochEnd;
-                    var isCut = baseOffset == rotten.Bases[^1] && !isEpoch && (isLast || !isSynced);
+                    var isCut = isLast && !isEpoch && at >= sizeof(long);
                     var bits = at < HeaderBytesOutsideChecksum && RottenLog.Stride == 1 ? 8 : 1;
                     for (var bit = (at + position) % 8; bit < ((at + position) % 8) + bits; bit++)
                     {

@@ -17,6 +17,7 @@ public sealed class HelperRotTests(ITestOutputHelper output)
     [InlineData(LogFileNames.SnapshotSuffix, null, 0)]
     [InlineData(LogFileNames.TimeIndexSuffix, "latest below", 25)]
     [InlineData(LogFileNames.AbortedIndexSuffix, null, 0)]
+    [InlineData(LogFileNames.AbortedChecksumSuffix, null, 0)]
     [InlineData(LeaderEpochCheckpoint.FileName, "epochs are", 60)]
     public void A_flipped_bit_in_a_file_that_helps_spoils_no_record(
         string suffix, string? allowed, int allowedPercent)
