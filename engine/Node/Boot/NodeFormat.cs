@@ -1,9 +1,11 @@
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Node.Controller;
 using Testbed.Node.Quorum;
 using Testbed.Node.Settings;
 using Testbed.Wire;
+using Testbed.Wire.Messages;
 
 namespace Testbed.Node.Boot;
 
@@ -39,7 +41,7 @@ public static class NodeFormat
         IReadOnlyList<Voter> voters =
             options.IsStandalone ? [QuorumRoles.OwnVoter(settings, own)] : options.InitialVoters;
         var status = isNew && options.FirstRecords.Count > 0
-            ? await BootstrapSnapshot.WriteRecords(shard, metadata.Disk, options.FirstRecords)
+            ? await BootstrapSnapshot.WriteRecords(shard, metadata.Disk, WithLevels(options.FirstRecords))
             : IoStatus.Ok;
         if (isNew && voters.Count > 0 && status == IoStatus.Ok)
         {
@@ -48,6 +50,14 @@ public static class NodeFormat
         return status == IoStatus.Ok
             ? null
             : $"{metadata.Disk.Name} cannot be written ({status}); free space or check its permissions";
+    }
+
+    /// <summary>Kafka does not start if bootstrap.checkpoint lacks metadata.version.</summary>
+    private static IReadOnlyList<IMetadataRecord> WithLevels(IReadOnlyList<IMetadataRecord> records)
+    {
+        var levels = Features.OfNewCluster.Select(
+            static it => new FeatureLevelRecord { Name = it.Name, FeatureLevel = it.Level });
+        return records.OfType<FeatureLevelRecord>().Any() ? records : [.. levels, .. records];
     }
 
     private static string? Problem(
