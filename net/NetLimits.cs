@@ -96,8 +96,8 @@ internal static class NetLimits
     /// </summary>
     public const int RuntimeDescriptors = 16;
 
-    /// <summary>The file descriptors that logs leave to loaded assemblies and to connections.</summary>
-    public const int DescriptorsBesideLogs = 512;
+    /// <summary>The file descriptors that logs leave to loaded assemblies and a few connections.</summary>
+    public const int DescriptorsBesideLogs = 200;
 
     /// <summary>The delay before a disk retries an operation that found no free file descriptor.</summary>
     public const int DescriptorPauseMs = 100;

@@ -35,6 +35,9 @@ internal sealed class RequestScheduler(IShard shard) : IWork
     /// <summary>True while the node cannot start, because no controller responds.</summary>
     public bool IsRefusing { get; set; }
 
+    /// <summary>True while Produce requests wait for the disk.</summary>
+    public bool IsBacklogFull => _isBacklogFull;
+
     /// <summary>Resumes a connection in a later turn of the event loop.</summary>
     public void ResumeLater(Ticket ticket)
     {

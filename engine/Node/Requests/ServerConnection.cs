@@ -60,7 +60,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
 
     public required RequestBounds Bounds { get; init; }
 
-    public ConnectionMemory.Account Memory => field ??= Bounds.Connections.Open(this);
+    public ConnectionAccount Memory => field ??= new(Bounds.Connections, this);
 
     public ConnectionLogin Login { get; }
 
@@ -180,6 +180,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
         _waiting.Enqueue(frame);
         _waitingBytes += frame.SizeBytes;
         Partials?.OnEnded(Share);
+        Memory.OnFrame();
         Login.OnFrame();
     }
 
@@ -199,7 +200,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
                 StartRefusal.Send(this, next);
             }
             StartWaiting();
-            Memory.SetInput(_waitingBytes + (relay?.ReservedBytes ?? _frames.ReservedBytes));
+            Memory.SetInput(_waitingBytes, relay?.Partial ?? _frames.Partial);
             Bounds.Connections.Enforce();
         }
         catch (MalformedMessageException malformed)
@@ -312,6 +313,7 @@ internal sealed class ServerConnection : IConnectionSink, IWork
             || _waitingBytes > Limits.ReadAheadMaxBytes
             || _connection.UnsentBytes > Limits.UnsentMaxBytes
             || (_waiting.Count > 0 && _waiting.Any(ServedApis.NeedsNoResponse));    // a close would drop it
+        isTooMuch = !Memory.MayRead(wantsTo: !isTooMuch);
         if (isTooMuch && !_isReadingPaused)
         {
             _isReadingPaused = true;

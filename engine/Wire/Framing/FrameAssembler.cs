@@ -25,7 +25,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     private const int LengthBytes = sizeof(int);
     private const int BufferMinBytes = 16 * 1024;
     private const int RoomMinBytes = 1024;
-    private const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
+    internal const int GrowthFactor = 4;    // growing copies about a third of a frame's size in total
     private const int FramesPerBuffer = 4;    // so that pipelined requests share a receive
 
     private Lease? _buffer;
@@ -40,14 +40,10 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// <summary>The bytes received so far of the partial frame.</summary>
     public int PartialBytes => _filled - _start;
 
-    /// <summary>
-    /// The memory for the partial frame. It includes the next buffer as soon as the current one is full.
-    /// </summary>
-    internal long ReservedBytes => PartialBytes == 0 ? 0
-        : NeedsNextBuffer ? BitOperations.RoundUpToPowerOf2((uint)NextBufferBytes())
-        : _buffer!.Capacity;
-
-    private bool NeedsNextBuffer => _buffer!.Capacity - _filled < Math.Min(RoomMinBytes, MissingBytes());
+    /// <summary>The memory for the partial frame. Take all complete frames first.</summary>
+    internal PartialFrame Partial => PartialBytes == 0 ? default : new(
+        _buffer!.Capacity,
+        TryLength(out var size) ? BitOperations.RoundUpToPowerOf2((uint)size + LengthBytes) : 0);
 
     private bool IsLarge => _buffer!.Capacity > FreshMaxBytes;
 
@@ -70,7 +66,7 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
             _start = 0;
             _filled = 0;
         }
-        if (NeedsNextBuffer)
+        if (_buffer.Capacity - _filled < Math.Min(RoomMinBytes, MissingBytes()))
         {
             MoveOn();
         }
@@ -161,21 +157,16 @@ public sealed class FrameAssembler(IBuffers buffers, int frameMaxBytes)
     /// <summary>Returns the bytes missing from the partial frame, or a default if that is unknown.</summary>
     private int MissingBytes() => TryLength(out var size) ? LengthBytes + size - PartialBytes : RoomMinBytes;
 
-    private int NextBufferBytes()
-    {
-        var wanted = Math.Max(_usualBytes, GrowthFactor * (long)PartialBytes);
-        if (TryLength(out var size))
-        {
-            wanted = Math.Min(wanted, Math.Max(_usualBytes, LengthBytes + size));
-        }
-        return (int)Math.Max(wanted, PartialBytes + RoomMinBytes);
-    }
-
     private void MoveOn()
     {
         var begun = PartialBytes;
         LearnUsualBytes();
-        var next = buffers.Rent(NextBufferBytes());
+        var wanted = Math.Max(_usualBytes, GrowthFactor * (long)begun);
+        if (TryLength(out var size))
+        {
+            wanted = Math.Min(wanted, Math.Max(_usualBytes, LengthBytes + size));
+        }
+        var next = buffers.Rent((int)Math.Max(wanted, begun + RoomMinBytes));
         _buffer!.Span.Slice(_start, begun).CopyTo(next.Span);
         _buffer.Release();
         _buffer = next;
@@ -211,4 +202,15 @@ public readonly struct Frame(Lease buffer, int start, int sizeBytes)
 
     /// <summary>Returns this frame for another shard; see <see cref="Lease.Lend"/>.</summary>
     public Frame Lend(ILeaseLoan loan) => new(Buffer.Lend(loan), start, SizeBytes);
+}
+
+/// <summary>The memory of a frame that has arrived only in part.</summary>
+/// <param name="HeldBytes">The size of its present buffer.</param>
+/// <param name="FinalBytes">The size of the buffer for the whole frame; 0 if that is unknown.</param>
+internal readonly record struct PartialFrame(long HeldBytes, long FinalBytes)
+{
+    /// <summary>True if the frame has a large buffer, and will need a larger one.</summary>
+    public bool IsGrowing => HeldBytes >= FrameAssembler.FreshMaxBytes && FinalBytes > HeldBytes;
+
+    public long NextBytes => Math.Min(FinalBytes, FrameAssembler.GrowthFactor * HeldBytes);
 }

@@ -44,6 +44,10 @@ public static class BatchValidator
         {
             return new BatchVerdict(badHeader);
         }
+        if (batch.Body.Length > rules.UncompressedMaxBytes)
+        {
+            rules = rules with { Codec = null };    // once compressed, it would exceed that limit
+        }
         var atOnceMaxBytes = Math.Min(rules.UnpackedAtOnceMaxBytes, rules.UncompressedMaxBytes);
         var status = RecordBody.Open(batch, scratch, atOnceMaxBytes, out var body);
         if (status == DecompressStatus.TooLarge)

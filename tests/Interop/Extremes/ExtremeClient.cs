@@ -137,15 +137,18 @@ internal sealed class ExtremeClient : IDisposable
 
     private void Flood(int port, ExtremeRequest request)
     {
-        var missingBytes = _random.Next(2);
+        var (missingBytes, flood) = (_random.Next(2), new List<FrameSocket>());
         _sent.Add(($"30 times, without {missingBytes} bytes, {request.Text}", 0));
         for (var i = 0; i < 30; i++)
         {
             var socket = new FrameSocket(port);
-            socket.TrySend(request.Frame.AsSpan(..^missingBytes));
-            Leave(socket);
+            socket.TrySend(request.Frame.AsSpan(..^missingBytes), patienceMs: 30);
+            flood.Add(socket);
         }
         AskBystander();
+
+        // Unfinished requests would keep the following large ones waiting, so that these test nothing.
+        flood.ForEach(missingBytes == 0 ? Leave : static socket => socket.Dispose());
     }
 
     private void AskBystander()

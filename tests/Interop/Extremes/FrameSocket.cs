@@ -17,14 +17,16 @@ internal sealed class FrameSocket : IDisposable
         LingerState = new LingerOption(enable: true, 0),    // frees the port at once
         NoDelay = true,
         ReceiveTimeout = 120_000,
-        SendTimeout = 1_000,
     };
 
     public FrameSocket(int port) => _socket.Connect(IPAddress.Loopback, port);
 
     /// <summary>Returns false if the node has closed the connection, or does not read.</summary>
-    public bool TrySend(ReadOnlySpan<byte> bytes) =>
-        _socket.Send(bytes, SocketFlags.None, out _) == bytes.Length;
+    public bool TrySend(ReadOnlySpan<byte> bytes, int patienceMs = 1_000)
+    {
+        _socket.SendTimeout = patienceMs;
+        return _socket.Send(bytes, SocketFlags.None, out _) == bytes.Length;
+    }
 
     /// <summary>Waits briefly for a response or the end of the connection.</summary>
     public bool Poll() => _socket.Poll(TimeSpan.FromMilliseconds(5), SelectMode.SelectRead);

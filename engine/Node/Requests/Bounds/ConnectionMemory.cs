@@ -1,25 +1,43 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Bounds;
 
 /// <summary>
 /// Bounds the memory of all connections together: their partial, waiting and running requests, and their
-/// unsent responses. Above half of the limit, connections stop reading ahead. Above the limit, the connection
-/// that holds the most is closed, because waiting for a stalled peer would stall all others.
+/// unsent responses. Above a third of the limit, connections stop reading ahead, and large requests arrive in
+/// turn. A connection is closed only if it stalls the others, or if the limit is exceeded all the same.
 /// </summary>
 internal sealed class ConnectionMemory(IShard shard) : IWork
 {
     private const int SmallRequestBytes = 64 * 1024;
+    private const long CheckToken = 1;
 
-    private readonly LinkedList<Account> _accounts = new();
+    // Checks are counted instead of time, so that a stall of the node itself closes no connection.
+    private const int CheckMs = 500;
+    private const int QuietChecksMax = 6;
+    private const int BlockedChecksMax = 30;
+
+    private readonly SortedDictionary<long, ConnectionAccount> _accounts = [];
+    private readonly List<ConnectionAccount> _queue = [];
     private readonly long _maxBytes = shard.Memory.ConnectionBytes;
+    private long _openedCount;
     private long _bytes;
     private long _orphanBytes;    // of running requests whose connections have closed
+    private int _grantCount;
+    private int _blockedChecks;
+    private bool _isPosted;
+    private bool _isChecking;
 
-    public bool IsTight => _bytes > _maxBytes / 2;
+    public bool IsTight => !HasSpare(0);
+
+    /// <summary>A network shard reads ahead without asking, so only some connections get one.</summary>
+    public bool HasRoomForRelay =>
+        _accounts.Values.Count(static one => one.IsRelayed) < _maxBytes / (2 * Limits.ReadAheadMaxBytes);
+
+    public bool HasSpare(long bytes) => _bytes + bytes <= _maxBytes / 3;
 
     /// <summary>
     /// Returns why a decoded request must not start, or null. Closing a connection does not free a request
@@ -30,89 +48,118 @@ internal sealed class ConnectionMemory(IShard shard) : IWork
             ? $"running requests of closed connections exceed {_maxBytes / 4} bytes, {shard.Memory.Origin}"
             : null;
 
-    public Account Open(ServerConnection connection) => new(this, connection);
+    public long Open(ConnectionAccount account)
+    {
+        _accounts.Add(++_openedCount, account);
+        return _openedCount;
+    }
+
+    public void Close(long number)
+    {
+        _accounts.Remove(number, out var account);
+        Add(-account!.Bytes, isOrphan: false);
+        Add(account.Bytes, isOrphan: true);
+    }
+
+    public void Add(long bytes, bool isOrphan)
+    {
+        (isOrphan ? ref _orphanBytes : ref _bytes) += bytes;
+        Invariant.Assert(_bytes >= 0);
+        if (_bytes > _maxBytes || _queue.Count > 0)
+        {
+            ReviewLater();
+        }
+    }
+
+    public void Enqueue(ConnectionAccount account)
+    {
+        shard.Trace.Mark("server-request-waits-for-memory");
+        _queue.Add(account);
+        ReviewLater();
+    }
+
+    /// <summary>Ends the account's wait or grant, if it has one.</summary>
+    public void Withdraw(ConnectionAccount account)
+    {
+        _grantCount -= account.IsGranted ? 1 : 0;
+        if (account.IsQueued)
+        {
+            _queue.Remove(account);
+        }
+    }
 
     /// <summary>Closes connections until the rest fit. Never call it from a handler.</summary>
     public void Enforce()
     {
         while (_bytes > _maxBytes)
         {
-            shard.Trace.Mark("server-largest-connection-dropped");
-            _accounts.MaxBy(static account => account.Bytes)!.Connection.TurnAway(
-                $"the requests and unread responses of all clients exceed {_maxBytes} bytes, "
-                + $"{shard.Memory.Origin}, and this connection held the most");
+            Drop(_accounts.Values.MaxBy(static one => one.Bytes)!, "held the most");
         }
     }
 
-    void IWork.Run(long token) => Enforce();
-
-    private void Add(long bytes)
+    void IWork.Run(long token)
     {
-        if (_bytes <= _maxBytes && _bytes + bytes > _maxBytes)
+        if (token == CheckToken)
         {
+            _isChecking = false;
+            DropStalled();
+        }
+        else
+        {
+            _isPosted = false;
+        }
+        Enforce();
+        while (_queue is [var first, ..] && Fits(first))
+        {
+            _queue.RemoveAt(0);
+            (_grantCount, _blockedChecks) = (_grantCount + 1, 0);
+            first.Grant();
+        }
+        if (_queue.Count > 0 && !_isChecking)
+        {
+            _isChecking = true;
+            shard.SetTimer(shard.Now.PlusMs(CheckMs), this, CheckToken);
+        }
+    }
+
+    /// <summary>One request may always arrive if only the buffers of waiting ones are in its way.</summary>
+    private bool Fits(ConnectionAccount account) => _bytes + account.MissingBytes <= _maxBytes / 2
+        || (_grantCount == 0
+            && _bytes - ((long)_queue.Count * FrameAssembler.FreshMaxBytes) <= _maxBytes / 2);
+
+    private void DropStalled()
+    {
+        if (_queue is not [var first, ..] || first.Connection.Scheduler.IsBacklogFull)
+        {
+            _blockedChecks = 0;    // a slow disk is no client's fault
+            return;
+        }
+        foreach (var account in _accounts.Values.ToList())
+        {
+            if (++account.QuietChecks > QuietChecksMax)
+            {
+                Drop(account, "stopped in the middle of a request");
+            }
+        }
+        if (++_blockedChecks > BlockedChecksMax)
+        {
+            Drop(_accounts.Values.MaxBy(static one => one.Bytes)!, "has kept others waiting");
+        }
+    }
+
+    private void Drop(ConnectionAccount account, string fault)
+    {
+        shard.Trace.Mark("server-connection-dropped-for-memory");
+        account.Connection.TurnAway($"the requests and unread responses of all clients share {_maxBytes} "
+            + $"bytes, {shard.Memory.Origin}, and this connection {fault}");
+    }
+
+    private void ReviewLater()
+    {
+        if (!_isPosted)
+        {
+            _isPosted = true;
             shard.Post(this, 0);
-        }
-        _bytes += bytes;
-        Invariant.Assert(_bytes >= 0);
-    }
-
-    /// <summary>One connection's part of the total.</summary>
-    internal sealed class Account
-    {
-        private readonly ConnectionMemory _all;
-        private readonly LinkedListNode<Account> _place;
-        private long _inputBytes;
-        private long _outputBytes;
-        private long _largestOutputBytes;
-
-        public Account(ConnectionMemory all, ServerConnection connection) =>
-            (_all, Connection, _place) = (all, connection, all._accounts.AddLast(this));
-
-        public ServerConnection Connection { get; }
-
-        public long Bytes { get; private set; }
-
-        /// <summary>Counts the memory of a running request; a negative size gives it back.</summary>
-        public void Add(long bytes)
-        {
-            if (_place.List is not null)
-            {
-                Bytes += bytes;
-                _all.Add(bytes);
-            }
-            else
-            {
-                _all._orphanBytes += bytes;
-            }
-        }
-
-        /// <summary>Sets the memory of the requests that have not started.</summary>
-        public void SetInput(long bytes)
-        {
-            bytes = _place.List is null ? 0 : bytes;
-            Add(bytes - _inputBytes);
-            _inputBytes = bytes;
-        }
-
-        /// <summary>Called when a response is queued, and with zeros when all are sent.</summary>
-        /// <param name="bufferBytes">The size of the response's buffer.</param>
-        /// <param name="unsentBytes">All unsent bytes, including those that are still in files.</param>
-        public void OnOutput(int bufferBytes, long unsentBytes)
-        {
-            // Each buffer is at least half full, and only the first one can be partly sent.
-            _largestOutputBytes = unsentBytes == 0 ? 0 : Math.Max(_largestOutputBytes, bufferBytes);
-            var bytes = Math.Min(_outputBytes + bufferBytes, (2 * unsentBytes) + _largestOutputBytes);
-            Add(bytes - _outputBytes);
-            _outputBytes = bytes;
-        }
-
-        public void Close()
-        {
-            SetInput(0);
-            OnOutput(0, 0);
-            _all._orphanBytes += Bytes;
-            Add(-Bytes);
-            _all._accounts.Remove(_place);
         }
     }
 }

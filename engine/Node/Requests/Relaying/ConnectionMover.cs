@@ -61,10 +61,12 @@ internal sealed class ConnectionMover(
             _isRecalled = true;
             _relay.Recall();
         }
-        else if (balancer.Start(Destination) is { } network && socket.TryDetach())
+        else if (server.Bounds.Connections.HasRoomForRelay
+            && balancer.Start(Destination) is { } network && socket.TryDetach())
         {
             server.Shard.Trace.Mark("connection-relayed");
             (_relay, _shardIndex) = (new MainEnd(this, network, socket, frames.TakePartial()), Destination);
+            server.Memory.IsRelayed = true;
             server.Use(_relay);
         }
         else
@@ -84,7 +86,7 @@ internal sealed class ConnectionMover(
             return;
         }
         server.Shard.Trace.Mark("connection-returned");
-        (_relay, _shardIndex) = (null, 0);
+        (_relay, _shardIndex, server.Memory.IsRelayed) = (null, 0, false);
         socket.Attach(server.Shard, server);
         if (close is { } reason)
         {

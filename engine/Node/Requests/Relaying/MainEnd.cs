@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using Testbed.Foundation;
+using Testbed.Wire;
 
 namespace Testbed.Node.Requests.Relaying;
 
@@ -50,7 +51,7 @@ internal sealed class MainEnd : IConnection, IWork
     public int PartialBytes { get => _close is null ? field : 0; private set; }
 
     /// <summary>The memory for the unfinished request, as last reported.</summary>
-    public long ReservedBytes { get; private set; }
+    public PartialFrame Partial { get; private set; }
 
     public void Send(Lease lease, int start, int count) => Add(new(lease, null, start, count));
 
@@ -90,7 +91,7 @@ internal sealed class MainEnd : IConnection, IWork
 
     public void OnReport(SocketReport report)
     {
-        (_closed, PartialBytes, ReservedBytes) = (report.Closed, report.PartialBytes, report.ReservedBytes);
+        (_closed, PartialBytes, Partial) = (report.Closed, report.PartialBytes, report.Partial);
         var hadOutput = UnsentBytes > 0;
         ReleaseUpTo(report.Closed is null ? report.SentBytes : _queuedBytes);
         if (hadOutput && UnsentBytes == 0 && _close is null)

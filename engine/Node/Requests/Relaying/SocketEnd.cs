@@ -23,7 +23,7 @@ internal sealed class SocketEnd(
     private long _lentBytes;
     private long _queuedBytes;
     private long _sentBytes;
-    private long _reservedBytes;
+    private PartialFrame _partial;
     private Instant _quietUntil;
     private CloseReason? _closed;
     private MalformedReason? _malformed;
@@ -57,7 +57,7 @@ internal sealed class SocketEnd(
     {
         _frames.OnReceived(count);
         _hasReceived = true;
-        var reportAbove = Math.Max(_reservedBytes, UnreportedMaxBytes);
+        var reportAbove = Math.Max(_partial.NextBytes, UnreportedMaxBytes);
         try
         {
             while (_frames.TryTake(out var frame))
@@ -67,14 +67,14 @@ internal sealed class SocketEnd(
                 _lentBytes += frame.SizeBytes;
             }
             _frames.ReleaseIfIdle();
-            _reservedBytes = _frames.ReservedBytes;
+            _partial = _frames.Partial;
         }
         catch (MalformedMessageException malformed)
         {
             _malformed = malformed.Reason;
         }
         if (_unreported.Count > 0 || _malformed is not null || ReportsEachReceive || shard.Now >= _quietUntil
-            || _reservedBytes > reportAbove)
+            || _partial.NextBytes > reportAbove)
         {
             _quietUntil = shard.Now.PlusMs(QuietMaxMs);
             ReportLater();
@@ -133,7 +133,7 @@ internal sealed class SocketEnd(
         {
             HasReceived = _hasReceived,
             PartialBytes = _frames.PartialBytes,
-            ReservedBytes = _reservedBytes,
+            Partial = _partial,
             Malformed = _malformed,
         };
         (_isReportDue, _hasReceived) = (false, false);
@@ -193,7 +193,7 @@ internal readonly record struct SocketReport(RelayedRequest[] Requests, long Sen
 
     public int PartialBytes { get; init; }
 
-    public long ReservedBytes { get; init; }
+    public PartialFrame Partial { get; init; }
 
     public MalformedReason? Malformed { get; init; }
 }

@@ -90,16 +90,43 @@ public sealed class RequestLimitTests : IOracle
     }
 
     [Fact]
-    public void Unfinished_requests_of_many_connections_share_a_quarter_of_the_heap()
+    public void Large_requests_of_many_producers_arrive_in_turn_and_none_is_lost()
     {
-        var stalled = Enumerable.Range(0, 10).Select(_ => _bench.Connect()).ToList();
+        _bench.Machine.Disks[0].Faults = new SlowWrites(ms: 100);
+        var producers = Enumerable.Range(0, 6).Select(_ => _bench.Connect()).ToList();
+        var request = _bench.Produce("t", new string('v', 900_000));
 
+        producers.ForEach(client => client.Send(request, 9, 0));
+        producers.ForEach(client => client.Send(request, 9, 1));
+        _bench.Until(() => producers.TrueForAll(static one => one.Answers.Count == 2 || !one.IsOpen));
+
+        Assert.Empty(_refusals);
+        Assert.Contains("server-request-waits-for-memory", _bench.World.Trace.Marks.Keys);
+        Assert.Equal(12, _bench.Fetched(_client, "t").Count);
+    }
+
+    [Fact]
+    public void Unfinished_requests_lose_their_connections_when_another_needs_the_memory()
+    {
+        var stalled = Enumerable.Range(0, 5).Select(_ => _bench.Connect()).ToList();
         stalled.ForEach(static client => client.Send([0, 15, 0, 0, .. new byte[900_000]]));
-        _bench.RunForMs(10_000);
+        _bench.RunForMs(1_000);
 
-        Assert.Equal(4, stalled.Count(static client => client.IsOpen));
-        Assert.All(_refusals, static refusal => Assert.Contains("exceed 4194304 bytes", refusal));
-        Assert.Empty(_bench.Fetched(_client, "t"));
+        Assert.Equal(ErrorCode.None, Produce(_bench.Produce("t", new string('v', 900_000))).ErrorCode);
+        Assert.NotEmpty(_refusals);
+        Assert.All(_refusals, static refusal => Assert.EndsWith("in the middle of a request", refusal));
+    }
+
+    [Fact]
+    public void A_batch_stays_uncompressed_if_the_cleaner_could_not_decompress_it()
+    {
+        _bench.CreateTopic(
+            _client, "c", 1, "cleanup.policy=compact", "compression.type=zstd", "max.message.bytes=2000000");
+        var value = new string('v', 1_100_000);
+
+        Produce(_bench.Produce("c", value, key: "k"));
+
+        Assert.Equal([value], _bench.Fetched(_client, "c"));    // which does not decompress
     }
 
     [Fact]
