@@ -45,9 +45,14 @@ public sealed class FewDescriptorsTests
     [DescriptorLimitFact(Clients.Kcat)]
     public async Task A_broker_whose_logs_take_all_descriptors_lives_stops_and_goes_on_with_more()
     {
-        var descriptorsMax = DescriptorsMax;
+        var descriptorsMax = 4 * DescriptorsMax;
         await using var broker = await BrokerProcess.StartAt(command => Limited(command, descriptorsMax));
         await Topics.Create(broker, "many", PartitionCount);
+        await broker.Stop();
+        descriptorsMax = DescriptorsMax;
+        await broker.Restart();
+        var refused = await Assert.ThrowsAsync<ClientFailedException>(() => Topics.Create(broker, "more", 1));
+        Assert.Contains("the limit for its file descriptors", refused.Message);
         await using var producer = ChildProcess.Start(Clients.KcatCommand(
             broker,
             ["-E", "-P", "-t", "many", "-X", "partitioner=random", "-X", "sticky.partitioning.linger.ms=0",
