@@ -19,7 +19,7 @@ public sealed class SmallClusterTests
     [InlineData("produce-and-crash", 1_600)]
     [InlineData("leader-change", 200)]
     [InlineData("join-and-leave", 0)]
-    [InlineData("controller-election", 500)]
+    [InlineData("controller-election", 300)]
     public void Some_orders_keep_all_promises(string world, long lateTicksMax) =>
         Assert.InRange(RunAll(world, lateTicksMax), 10, 2_000);
 
