@@ -28,7 +28,10 @@ internal sealed class PartitionVerifier(PartitionFolder folder, FindingList find
     {
         var (gapsEnd, cleanedEnd) = (folder.GapsEnd(), folder.CleanedEnd());
         var synced = folder.OffsetIn(OffsetCheckpoint.RecoveryPointFile);
-        var check = new PartitionCheck(folder.IsClosedCleanly, gapsEnd, folder, findings, _scratch);
+        var check = new PartitionCheck(folder.IsClosedCleanly, gapsEnd, folder, findings, _scratch)
+        {
+            OwnCleanedEnd = cleanedEnd,
+        };
         Guarded(LeaderEpochCheckpoint.FileName, () => CheckEpochs(check));
         for (var i = 0; i < folder.Segments.Count; i++)
         {

@@ -132,6 +132,8 @@ public sealed class ConsoleLog(NodeLog log) : ITraceListener
             LogDamageFound damage => $"{Name(damage.Partition)} has damaged bytes: {damage.Reason}. Clients "
                 + "get CORRUPT_MESSAGE for them; the rest of the partition is served. Check the disk; "
                 + "`testbed log verify` lists all damage.",
+            LogGapFound gap => $"{Name(gap.Partition)} lacks offsets {gap.Start} to {gap.End - 1}. Unless "
+                + "the topic was once compacted, a segment is lost or damaged: run `testbed log verify`.",
             AcceptingPaused port => $"no new connections on port {port.Port} for a moment: {port.Reason}. If "
                 + $"this goes on, {MoreFiles} or reduce the number of client connections.",
             DescriptorsAwaited disk => $"{disk.Directory} waits for a file descriptor: the broker has "

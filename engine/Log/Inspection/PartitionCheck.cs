@@ -30,6 +30,7 @@ public sealed class PartitionCheck
     private string _epochFile = "";
     private LeaderEpoch _epoch = LeaderEpoch.None;              // of the last batch
     private bool _hasBegun;
+    private string? _notedFile;                                 // the last segment with a note on a gap
     private bool _isAfterDamage;                                // batches may be missing before the next one
     private bool _isExact = true;                               // the replay missed no batch or producer
 
@@ -62,6 +63,9 @@ public sealed class PartitionCheck
     public Offset EndOffset { get; private set; }
 
     public long BatchCount { get; private set; }
+
+    /// <summary>The offset below which this replica itself was compacted, or null if unknown.</summary>
+    internal Offset? OwnCleanedEnd { get; init; }
 
     /// <summary>Supplies the leader epoch checkpoint. Must be called before the first segment.</summary>
     public void UseEpochs(string file, string text)
@@ -100,6 +104,7 @@ public sealed class PartitionCheck
         {
             _findings.Note(segment.SnapshotFile, "is missing; recovery has to replay more batches");
         }
+        NoteGap(segment, EndOffset, segment.BaseOffset);
         _aborted.Clear();
         return new SegmentCheck(this, segment, _findings, _scratch);
     }
@@ -153,6 +158,7 @@ public sealed class PartitionCheck
                 $"batch {batch.BaseOffset} at {position} leaves a gap from offset {expected} on, "
                     + "which no compaction explains");
         }
+        NoteGap(segment, expected, batch.BaseOffset);
         _isAfterDamage = false;
         CheckEpoch(segment, batch, position);
         _snapshots.Compare(EndOffset, _producers, _isExact);
@@ -167,6 +173,19 @@ public sealed class PartitionCheck
         // At this limit the replay evicts idle producers, so its state becomes incomplete.
         _isExact &= _producers.Count < Limits.ProducersPerPartition;
         EndOffset = batch.EndOffset;
+    }
+
+    /// <summary>Notes a segment's first gap that a broker allows, but that may be a loss.</summary>
+    private void NoteGap(SegmentInputs segment, Offset start, Offset end)
+    {
+        if (start < end && end > OwnCleanedEnd && !(end > _cleanedEnd) && !_isAfterDamage
+            && _notedFile != segment.LogFile)
+        {
+            _notedFile = segment.LogFile;
+            _findings.Note(
+                segment.LogFile,
+                $"offsets {start} to {end - 1} are missing; they are lost unless the topic was compacted");
+        }
     }
 
     private void CheckEpoch(SegmentInputs segment, in StoredBatch batch, long position)

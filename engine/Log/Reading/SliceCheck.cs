@@ -46,6 +46,10 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
         {
             return $"the batch at byte {last.Position} of {Describe(segment)} {what}";
         }
+        if (end == written && !isActive)
+        {
+            store.OnGapAllowed(last.End, segment.EndOffset);
+        }
         known.Add(start, end);
         return null;
     }
@@ -83,6 +87,7 @@ internal sealed class SliceCheck(IShard shard, LogStore store, LeaderEpochs epoc
             {
                 CheckAborted(segment, batch, bytes.Span, open ??= []);
             }
+            store.OnGapAllowed(latest, batch.BaseOffset);
             epoch = batch.Epoch;
             walker.Advance(batch);
         }

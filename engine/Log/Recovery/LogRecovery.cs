@@ -16,6 +16,7 @@ internal sealed class LogRecovery
     private readonly LogOpening _opening;
     private readonly SegmentFiles _files;
     private readonly bool _isTailWhole;
+    private long _lastGap;
 
     /// <summary>
     /// <paramref name="isTailWhole"/> is true after a clean shutdown. An invalid tail is then an error and is
@@ -44,7 +45,7 @@ internal sealed class LogRecovery
     public LogState State { get; }
 
     /// <summary>
-    /// Whether a cleanly closed compacted log ends above its last producer snapshot. Recovery must not be
+    /// Whether a log that may have gaps ends above its last producer snapshot. Recovery must not be
     /// retried as after a crash, because that attempt skips this check and would accept the log.
     /// </summary>
     public bool IsContradicted { get; private set; }
@@ -83,12 +84,17 @@ internal sealed class LogRecovery
     /// <summary>
     /// Compares the end offset of a cleanly closed compacted log with its last producer snapshot, which was
     /// taken at the end. Gaps are legal in such a log, so no other check detects a last batch whose base
-    /// offset is corrupt and too high.
+    /// offset is corrupt and too high. The same holds for a log without a <see cref="GapMarker"/>. Its
+    /// snapshots may have been deleted, so the gap below its last batch must account for the difference.
     /// </summary>
     private string? FindJump()
     {
         var closed = _contents.Snapshots.Count == 0 ? Offset.Zero : _contents.Snapshots[^1];
-        IsContradicted = _isTailWhole && _settings.IsCompacted && State.EndOffset > closed;
+        var excess = State.EndOffset.Value - closed.Value;
+        var isAdopted = _opening.NeedsGapMarker && !_contents.Has(GapMarker.FileName);
+        IsContradicted = excess > 0 && (_settings.IsCompacted
+            ? _isTailWhole
+            : isAdopted && (_isTailWhole ? excess <= _lastGap : excess == _lastGap));
         return IsContradicted
             ? $"directory {Store.Directory} in {Store.Disk.Name} ends at offset {State.EndOffset}, "
                 + $"although it was closed at {closed}"
@@ -213,6 +219,7 @@ internal sealed class LogRecovery
             problem = problem is null ? null : $"{_contents.Describe(segment.BaseOffset)} {problem}";
         }
         scan.Release();
+        _lastGap = scan.LastGap;
         State.EndOffset = scan.Expected;
         return problem;
     }
@@ -255,6 +262,7 @@ internal sealed class LogRecovery
         {
             return $"ends at offset {scan.Expected}, but the segment after it begins at {next}";
         }
+        Store.OnGapAllowed(scan.Expected, next);
         segment.Seal(next);
         // Sync the indexes now. Recovery trusts them once the recovery point has passed this segment, but
         // advancing the recovery point syncs only the indexes of the active segment.

@@ -23,6 +23,9 @@ internal sealed class SegmentScan(
     /// <summary>An error message if the scan ended at a valid batch with an unexpected offset.</summary>
     public string? Misplaced { get; private set; }
 
+    /// <summary>The number of offsets that are missing just below the last valid batch.</summary>
+    public long LastGap { get; private set; }
+
     public void Release() => _piece.Release();
 
     /// <summary>
@@ -137,6 +140,8 @@ internal sealed class SegmentScan(
         {
             segment.Aborted!.Add(ended.ToAborted());
         }
+        store.OnGapAllowed(Expected, batch.BaseOffset);
+        LastGap = batch.BaseOffset.Value - Expected.Value;
         _lastEpoch = batch.Epoch;
         Expected = batch.EndOffset;
     }

@@ -12,6 +12,8 @@ internal sealed class LogStore(
 {
     private readonly List<Segment> _segments = [];
     private readonly List<long> _withAborted = [];    // ascending base offsets
+    private readonly IShard _shard = shard;
+    private bool _isGapReported;
 
     public TopicPartition Partition => partition;
 
@@ -55,6 +57,17 @@ internal sealed class LogStore(
 
     /// <summary>Whether compaction may have left a gap just below the offset.</summary>
     public bool MayHaveGap(Offset offset) => Settings.IsCompacted || offset <= LogDir.GapsEnd(partition);
+
+    /// <summary>Reports the first allowed gap that may be a loss. An empty range is no gap.</summary>
+    public void OnGapAllowed(Offset start, Offset end)
+    {
+        if (start < end && !Settings.IsCompacted && !_isGapReported && _shard.Trace.IsListening
+            && end > LogDir.CleanerOffsets.Of(partition))
+        {
+            _isGapReported = true;
+            _shard.Trace.Emit(new LogGapFound(partition, start, end));
+        }
+    }
 
     /// <summary>False if the segment is known to have no `.txnindex` file and to need none.</summary>
     public bool MayHaveAborted(Offset baseOffset) => _withAborted.BinarySearch(baseOffset.Value) >= 0;

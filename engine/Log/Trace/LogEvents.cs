@@ -236,6 +236,20 @@ public readonly record struct MarkerRemoved(TopicPartition Partition, ProducerId
     }
 }
 
+/// <summary>A log has a gap that is allowed, although no compaction of this replica explains it.</summary>
+internal readonly record struct LogGapFound(TopicPartition Partition, Offset Start, Offset End) : ITraceEvent
+{
+    public string Name => "log-gap-found";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("topic", Partition.Topic);
+        fields.Add("partition", Partition.Partition);
+        fields.Add("start", Start.Value);
+        fields.Add("end", End.Value);
+    }
+}
+
 /// <summary>A read found corrupt data. That read fails, but the rest of the log is still served.</summary>
 public readonly record struct LogDamageFound(TopicPartition Partition, string Reason) : ITraceEvent
 {

@@ -47,6 +47,21 @@ public sealed class KafkaDirectoryTests
     }
 
     [Fact]
+    public void A_raised_last_offset_is_not_taken_for_a_gap_of_Kafka()
+    {
+        _bench.Stop();
+        var files = Disk.CopyOf("t-0")!;
+        files.Remove(GapMarker.FileName);
+        files[Segment][(files[Segment].Length / 4 * 3) + 5] = 1;
+        _bench.Crash(CrashKind.Process, _ => Disk.Replace("t-0", files));
+        Assert.NotEqual(ErrorCode.None, FetchError());
+        _bench.Crash(CrashKind.Process);
+
+        Assert.NotEqual(ErrorCode.None, FetchError());
+        Assert.Equal(files[Segment], Disk.Contents($"t-0/{Segment}"));
+    }
+
+    [Fact]
     public void A_gap_that_nothing_explains_leaves_the_log_offline_and_unchanged()
     {
         var files = WithGaps();

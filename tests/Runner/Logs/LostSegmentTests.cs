@@ -35,6 +35,7 @@ public sealed class LostSegmentTests(GoldenDirectories golden) : IClassFixture<G
             }
         }
 
+        Assert.Contains("offsets 92 to ", (await Invocation.Run("log", "verify", _folder.FullName)).Text);
         File.WriteAllText(PathOf("txn-0/gaps-recorded.deleted"), "");
         await Verify(" but the segment before it ends at 92");
     }
