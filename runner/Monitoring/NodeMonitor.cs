@@ -6,7 +6,9 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Testbed.Foundation;
 using Testbed.Net;
+using Testbed.Node.Controller;
 using Testbed.Node.Requests.Monitoring;
+using Testbed.Node.Settings;
 
 namespace Testbed.Runner.Monitoring;
 
@@ -123,18 +125,25 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
     }
 
     /// <summary>Logs each problem that two checks in a row find, which excludes quick restarts.</summary>
-    public async Task Watch(CancellationToken stop)
+    public async Task Watch(NodeSettings settings, CancellationToken stop)
     {
         var logger = log.CreateLogger("node");
         var (seen, told) = (new List<HealthProblem>(), new List<HealthProblem>());
+        var warned = new List<string>();
         using var timer = new PeriodicTimer(CheckPause);
         await using var stopping = stop.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None))
         {
-            if (await Read(isComplete: false) is not { Problems: var now })
+            if (await Read(isComplete: false) is not { Problems: var now, Status.Image: var image })
             {
                 continue;
             }
+            var unapplied = Unapplied(settings, image);
+            foreach (var warning in unapplied.Except(warned))
+            {
+                logger.Say(LogLevel.Warning, "settings", warning);
+            }
+            warned = unapplied;
             foreach (var ended in told.Except(now).ToList())
             {
                 logger.Say(LogLevel.Information, ended.Kind, $"no longer true: {ended.Words}");
@@ -148,4 +157,13 @@ internal sealed class NodeMonitor(NodeLog log, ConsoleLog console) : ITraceListe
             seen = [.. now];
         }
     }
+
+    /// <summary>Kafka or an earlier release may have stored restrictions that this one refuses.</summary>
+    private static List<string> Unapplied(NodeSettings settings, MetadataImage image) =>
+    [
+        .. image.Configs(new(ConfigResourceType.Broker, ""))
+            .SetItems(image.Configs(new(ConfigResourceType.Broker, $"{settings.NodeId.Value}")))
+            .Select(one => ProtectiveSettings.StoredProblem(settings, one.Key, one.Value))
+            .OfType<string>(),
+    ];
 }

@@ -19,6 +19,7 @@ internal sealed class NodeServices : IAsyncDisposable
     private const int AfterFailureSeconds = 30;
 
     private readonly NodeLog _log;
+    private readonly NodeSettings _settings;
     private readonly NodeMonitor _monitor;
     private readonly WebSettings? _webSettings;
     private readonly IDisposable? _export;
@@ -29,7 +30,7 @@ internal sealed class NodeServices : IAsyncDisposable
     /// <exception cref="CommandException">A setting or a variable is invalid.</exception>
     public NodeServices(NodeSettings settings, NodeLog log)
     {
-        (_log, _webSettings) = (log, WebSettings.Read(settings));
+        (_log, _settings, _webSettings) = (log, settings, WebSettings.Read(settings));
         _monitor = new NodeMonitor(log, new ConsoleLog(log)
         {
             DenialsFile = settings.Values.Text(BrokerSettingTable.AuthorizerLog)
@@ -58,7 +59,7 @@ internal sealed class NodeServices : IAsyncDisposable
     public string? OnListening(NodeHost node)
     {
         _monitor.Node = node;
-        _watching = _monitor.Watch(_stop.Token);
+        _watching = _monitor.Watch(_settings, _stop.Token);
         try
         {
             _web = _webSettings is null ? null : WebListener.Bind(_webSettings, _monitor, _log);

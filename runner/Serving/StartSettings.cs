@@ -52,6 +52,7 @@ public sealed class StartSettings(
         {
             var given = Override(file is null ? WithoutFile() : WithFile(file));
             settings = JaasFile.AddTo(ConfigProviders.Resolve(given, environment), environment);
+            settings = [.. settings.Select(HostOverrides.Resolve)];
             problem = null;
             return true;
         }

@@ -23,6 +23,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         [ListenerSecurity.Prefix, "zookeeper.", "config.providers."];
 
     private readonly SortedDictionary<string, string> _kept = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, string> _all = new(StringComparer.Ordinal);
     private readonly List<string> _unused = [];
     private readonly List<string> _unknown = [];    // unknown names that resemble no known name
     private readonly List<string> _ofSecureListeners = [];    // SSL and SASL settings
@@ -35,6 +36,7 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
     {
         foreach (var (name, value) in given)
         {
+            _all[name] = value.Trim();
             if (BrokerSettingTable.Table.TryGet(ListenerPrefix.Remove(name), out var definition))
             {
                 Keep(definition, name, value);
@@ -68,9 +70,10 @@ internal sealed class GivenSettings(List<string> warnings, List<string> errors)
         return _kept;
     }
 
-    /// <summary>Warns about the SSL and SASL settings that no listener uses.</summary>
+    /// <summary>Warns about the SSL and SASL settings that no listener uses, or refuses them.</summary>
     public void WarnAbout(SecuritySettings security)
     {
+        errors.AddRange(ListenerRestrictions.Misspelled(security, _all));
         if (security.Listeners.All(static one => one.Protocol == SecurityProtocol.Plaintext))
         {
             Tell(

@@ -39,6 +39,22 @@ internal static class ListenerRestrictions
             ? $"{change.Name} would apply to no listener; set {ListenerSecurity.Prefix}NAME.{change.Name}"
         : Problem(node.Security, node.ControllerListeners, change);
 
+    /// <summary>
+    /// Finds restrictions that miss their listener by a separator, as when the underscore in the name of a
+    /// KAFKA_ variable has become a dot.
+    /// </summary>
+    public static IEnumerable<string> Misspelled(
+        SecuritySettings security, IReadOnlyDictionary<string, string> given) =>
+        from one in given
+        where Restriction((one.Key, one.Value)) is null || Find(security, one.Key) is null
+        from prefix in security.Listeners.Select(static it => it.Own(""))
+        where !Has(one.Key, prefix) && Has(Dotted(one.Key), Dotted(prefix))
+        let right = prefix + one.Key[prefix.Length..]
+        where !given.ContainsKey(right)
+            && (Restriction((right, one.Value)) ?? ProtectiveSettings.Problem(right, one.Value)) is not null
+        select $"{one.Key} would not be applied; write {right}, or as a variable KAFKA_"
+            + right.Replace("_", "__").Replace("-", "___").Replace('.', '_').ToUpperInvariant();
+
     public static bool IsRequired(string? clientAuth) => clientAuth?.Trim().ToLowerInvariant() is "required";
 
     /// <summary>Whether the setting, without a prefix, limits who may connect or how.</summary>
@@ -58,6 +74,8 @@ internal static class ListenerRestrictions
 
     private static ListenerSecurity? Find(SecuritySettings security, string name) =>
         security.Listeners.FirstOrDefault(it => Has(name, it.Own("")));
+
+    private static string Dotted(string name) => name.Replace('_', '.').Replace('-', '.');
 
     private static bool Has(string name, string prefix) =>
         name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase);

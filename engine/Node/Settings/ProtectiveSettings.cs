@@ -43,6 +43,15 @@ public static class ProtectiveSettings
             : null;
     }
 
+    /// <summary>Returns a warning if a stored dynamic setting is a restriction without effect.</summary>
+    internal static string? StoredProblem(NodeSettings node, string name, string value) =>
+        (Problem(name, value.Trim()) ?? ChangeProblem(name, value)
+            ?? ListenerRestrictions.Problem(node.Security, node.ControllerListeners, (name, value)))
+        is { } problem
+            ? $"a stored dynamic setting is not applied: {problem}. Remove it with testbed configs --alter "
+                + $"--delete-config {name}"
+            : null;
+
     private static string? Consequence(string name, string value) => name switch
     {
         _ when value.Length == 0 => null,
@@ -68,7 +77,7 @@ public static class ProtectiveSettings
     internal static bool IsOfKafka(string className) =>
         className.StartsWith("org.apache.kafka.common.security.", StringComparison.Ordinal);
 
-    /// <summary>Host names are not resolved, so such an entry would limit nothing.</summary>
-    private static bool HasHostName(string entry) =>
+    /// <summary>The engine resolves no host names, so such an entry would limit nothing.</summary>
+    internal static bool HasHostName(string entry) =>
         entry.LastIndexOf(':') is > 0 and var colon && !IpSyntax.IsAddress(entry[..colon].Trim());
 }

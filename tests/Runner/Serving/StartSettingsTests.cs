@@ -18,6 +18,11 @@ public sealed class StartSettingsTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    public void Host_names_in_connection_limits_are_resolved() => Assert.Matches(
+        @"=10\.0\.0\.1:5,.*127\.0\.0\.1:9",
+        Collect(_file, "max.connections.per.ip.overrides=localhost:9,10.0.0.1:5"));
+
+    [Fact]
     public void Without_a_file_there_is_a_broker_to_try() =>
         Assert.Equal(
             "node.id=1 listeners=PLAINTEXT://127.0.0.1:9092 log.dirs=./data "

@@ -31,6 +31,8 @@ public sealed class SecuritySettingsTests
     [InlineData("certificates would not be checked", Own + "ssl.engine.factory.class=a.Strict")]
     [InlineData("in lower case", "listener.name.SASL_SSL.ssl.client.auth=required")]
     [InlineData("as " + Own + "ssl.client.auth", Own + "plain.ssl.client.auth=required")]
+    [InlineData("NAME_SASL__SSL_SSL_CLIENT_AUTH", "listener.name.sasl.ssl.ssl.client.auth=required")]
+    [InlineData("write " + Own + "max.connections", "listener.name.sasl-ssl.max.connections=1")]
     [InlineData("for the whole node", Own + "max.connections.per.ip=1")]
     [InlineData("write ADDRESS:NUMBER", "max.connections.per.ip.overrides=10.0.0.1")]
     [InlineData("would not get their limit", "max.connections.per.ip.overrides=a.example:5")]
@@ -61,6 +63,15 @@ public sealed class SecuritySettingsTests
     [InlineData("ssl.protocol=TLS", "ssl.protocol is a setting of Kafka that Testbed does not have")]
     public void A_setting_without_effect_gets_a_warning(string line, string expected) =>
         Assert.Contains(expected, Assert.Single(Read(line).Warnings));
+
+    [Fact]
+    public void A_stored_restriction_gets_a_warning_only_if_it_is_not_applied()
+    {
+        const string Name = "max.connections.per.ip.overrides";
+
+        Assert.Contains("not applied", ProtectiveSettings.StoredProblem(Read().Settings!, Name, "host:1"));
+        Assert.Null(ProtectiveSettings.StoredProblem(Read().Settings!, Name, "10.0.0.1:1"));
+    }
 
     [Fact]
     public void Lines_of_a_pasted_key_are_not_quoted()
