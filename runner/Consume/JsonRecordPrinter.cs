@@ -43,7 +43,14 @@ public sealed class JsonRecordPrinter(Output output) : IRecordPrinter
         }
         else if (Utf8.IsValid(there.Span))
         {
-            json.WriteString(name, there.Span);
+            // Escaping borrows six times the size of its input.
+            const int PieceBytes = 64 * 1024;
+            json.WritePropertyName(name);
+            for (; there.Length > PieceBytes; there = there[PieceBytes..])
+            {
+                json.WriteStringValueSegment(there.Span[..PieceBytes], isFinalSegment: false);
+            }
+            json.WriteStringValueSegment(there.Span, isFinalSegment: true);
         }
         else
         {

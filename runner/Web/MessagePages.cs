@@ -159,11 +159,14 @@ internal sealed class MessagePages(WebCall call, ClientSession session)
         JsonRecordPrinter.Write(json, topic, partition, record);
     }
 
-    private async Task<MessageScan> BeginWhole() =>
-        await MessageScan.Begin(call, session, RecordPage.RecordsMax) is var scan
-        && scan.Unavailable is [var lost, ..]
+    private async Task<MessageScan> BeginWhole()
+    {
+        var scan = await MessageScan.Begin(call, session, RecordPage.RecordsMax);
+        scan.RecordBytesMax = WebLimits.FetchBytes;    // only a search keeps copies of the JSON
+        return scan.Unavailable is [var lost, ..]
             ? throw new CommandException($"partition {lost} has no leader, so its records would be missing")
             : scan;
+    }
 
     private static object Progress(MessageScan scan, object result) => new
     {

@@ -32,6 +32,8 @@ internal sealed class MessageScan
     private MessageScan(WebCall call, ClientSession session) =>
         (_call, _session, _filter, Topic) = (call, session, new MessageFilter(call), call.Required("topic"));
 
+    public int RecordBytesMax { get; set; } = WebLimits.RecordBytes;
+
     public string Topic { get; }
 
     /// <summary>The partitions that are left out, because they have no leader.</summary>
@@ -125,7 +127,7 @@ internal sealed class MessageScan
         foreach (var index in _ranges.Keys.OrderBy(it => _ranges[it].End - _ranges[it].Next).ToList())
         {
             var decoder = new ScanDecoder(
-                new(Topic, index), _window,
+                new(Topic, index), _window, RecordBytesMax,
                 (offset, it) => (wantsMore = Take(index, offset, it)) && HasTime());
             while (wantsMore && _ranges[index].Next < _ranges[index].End && HasTime())
             {
@@ -143,7 +145,7 @@ internal sealed class MessageScan
             ScannedCount++;
             if (read is null)
             {
-                OnTooLarge(TooLarge("record", index, offset, WebLimits.RecordBytes));
+                OnTooLarge(TooLarge("record", index, offset, RecordBytesMax));
             }
             return read is not { } record || !_filter.IsMatch(record) || take(index, record);
         }

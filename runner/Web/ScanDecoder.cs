@@ -14,9 +14,10 @@ namespace Testbed.Runner.Web;
 /// </summary>
 /// <param name="partition">Names the partition in errors.</param>
 /// <param name="window">Is overwritten with decompressed bytes.</param>
+/// <param name="recordBytesMax">The size of the largest record that is passed on.</param>
 /// <param name="take">Gets each record, or null for one that is too large. Returns false to stop.</param>
 internal sealed class ScanDecoder(
-    TopicPartition partition, ByteBuffer window, Func<long, ConsumedRecord?, bool> take)
+    TopicPartition partition, ByteBuffer window, int recordBytesMax, Func<long, ConsumedRecord?, bool> take)
 {
     /// <summary>An empty header has two bytes in a batch, but many more in memory and in JSON.</summary>
     private const int HeaderBytes = 16;
@@ -51,7 +52,7 @@ internal sealed class ScanDecoder(
     /// <summary>Returns the next offset if the reading stops within the batch; otherwise null.</summary>
     private long? ReadBatch(RecordBatch batch, long next, long end)
     {
-        var reader = new StreamedRecordReader(batch, window, wholeMaxBytes: WebLimits.RecordBytes);
+        var reader = new StreamedRecordReader(batch, window, wholeMaxBytes: recordBytesMax);
         try
         {
             while (reader.TryRead(out var record))
@@ -59,7 +60,7 @@ internal sealed class ScanDecoder(
                 var offset = batch.OffsetOf(record);
                 var fits = !reader.Encoded.IsEmpty
                     && reader.Encoded.Length + ((long)record.Headers.Count * HeaderBytes)
-                        <= WebLimits.RecordBytes;
+                        <= recordBytesMax;
                 if (offset >= end || (offset >= next && !take(offset, fits ? Copy(batch, record) : null)))
                 {
                     return Math.Min(end, offset + 1);

@@ -110,7 +110,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
             ("/api/messages?topic=sink", new string('\n', (16 * MiB) + 1), 413, 16 * MiB),
             ("/api/messages?topic=sink", new string(' ', 3 * MiB), 413, 2 * MiB),
             ("/api/run", new string(' ', 3 * MiB), 413, 2 * MiB),
-            ("/api/export?topic=large-record", null, 422, 2 * MiB),
+            ("/api/export?topic=large-record", null, 422, 4 * MiB),
             ("/api/messages?topic=large-record", null, 200, 2 * MiB),
             ("/api/messages?topic=large-batch", null, 422, 4 * MiB),
         ];
@@ -120,13 +120,15 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
             Assert.Contains($"limit of {limit} bytes", response.Text);
             Assert.Equal(status, response.Status);
         }
+        var exported = JsonNode.Parse(await http.Get("/api/export?topic=exported"))!;
+        Assert.Equal(new string('\0', 4_000_000), (string?)exported["value"]);
     }
 
     private static async Task<SortedDictionary<string, string>> CreateTopics(BrokerProcess broker)
     {
         using var http = new NodeHttp(broker.HttpUrl);
         var ids = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var topic in "sink wide packed escaped tiny large-record large-batch".Split(' '))
+        foreach (var topic in "sink wide packed escaped exported tiny large-record large-batch".Split(' '))
         {
             await http.Post($"/api/topics?name={topic}&partitions={(topic == "wide" ? 60 : 1)}");
             ids[topic] = $"{JsonNode.Parse(await http.Get($"/api/messages?topic={topic}"))!["cursor"]}"
@@ -138,6 +140,7 @@ public sealed class ExtremeHttpRequestTests(ITestOutputHelper output)
         Produce(broker, "wide", 600, new byte[1_000], CompressionType.None);
         Produce(broker, "packed", 150, [.. Enumerable.Repeat((byte)'x', 1_000_000)], CompressionType.Zstd);
         Produce(broker, "escaped", 2, new byte[2_000_000], CompressionType.Gzip);
+        Produce(broker, "exported", 1, new byte[4_000_000], CompressionType.None);
         Produce(broker, "tiny", 50_000, [], CompressionType.Lz4);
         Produce(broker, "large-record", 1, new byte[150 * MiB], CompressionType.Zstd);
         Produce(broker, "large-batch", 1, new byte[5 * MiB], CompressionType.None);
