@@ -61,7 +61,15 @@ public static class CommandLine
         root.Options.OfType<VersionOption>().Single().Recursive = true;    // as in each of Kafka's tools
         var checks = new CommandChecks(root);
         var parsed = root.Parse(args, Parsing);
-        var words = parsed.CommandResult.Children.OfType<ArgumentResult>()
+        if (output.IsKafkaScript
+            && args.Select(it => ShortenedFlags.Expand(it, parsed, Path(parsed))).ToList() is var full
+            && !full.SequenceEqual(args))
+        {
+            return Parse(full, output);
+        }
+        var words = parsed.CommandResult.Children
+            .Where(static it =>
+                it is ArgumentResult or OptionResult { Option.AllowMultipleArgumentsPerToken: true })
             .SelectMany(static argument => argument.Tokens, static (_, token) => token.Value);
         if (RefusedFlags.Mistakes(Path(parsed), words.Concat(parsed.UnmatchedTokens)) is [_, ..] refused)
         {

@@ -37,7 +37,7 @@ internal sealed class ConsumeCommand
         _output = output;
         _target = flags.Settings.Target(flags.Client, parsed);
         _options = ConsumeSettings.OfFetches.Apply(new ConsumerOptions(), _target.Settings);
-        var group = flags.Group(parsed, _target);
+        var group = flags.Group(parsed, _target, output.IsKafkaScript);
         _group = group.GroupId is "" ? null : group;
         _printer = flags.Formatter.Printer(parsed, output);
         _skipsErrors = parsed.GetValue(flags.Formatter.SkipErrors);

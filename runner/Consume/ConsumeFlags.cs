@@ -91,13 +91,19 @@ internal sealed class ConsumeFlags
     }
 
     /// <summary>Returns the group settings. The id is empty if the command joins no group.</summary>
-    public GroupOptions Group(ParseResult parsed, ClusterTarget target)
+    public GroupOptions Group(ParseResult parsed, ClusterTarget target, bool isKafkaScript)
     {
         var group = ConsumeSettings.OfGroups.Apply(ConsumeSettings.NoGroup, target.Settings);
         if (group.GroupId is not ""
             && Array.Find(WithoutGroup, flag => FlagRules.IsGiven(parsed.CommandResult, flag)) is { } other)
         {
             parsed.Warn($"group.id of the file is ignored, because {other.Name} reads without a group");
+            group = group with { GroupId = "" };
+        }
+        if (group.GroupId is not "" && !isKafkaScript
+            && !Settings.Read(parsed.CommandResult).ContainsKey(ConsumeSettings.GroupId))
+        {
+            parsed.Warn($"group.id of the file is ignored; to join that group, add --group {group.GroupId}");
             group = group with { GroupId = "" };
         }
         if (group.GroupId is "" && Settings.Read(parsed.CommandResult).Keys.FirstOrDefault(static name =>

@@ -76,11 +76,10 @@ public sealed record NodeReading(NodeStatus Status)
         }
         if (Own.Offline.Count > 0 && Disks.All(static it => it.OfflineReason is null))
         {
-            yield return new(
-                "replica-offline",
-                $"the files of {ClusterHealth.Named(Own.Offline, NamesMax)} are lost on this broker",
-                "Restore their log directory, or give up their records with testbed leader-election "
-                    + "--election-type unclean");
+            foreach (var problem in Own.OfflineProblems(NamesMax))
+            {
+                yield return problem;
+            }
         }
         if (Status.HasLostItsVote)
         {

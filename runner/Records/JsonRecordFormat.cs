@@ -42,7 +42,9 @@ public sealed class JsonRecordFormat(string topic) : IRecordFormat
     {
         if (!Utf8.IsValid(line.Span))
         {
-            throw new CommandException($"line {number} is not UTF-8; {TextFile.Advice}");
+            throw new CommandException($"line {number} is not UTF-8; {TextFile.Advice}. Do not convert "
+                + "binary data, as from kcat -J: give it as keyBase64 or valueBase64, as testbed consume "
+                + "--json does");
         }
         try
         {

@@ -46,6 +46,7 @@ public sealed class PropertyFlag
     internal static KeyValuePair<string, string> Split(string text) =>
         text.Split('=', 2) is [[_, ..] name, var value]
             ? KeyValuePair.Create(name.Trim(), value)
+            : text is ['-', '-', ..] ? throw new CommandException($"there is no flag {text}", ExitCode.Usage)
             : throw new CommandException("a setting lacks its name or '=': write name=value", ExitCode.Usage);
 
     /// <summary>The value given last for a name, or null.</summary>

@@ -21,6 +21,8 @@ internal static class ClientErrors
         + "Is it running, and does --bootstrap-server name it?"
         + (detail is Closed or "the connection was lost"
             ? " If its listener uses TLS or SASL, set security.protocol in a file for --command-config."
+            : detail is null || detail.EndsWith(" in time", StringComparison.Ordinal)
+            ? " A starting broker answers only once a majority of its controllers runs; its log tells."
             : ""));
 
     /// <summary>Creates the failure for an admin request that got no response or a top-level error.</summary>

@@ -31,6 +31,10 @@ internal static class RefusedFlags
         ("log dump", "--skip-record-metadata", "select fields from the output of --json"),
     ];
 
+    public static IEnumerable<string> Of(string command) => All
+        .Where(row => row.Command is "" || row.Command == command)
+        .SelectMany(static row => row.Flags.Split(' '));
+
     /// <summary>Returns a message for each such flag among the arguments that were not understood.</summary>
     public static List<string> Mistakes(string command, IEnumerable<string> unmatched) =>
     [

@@ -48,6 +48,7 @@ public sealed class Utf8StreamTests
         byte[] line = [.. "{\"value\":\"gr"u8, 0xF6, .. "sse\"}"u8];
         var error = Assert.Throws<CommandException>(() => new JsonRecordFormat("t").Read(line, 3));
         Assert.StartsWith("line 3 is not UTF-8; save it as UTF-8, or convert it", error.Message);
+        Assert.Contains("valueBase64", error.Message);
         error = Assert.Throws<CommandException>(
             () => new JsonRecordFormat("t").Read("{\"value\":\"\\ud800\"}"u8.ToArray(), 3));
         Assert.Equal("line 3: a \\u escape is an unpaired surrogate", error.Message);

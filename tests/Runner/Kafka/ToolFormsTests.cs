@@ -1,4 +1,5 @@
 using System.Linq;
+using System.Text.Json;
 using System.Threading.Tasks;
 using Testbed.Runner;
 using Xunit;
@@ -9,6 +10,37 @@ namespace Testbed.Tests.Runner;
 public sealed class ToolFormsTests(OwnCluster cluster) : IClassFixture<OwnCluster>
 {
     private const string ReadAll = "--from-beginning --exit-at-end";
+
+    [Fact]
+    public async Task Kafka_scripts_accept_unambiguous_short_forms()
+    {
+        Assert.Equal(ExitCode.Ok, (await Run("-list --excl")).ExitCode);
+        Assert.Equal(ExitCode.Usage, (await Run("--del --topic t")).ExitCode);
+
+        Task<Invocation> Run(string flags) =>
+            Invocation.RunAsKafkaScript($"topics {flags} --bootstrap-server {cluster.Address}");
+    }
+
+    [Theory]
+    [InlineData("--print-metrics", "--print-metrics is not supported")]
+    [InlineData("--other", "--other")]
+    public async Task A_flag_after_a_list_of_settings_is_named(string flag, string expected)
+    {
+        const string Line = "perf produce --topic t --num-records 1 --record-size 1 --producer-props acks=1";
+
+        Assert.Contains(expected, (await cluster.Run($"{Line} {flag}")).Error);
+    }
+
+    [Fact]
+    public async Task A_long_text_keeps_its_characters_in_JSON()
+    {
+        var text = string.Concat(Enumerable.Repeat("\u20ac\"\U0001F600a", 70_000));
+        await cluster.Succeed("produce --topic long", text);
+
+        var read = await Until($"consume --topic long {ReadAll} --json");
+
+        Assert.Equal(text, JsonElement.Parse(read.Text).GetProperty("value").GetString());
+    }
 
     [Fact]
     public async Task Headers_and_nulls_are_read_as_by_Kafka()
@@ -43,8 +75,13 @@ public sealed class ToolFormsTests(OwnCluster cluster) : IClassFixture<OwnCluste
         await cluster.Succeed("groups --reset-offsets --group peek --topic peek --to-offset 2 --execute");
         var file = cluster.Save("group.id=peek\ngroup.protocol=consumer\nenable.auto.commit=false");
 
-        var read = await cluster.Succeed($"consume --topic peek --max-messages 1 --consumer.config {file}");
+        var line = $"consume --topic peek --from-beginning --max-messages 1 --consumer.config {file}";
 
+        var alone = await cluster.Succeed(line);
+        var read = await Invocation.RunAsKafkaScript($"{line} --bootstrap-server {cluster.Address}");
+
+        Assert.Equal("0\n", alone.Text);
+        Assert.Contains("add --group peek", alone.Error);
         Assert.Equal(("2\n", "peek,0,2\n"), (read.Text, await Offsets("peek")));
     }
 

@@ -22,13 +22,19 @@ internal sealed record Invocation(int ExitCode, byte[] Bytes, string Error)
     /// <param name="input">The program's standard input.</param>
     /// <param name="stop">Stands for Ctrl-C.</param>
     /// <param name="args">The command line.</param>
-    public static async Task<Invocation> RunWith(
-        Stream input, CancellationToken stop, params string[] args)
+    public static Task<Invocation> RunWith(Stream input, CancellationToken stop, params string[] args) =>
+        Invoke(input, args, isKafkaScript: false, stop);
+
+    public static Task<Invocation> RunAsKafkaScript(string line) =>
+        Invoke(Stream.Null, line.Split(' '), isKafkaScript: true, CancellationToken.None);
+
+    private static async Task<Invocation> Invoke(
+        Stream input, string[] args, bool isKafkaScript, CancellationToken stop)
     {
         using var printed = new MemoryStream();
         using var error = new StringWriter();
         int exitCode;
-        using (var output = new Output(input, printed, error))
+        using (var output = new Output(input, printed, error) { IsKafkaScript = isKafkaScript })
         {
             exitCode = await CommandLine.Run(args, output, stop);
         }
