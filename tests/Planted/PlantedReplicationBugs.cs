@@ -130,8 +130,8 @@ internal static class PlantedReplicationBugs
         new("recovery-point-above-cut", ["S14"], [
             new(
                 "engine/Log/Deleting/LogTruncation.cs",
-                "if (points.Of(log.Partition) <= target)",
-                "if (points.Of(log.Partition) <= target || target > Offset.Zero)"),
+                "if (!points.MayBeAbove(log.Partition, target))",
+                "if (!points.MayBeAbove(log.Partition, target) || target > Offset.Zero)"),
         ]) { Replicas = Most },
 
         // A leader that loses its leadership acknowledges its pending produce requests (Redpanda #3003).

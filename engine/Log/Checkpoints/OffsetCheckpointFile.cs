@@ -17,6 +17,7 @@ public sealed class OffsetCheckpointFile
     private readonly Action<string> _fail;
     private readonly CheckpointWriter _writer;
     private bool _isChanged;    // an offset changed since the last write was requested
+    private bool _isUnread;     // the file may have entries that are not in memory
 
     /// <param name="shard">The shard that owns the file.</param>
     /// <param name="disk">The disk of the log directory.</param>
@@ -44,6 +45,7 @@ public sealed class OffsetCheckpointFile
         }
         if (status != IoStatus.Ok)
         {
+            _isUnread = status != IoStatus.NotFound;
             return status;
         }
         if (text!.Length == 0)
@@ -67,6 +69,13 @@ public sealed class OffsetCheckpointFile
     /// <summary>Returns the partition's offset, or null if it has no entry.</summary>
     public Offset? Find(TopicPartition partition) =>
         _offsets.TryGetValue(partition, out var offset) ? offset : null;
+
+    /// <summary>Whether the next start might read a higher offset for the partition.</summary>
+    internal bool MayBeAbove(TopicPartition partition, Offset offset) => _isUnread || Of(partition) > offset;
+
+    /// <summary>Like <see cref="Save"/>, but never raises the offset.</summary>
+    internal EngineTask<bool> SaveAtMost(TopicPartition partition, Offset offset) =>
+        Save(partition, Offset.Min(Of(partition), offset));
 
     /// <summary>Sets the offset in memory. The next write saves it.</summary>
     public void Set(TopicPartition partition, Offset offset)
@@ -112,7 +121,7 @@ public sealed class OffsetCheckpointFile
     /// <summary>Durably removes the entry of one partition.</summary>
     public async EngineTask Forget(TopicPartition partition)
     {
-        if (_offsets.Remove(partition))
+        if (_offsets.Remove(partition) || _isUnread)
         {
             await WriteNow();
         }
@@ -122,6 +131,7 @@ public sealed class OffsetCheckpointFile
     {
         _isChanged = false;
         var isWritten = await _writer.Write();
+        _isUnread &= !isWritten;
         if (!isWritten)
         {
             _fail($"{_disk.Name}/{_name} cannot be written");

@@ -123,16 +123,16 @@ internal sealed class LogTruncation(IShard shard, PartitionLog log, LogWriter wr
     {
         log.LowerRecoveryPoint(target);
         var cleaned = log.LogDir.CleanerOffsets;
-        if (cleaned.Of(log.Partition) > target && !await cleaned.Save(log.Partition, target))
+        if (cleaned.MayBeAbove(log.Partition, target) && !await cleaned.SaveAtMost(log.Partition, target))
         {
             return IoStatus.Failed;
         }
         var points = log.LogDir.RecoveryPoints;
-        if (points.Of(log.Partition) <= target)
+        if (!points.MayBeAbove(log.Partition, target))
         {
             return IoStatus.Ok;
         }
-        return await points.Save(log.Partition, target) ? IoStatus.Ok : IoStatus.Failed;
+        return await points.SaveAtMost(log.Partition, target) ? IoStatus.Ok : IoStatus.Failed;
     }
 
     /// <summary>Deletes the segments from <paramref name="index"/> on, newest first.</summary>
