@@ -44,7 +44,7 @@ internal static class ListenerRestrictions
     /// KAFKA_ variable has become a dot.
     /// </summary>
     public static IEnumerable<string> Misspelled(
-        SecuritySettings security, IReadOnlyDictionary<string, string> given) =>
+        SecuritySettings security, SortedDictionary<string, string> given) =>
         from one in given
         where Restriction((one.Key, one.Value)) is null || Find(security, one.Key) is null
         from prefix in security.Listeners.Select(static it => it.Own(""))
