@@ -38,7 +38,22 @@ internal static class ProjectArrows
         return [.. extra, .. missing, .. loaded];
     }
 
-    private static IEnumerable<string> OfTests(ProjectFile project) => project.RefersTo
-        .Where(folder => Room.All.All(room => room.Folder != folder) && !SharedByTests.Contains(folder))
-        .Select(folder => $"{project.Folder} -> {folder}: a test refers to rooms, not to other tests");
+    private static IEnumerable<string> OfTests(ProjectFile project)
+    {
+        if (TestProjectOf(project.Folder) is { } owner)
+        {
+            return project.RefersTo.Where(folder => TestProjectOf(folder) != owner).Select(
+                folder => $"{project.Folder} -> {folder}: a program under test knows nothing of Testbed");
+        }
+        return project.RefersTo
+            .Where(folder => Room.All.All(room => room.Folder != folder) && !SharedByTests.Contains(folder))
+            .Where(folder => TestProjectOf(folder) != project.Folder)
+            .Select(folder => $"{project.Folder} -> {folder}: a test refers to rooms, not to other tests");
+    }
+
+    /// <summary>
+    /// A project in a subfolder of a test project is a program under test. Returns null for other projects.
+    /// </summary>
+    private static string? TestProjectOf(string folder) =>
+        folder.Split('/') is ["tests", var name, _] ? $"tests/{name}" : null;
 }

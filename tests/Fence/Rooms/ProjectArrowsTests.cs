@@ -31,6 +31,14 @@ public class ProjectArrowsTests
         "tests/Net",
         "../Engine/Testbed.Tests.Engine.csproj",
         "tests/Net -> tests/Engine: a test refers to rooms, not to other tests")]
+    [InlineData(
+        "tests/Net",
+        "../Examples/Shop/Shop.csproj",
+        "tests/Net -> tests/Examples/Shop: a test refers to rooms, not to other tests")]
+    [InlineData(
+        "tests/Examples/Shop",
+        "../../../sim/Testbed.Sim.csproj",
+        "tests/Examples/Shop -> sim: a program under test knows nothing of Testbed")]
     public void A_wrong_arrow_is_noticed(string folder, string include, string violation)
     {
         var planted = ProjectFile.Parse(

@@ -1,0 +1,9 @@
+using Streamiz.Kafka.Net;
+
+namespace Analytics;
+
+internal interface IStreamJob
+{
+    /// <summary>Adds the job's sources, operators and sinks.</summary>
+    void Define(StreamBuilder builder);
+}

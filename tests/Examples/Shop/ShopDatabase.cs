@@ -1,0 +1,22 @@
+using Microsoft.EntityFrameworkCore;
+
+namespace Shop;
+
+internal sealed class ShopDatabase(DbContextOptions<ShopDatabase> options) : DbContext(options)
+{
+    public DbSet<Order> Orders => Set<Order>();
+
+    public DbSet<OutboxMessage> Outbox => Set<OutboxMessage>();
+
+    protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+        modelBuilder.Entity<Order>().Property(order => order.Id).ValueGeneratedNever();
+}
+
+/// <summary>The client chooses the id, so that it can repeat a request.</summary>
+public sealed record Order(int Id, int Count);
+
+/// <summary>A record that is not yet known to be in Kafka.</summary>
+internal sealed record OutboxMessage(string Topic, int Key, string Value)
+{
+    public long Id { get; init; }
+}
