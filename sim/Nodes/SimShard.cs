@@ -49,6 +49,9 @@ public sealed class SimShard : IShard
         }
     }
 
+    /// <summary>Called when the shard has crashed.</summary>
+    internal Action? Died { get; set; }
+
     public ShardId Id { get; }
 
     /// <summary>The number of this start of the node, counted from 1.</summary>
@@ -185,6 +188,7 @@ public sealed class SimShard : IShard
         IsAlive = false;
         _network.Die(kind);
         _networkShards.Clear();
+        Died?.Invoke();
         return World.DropEventsOf(this);
     }
 }

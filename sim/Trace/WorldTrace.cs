@@ -96,6 +96,15 @@ public sealed class WorldTrace
         }
     }
 
+    /// <summary>Like a fact, but outside the hash: for text that may name paths or stack frames.</summary>
+    internal void Remark<T>(NodeId node, in T happened)
+        where T : struct, ITraceEvent
+    {
+        Print(node, in happened, TraceDetail.Facts);
+        ITraceEvent boxed = happened;
+        _oracles.ForEach(oracle => oracle(_world, node, _world.Now, boxed));
+    }
+
     /// <summary>Hashes and prints a disk or network operation. Oracles do not see it.</summary>
     internal void Operation<T>(NodeId node, in T happened)
         where T : struct, ITraceEvent => Note(node, in happened, TraceDetail.Operations);
@@ -189,6 +198,12 @@ public sealed class WorldTrace
         Hash.Add(node.Value);
         Hash.Add(happened.Name.AsSpan());
         happened.Describe(Hash);
+        Print(node, in happened, detail);
+    }
+
+    private void Print<T>(NodeId node, in T happened, TraceDetail detail)
+        where T : struct, ITraceEvent
+    {
         if (_reader is not null && _detail >= detail)
         {
             _line.Begin(_world.Now, node, happened.Name);

@@ -16,6 +16,8 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 public sealed class ClusterScenario
 {
+    private static readonly Type[] Results = [typeof(void), typeof(bool), typeof(Task), typeof(Task<bool>)];
+
     private readonly Type _type;
     private readonly MethodInfo _method;
 
@@ -30,12 +32,11 @@ public sealed class ClusterScenario
             && one.GetParameters().Any(
                 static parameter => parameter.ParameterType == typeof(SimulatedCluster)))
             ?? throw new PlanException($"{type} has no method {method} with a SimulatedCluster parameter.");
-        if ((_method.ReturnType != typeof(void) && _method.ReturnType != typeof(bool))
-            || _method.IsDefined(typeof(AsyncStateMachineAttribute)))
+        if (!Results.Contains(_method.ReturnType)
+            || (_method.ReturnType == typeof(void) && _method.IsDefined(typeof(AsyncStateMachineAttribute))))
         {
             throw new PlanException(
-                $"{method} must return void or bool, and must not be async. "
-                    + "Run asynchronous code with cluster.Call.");
+                $"{method} must return void, bool, Task or Task<bool>, and must not be async void.");
         }
         Settings = ScenarioSettings.Of(_method);
     }
@@ -77,7 +78,12 @@ public sealed class ClusterScenario
         return new ScenarioRun(
             ScenarioDraw.Complete(plan),
             choice,
-            cluster => Invoke(inputs.Generate(plan.Seed, recipe, cluster)));
+            _method.ReturnType.IsAssignableTo(typeof(Task)) ? OnFiber : Test);
+
+        void Test(SimulatedCluster cluster) => Invoke(inputs.Generate(plan.Seed, recipe, cluster));
+
+        void OnFiber(SimulatedCluster cluster) =>
+            cluster.Scenario.RunOnFiber(cluster.Machine.Host.Process, () => Test(cluster));
     }
 
     private void Invoke(object?[] arguments)
@@ -87,7 +93,9 @@ public sealed class ClusterScenario
         CallLifetime(instance, "IAsyncLifetime", "InitializeAsync");
         try
         {
-            if (_method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null) is false)
+            var result = _method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+            (result as Task)?.GetAwaiter().GetResult();
+            if (result is false || (_method.ReturnType == typeof(Task<bool>) && !((Task<bool>)result!).Result))
             {
                 throw new ClusterPropertyException("The property returned false.", null);
             }

@@ -38,6 +38,10 @@ public sealed class SimulatedCluster
     public DateTimeOffset UtcNow =>
         DateTimeOffset.FromUnixTimeMilliseconds(_run.World.Options.StartWallMs) + Elapsed;
 
+    internal ScenarioRun Scenario => _run;
+
+    internal TestMachine Machine => _machine;
+
     /// <summary>
     /// Adds a service on a new machine. It starts when the test next lets time pass. Call this once for each
     /// instance, and create the service's memory inside <paramref name="main"/>, so that a crash loses it.

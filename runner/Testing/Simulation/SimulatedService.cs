@@ -34,6 +34,10 @@ public sealed class SimulatedService
 
     internal ServiceHost? Host { get; private set; }
 
+    internal ScenarioRun Run => _run;
+
+    internal NodeId Machine => _machine;
+
     /// <summary>True if the service is down and will start again by itself.</summary>
     internal bool IsAwaited => _isWanted && !IsRunning;
 
@@ -64,7 +68,11 @@ public sealed class SimulatedService
     }
 
     /// <summary>Starts a service again that was killed or stopped, or that has returned.</summary>
-    public void Start() => _isWanted = true;
+    public void Start()
+    {
+        _isWanted = true;
+        _run.LaunchAtNextWait();
+    }
 
     /// <summary>Starts the process if it should run and its machine is up.</summary>
     internal void LaunchIfDue()
@@ -75,6 +83,7 @@ public sealed class SimulatedService
         }
         StartCount++;
         var host = Host = new ServiceHost(new ServiceProcess(Name, shard, _run.Scheduler, OnException), _run);
+        host.Process.Program = new ProgramProcess(host);
         host.Process.Spawn(() => _ = RunMain(host));
     }
 

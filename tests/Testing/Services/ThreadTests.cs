@@ -28,6 +28,16 @@ public sealed class ThreadTests
             await Task.Run(() => host.Sleep(Second / 2)).ConfigureAwait(false);
         },
         ["blocking on a task"] = static async host => Task.Delay(Second, host.Time).GetAwaiter().GetResult(),
+        ["blocking on the pool"] = static host => Task.Run(() =>
+        {
+            Task.Run(() => host.Sleep(Second / 2)).Wait();
+            Parallel.Invoke(() => host.Sleep(Second / 2), () => host.Sleep(Second / 2));
+        }),
+        ["a stall in real time"] = static async host =>
+        {
+            Thread.Sleep(Second / 2);
+            host.Sleep(Second);
+        },
         ["blocking with a timeout"] = static async host => host.Stopping.WaitHandle.WaitOne(Second),
         ["semaphore"] = static async host =>
         {
@@ -69,7 +79,11 @@ public sealed class ThreadTests
     private static readonly Dictionary<string, Func<ServiceHost, Task>> Escapes = new()
     {
         ["real timer"] = static async _ => await Task.Delay(Second),
-        ["slept in real time"] = static async _ => Thread.Sleep(Second * 10),
+        ["slept in real time"] = static async host =>
+        {
+            host.Process.Scheduler.SleptMs = host.Process.Scheduler.HangMs;
+            Thread.Sleep(Timeout.Infinite);
+        },
         ["real socket"] = static async _ =>
         {
             using var listener = new System.Net.Sockets.TcpListener(System.Net.IPAddress.Loopback, 0);

@@ -24,9 +24,12 @@ internal sealed class ScenarioRun : IPlanRun
     private readonly Action<SimulatedCluster> _test;
     private readonly List<SimulatedService> _services = [];
     private readonly Queue<string> _lines = new();
+    private readonly List<object> _parts = [];
     private readonly int _machineCount;
     private FiberScheduler? _scheduler;
     private Instant _until = Instant.Never;
+    private ServiceProcess? _testProcess;    // set if the test runs on a fiber
+    private Instant _testWakesAt;
     private int _launchedCount;    // the services that the test has let start
 
     public ScenarioRun(Plan plan, IEventChoice? choice, Action<SimulatedCluster> test)
@@ -53,6 +56,8 @@ internal sealed class ScenarioRun : IPlanRun
 
     public IReadOnlyList<SimulatedService> Services => _services;
 
+    public bool RunsPrograms { get; set; }
+
     /// <summary>The exception of the test or of a service that failed the run, if any.</summary>
     public Exception? Error { get; private set; }
 
@@ -63,6 +68,8 @@ internal sealed class ScenarioRun : IPlanRun
     public IEnumerable<EnginePartition> Partitions => _stage.Oracles.NewestMetadata.Topics.SelectMany(
         static topic =>
             topic.Partitions.Select(partition => new EnginePartition(topic.Name, partition.Index)));
+
+    private bool IsOnTestFiber => Fiber.Current is { } fiber && fiber.Process == _testProcess;
 
     private bool AreBrokersUp =>
         World.Nodes.All(static node => node.Id.Value >= ScenarioPlan.FirstMachine || node.View is not null);
@@ -89,7 +96,55 @@ internal sealed class ScenarioRun : IPlanRun
         }
         Scheduler.CanContinue();
         Scheduler.End();
+        _parts.OfType<IDisposable>().ToList().ForEach(static part => part.Dispose());
         return World.Report();
+    }
+
+    /// <summary>Returns the run's only object of a type. A disposable one is disposed after the run.</summary>
+    public T Part<T>(Func<T> create)
+        where T : class
+    {
+        if (_parts.OfType<T>().FirstOrDefault() is not { } part)
+        {
+            _parts.Add(part = create());
+        }
+        return part;
+    }
+
+    /// <summary>Runs a test on a fiber, so that each of its waits lets virtual time pass.</summary>
+    public void RunOnFiber(ServiceProcess process, Action test)
+    {
+        (_testProcess, var isDone) = (process, false);
+        process.Spawn(() =>
+        {
+            test();
+            isDone = true;
+        });
+        while (!isDone)
+        {
+            var limit = Instant.Max(_testWakesAt, HealsAt).PlusMs(2 * PatienceMs);
+            if (World.Now >= limit)
+            {
+                var words = $"the test has awaited tasks for {2 * PatienceMs / 60_000} minutes after the last "
+                    + "fault. If it should wait that long, use RunFor";
+                World.Fail(new BrokenPromise(ScenarioPromises.Finishes, words), NodeId.None);
+            }
+            World.RunWhile(() => !isDone, Instant.Min(limit, _until));
+            if (!isDone)
+            {
+                Advance(limit);
+            }
+            ThrowIfEnded();
+        }
+    }
+
+    /// <summary>A test on a fiber can let time pass without a call of the cluster.</summary>
+    public void LaunchAtNextWait()
+    {
+        if (_testProcess is not null)
+        {
+            World.At(World.Now, LaunchServices);
+        }
     }
 
     public SimulatedService AddService(string name, Func<ServiceHost, Task> main)
@@ -110,6 +165,7 @@ internal sealed class ScenarioRun : IPlanRun
         {
             World.AddNode(machine, OnBoot);
         }
+        LaunchAtNextWait();
         return _services[^1];
     }
 
@@ -123,7 +179,15 @@ internal sealed class ScenarioRun : IPlanRun
     public void Advance(Instant to)
     {
         BeginSteps();
-        World.RunUntil(Instant.Min(to, _until));
+        if (IsOnTestFiber)
+        {
+            _testWakesAt = to;
+            _testProcess!.WaitUntil(static () => false, Math.Max(0, to.MsSince(World.Now)));
+        }
+        else
+        {
+            World.RunUntil(Instant.Min(to, _until));
+        }
         ThrowIfEnded();
     }
 
@@ -136,7 +200,12 @@ internal sealed class ScenarioRun : IPlanRun
     {
         var limit = Instant.Max(World.Now, HealsAt).PlusMs(PatienceMs);
         BeginSteps();
-        if (checkMs == 0)
+        if (checkMs == 0 && IsOnTestFiber)
+        {
+            _testWakesAt = World.Now;
+            _testProcess!.WaitUntil(() => reason() is null, limit.MsSince(World.Now));
+        }
+        else if (checkMs == 0)
         {
             World.RunWhile(() => reason() is not null, Instant.Min(limit, _until));
         }
@@ -161,7 +230,14 @@ internal sealed class ScenarioRun : IPlanRun
 
     public void Log(ServiceProcess process, string line)
     {
-        process.Shard.Trace.Emit(new ServiceLogged(process.Name, line));
+        if (process.Program?.Entry is null && _testProcess is null)
+        {
+            process.Shard.Trace.Emit(new ServiceLogged(process.Name, line));
+        }
+        else
+        {
+            World.Trace.Remark(process.Shard.Id.Node, new ServiceLogged(process.Name, line));
+        }
         _lines.Enqueue($"{World.Now} s  {process.Name}: {line}");
         if (_lines.Count > LinesKept)
         {
@@ -194,7 +270,7 @@ internal sealed class ScenarioRun : IPlanRun
 
     private void BeginSteps()
     {
-        if (Fiber.Current is not null || Scheduler.IsOver || !Scheduler.IsUnderControl)
+        if ((Fiber.Current is not null && !IsOnTestFiber) || Scheduler.IsOver || !Scheduler.IsUnderControl)
         {
             throw new InvalidOperationException("Only the test's own thread may use the simulated cluster.");
         }

@@ -30,7 +30,10 @@ internal sealed class TestMachine
         var options = new NodeOptions { WallOffsetMs = 0, DriftPpm = 0 };
         var node = run.World.AddNode(new NodeId(Id), static _ => { }, options);
         _host = new ServiceHost(new ServiceProcess("the test", node.Shard!, run.Scheduler, OnException), run);
+        _host.Process.Program = new ProgramProcess(_host);
     }
+
+    public ServiceHost Host => _host;
 
     /// <summary>The number of inputs that are not stored yet.</summary>
     public int UnstoredCount { get; private set; }

@@ -1,7 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Threading;
+using Testbed.Foundation;
 
 namespace Testbed.Testing.Simulation;
 
@@ -13,10 +15,8 @@ namespace Testbed.Testing.Simulation;
 [SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
 internal sealed class Fiber
 {
-    private const int PollMs = 20;
-    private const int SleepMsMax = 200;
-    private const int ArrivalMsMax = 5_000;
-    private const int BusyMsMax = 30_000;
+    // A thread that spins before a wait looks asleep too, but not for so many polls in a row.
+    private const int SleepPollsMin = 10;
 
     [ThreadStatic]
     private static Fiber? _current;
@@ -50,6 +50,18 @@ internal sealed class Fiber
     /// <summary>True once the fiber was interrupted, to learn where it sleeps.</summary>
     public bool IsInterrupted { get; private set; }
 
+    /// <summary>True for a task, which a real thread pool could run before or after other tasks.</summary>
+    public bool IsTask { get; init; }
+
+    /// <summary>The end of the blocking wait that rewritten code has last begun.</summary>
+    public Instant? Deadline { get; set; }
+
+    /// <summary>The locks that rewritten code has entered. It may have left them since.</summary>
+    public List<object> Locks => field ??= [];
+
+    /// <summary>How many exceptions the fiber has been given or has caught after the run.</summary>
+    public int UnwindCount { get; set; }
+
     public bool IsPooled => _poolName is not null;
 
     /// <summary>False once it has ended, and for a body that has not started and can be dropped.</summary>
@@ -71,6 +83,32 @@ internal sealed class Fiber
         }
     }
 
+    /// <summary>Runs code that uses real threads and locks, and whose result does not depend on them.</summary>
+    public static T Outside<T>(Func<T> code)
+    {
+        if (Current is not { } fiber)
+        {
+            return code();
+        }
+        var (result, wasInRealWait) = (default(T), fiber.IsInRealWait);
+        ExecutionContext.Run(fiber.Process.Scheduler.CleanContext, RunDetached, null);
+        return result!;
+
+        void RunDetached(object? state)
+        {
+            SynchronizationContext.SetSynchronizationContext(null);
+            (_current, fiber.IsInRealWait) = (null, true);
+            try
+            {
+                result = code();
+            }
+            finally
+            {
+                (_current, fiber.IsInRealWait) = (fiber, wasInRealWait);
+            }
+        }
+    }
+
     /// <summary>Lets the fiber run until it yields or ends. Returns why it did neither, or null.</summary>
     public string? Run()
     {
@@ -83,18 +121,14 @@ internal sealed class Fiber
         {
             _turn.Release();
         }
-        var watch = Stopwatch.StartNew();
-        var (spin, awakeAtMs) = (default(SpinWait), 0L);
-        while (!_yielded.Wait(IsPooled ? 0 : PollMs) && !(IsPooled && HasEnded))
+        var problem = AwaitTurnEnd();
+        if (IsPooled && HasEnded)
         {
-            spin.SpinOnce(sleep1Threshold: 1_000);
-            awakeAtMs = IsAsleep ? awakeAtMs : watch.ElapsedMilliseconds;
-            if (!Debugger.IsAttached && Stall(watch.ElapsedMilliseconds, awakeAtMs) is { } problem)
-            {
-                return problem;
-            }
+            // The idle pool thread still refers to this fiber, and must not keep the run in memory.
+            (_hasEnded, Process) = (true, null!);
+            Locks.Clear();
         }
-        return null;
+        return problem;
     }
 
     /// <summary>Called on the fiber's thread. Returns when the simulator gives it the next turn.</summary>
@@ -108,22 +142,31 @@ internal sealed class Fiber
     private bool IsAsleep =>
         !IsInRealWait && _thread?.ThreadState.HasFlag(System.Threading.ThreadState.WaitSleepJoin) == true;
 
-    private string? Stall(long elapsedMs, long awakeAtMs)
+    private string? AwaitTurnEnd()
     {
-        if (elapsedMs - awakeAtMs > SleepMsMax && !IsInterrupted)
+        var (patience, spin, sleepPolls, scheduler) = (new Patience(), default(SpinWait), 0, Process.Scheduler);
+        while (!_yielded.Wait(IsPooled ? 0 : Patience.PollMs) && !(IsPooled && HasEnded))
         {
-            IsInterrupted = true;
-            _thread!.Interrupt();
+            spin.SpinOnce(sleep1Threshold: 1_000);
+            var isAsleep = IsAsleep;
+            if (Debugger.IsAttached || !patience.Poll(isIdle: false))
+            {
+                continue;
+            }
+            sleepPolls = isAsleep ? sleepPolls + 1 : 0;
+            scheduler.SleptMs += sleepPolls >= SleepPollsMin ? Patience.PollMs : 0;
+            if (sleepPolls >= SleepPollsMin && scheduler.SleptMs > scheduler.HangMs / 2 && !IsInterrupted)
+            {
+                IsInterrupted = true;
+                _thread!.Interrupt();
+            }
+            else if (patience.SpentMs > scheduler.HangMs)
+            {
+                return $"ran for {scheduler.HangMs / 1_000} s of real time without waiting. No other code runs "
+                    + "meanwhile, so a loop that spins never ends. Wait for a task or a delay instead.";
+            }
         }
-        if (IsPooled && _thread is null && elapsedMs > ArrivalMsMax && ThreadPool.PendingWorkItemCount == 0)
-        {
-            return "blocked a pool thread on a task, which that thread then ran by itself. Await the task "
-                + "instead of calling Wait or Result, and use loops instead of Parallel.";
-        }
-        return elapsedMs > BusyMsMax
-            ? $"ran for {BusyMsMax / 1_000} s of real time without waiting. No other code runs meanwhile, so "
-                + "a loop that spins or sleeps never ends. Await a task or Task.Delay with host.Time instead."
-            : null;
+        return null;
     }
 
     private void WaitForTurn()
@@ -143,6 +186,7 @@ internal sealed class Fiber
         }
         finally
         {
+            _current = null;    // an idle thread must not keep the run in memory
             SynchronizationContext.SetSynchronizationContext(null);
             _hasEnded = true;
             _yielded.Release();

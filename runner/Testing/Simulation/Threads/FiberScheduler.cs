@@ -10,7 +10,8 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Passes control between the simulator and the fibers of one run. Fibers run in the order in which they
-/// became ready, inside an event of their machine. Virtual time stands still meanwhile.
+/// became ready or in one that the seed chooses, inside an event of their machine. Virtual time stands still
+/// meanwhile.
 /// </summary>
 internal sealed class FiberScheduler
 {
@@ -48,6 +49,20 @@ internal sealed class FiberScheduler
     public bool IsUnderControl =>
         Environment.CurrentManagedThreadId == _thread || Fiber.Current?.Process.Scheduler == this;
 
+    /// <summary>True to let the seed choose which of a service's ready tasks runs next.</summary>
+    public bool ShufflesTasks { get; set; }
+
+    /// <summary>A turn hangs after this time, as <see cref="Patience"/> counts it.</summary>
+    public int HangMs { get; set; } = 30_000;
+
+    /// <summary>How long fibers have slept in real time. Half of <see cref="HangMs"/> is a hang too.</summary>
+    public long SleptMs { get; set; }
+
+    /// <summary>The context of the test's thread, in which each fiber starts.</summary>
+    public ExecutionContext CleanContext { get; } = ExecutionContext.Capture()!;
+
+    public FiberLocks Locks { get; } = new();
+
     public IEnumerable<ServiceProcess> Running => _processes.Where(static process => process.IsAlive);
 
     public void Add(ServiceProcess process) => _processes.Add(process);
@@ -81,7 +96,7 @@ internal sealed class FiberScheduler
     public void Park(Fiber fiber, Func<bool> condition)
     {
         _waiting.Add((fiber, condition));
-        fiber.Yield();
+        Locks.YieldHolding(fiber);
     }
 
     /// <summary>Makes the fibers ready whose conditions hold.</summary>
@@ -123,6 +138,9 @@ internal sealed class FiberScheduler
             .Where(static fiber => fiber.HoldsThread)
             .ToList();
         _processes.ForEach(static process => process.CancelAtEnd());
-        fibers.ForEach(static fiber => fiber.Run());
+
+        // A fiber may need a lock of another one to unwind, so those with locks go first.
+        fibers.OrderBy(fiber => !Locks.IsHolder(fiber)).ToList().ForEach(static fiber => fiber.Run());
+        _processes.ForEach(static process => process.OnEnded());
     }
 }

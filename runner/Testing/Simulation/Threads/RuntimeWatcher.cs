@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics;
 using System.Diagnostics.Tracing;
 using System.Runtime.ExceptionServices;
 using System.Threading;
@@ -48,15 +49,24 @@ internal sealed class RuntimeWatcher : EventListener
         {
             case "ThreadPoolDequeueWork":
                 _hasSeenPool = true;
+                LocalPoolQueue.Restore();
                 var item = Take((long)eventData.Payload![0]!);
                 TestWorkItem.OnDequeued(item as TestWorkItem);
                 Fiber.OnDequeued(item as Fiber);
                 break;
             case "ThreadPoolEnqueueWork" when fiber is { Process.IsOver: false }:
-                Add((long)eventData.Payload![0]!, fiber.Process.Spawn(body: null));
+                LocalPoolQueue.Hide();
+                Add((long)eventData.Payload![0]!, fiber.Process.SpawnTask(body: null));
                 break;
             case "ThreadPoolEnqueueWork" when FiberScheduler.OfThisThread is { } scheduler:
                 Add((long)eventData.Payload![0]!, scheduler.AddTestItem());
+                break;
+            case "ThreadTransferSend" or "ConnectStart" or "AcceptStart"
+                when fiber is { Process.Program.Entry: not null }:
+                fiber.Process.OnEscape(
+                    $"used a real {(eventData.EventName == "ThreadTransferSend" ? "timer" : "socket")} "
+                        + $"through {CodePlace.RuntimeCall(new StackTrace())}. Pass TimeProvider.System if that "
+                        + "method takes it, or replace its caller in ProgramOptions.ConfigureServices.");
                 break;
             case "ThreadTransferSend":
                 fiber?.Process.OnEscape(
@@ -105,7 +115,7 @@ internal sealed class RuntimeWatcher : EventListener
             ExceptionHandling.SetUnhandledExceptionHandler(static error =>
             {
                 Fiber.Current?.Process.OnException(error);
-                return Fiber.Current is not null;
+                return Fiber.Current is not null || error is RunOverException;
             });
         }
         catch (InvalidOperationException)

@@ -11,7 +11,10 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class ServiceContext : SynchronizationContext
 {
-    // The runtime subtracts real time from some timeouts. Rounding up removes that influence.
+    /// <summary>Rewritten code passes this timeout, and leaves the real one in the fiber's deadline.</summary>
+    public const int UntilDeadlineMs = 2_000_000_000;
+
+    // The runtime subtracts real time from some timeouts. Rounding up removes most of that influence.
     private const int TimeoutStepMs = 100;
 
     // A lock that is free within this time was held outside the simulation, for example by another test.
@@ -20,15 +23,32 @@ internal sealed class ServiceContext : SynchronizationContext
 
     private readonly ServiceProcess _process;
 
-    public ServiceContext(ServiceProcess process)
+    public ServiceContext(ServiceProcess process, SynchronizationContext? own = null)
     {
-        _process = process;
+        (_process, Own) = (process, own);
         SetWaitNotificationRequired();
     }
 
+    /// <summary>The context that a program has set, if any. It gets the continuations.</summary>
+    public SynchronizationContext? Own { get; }
+
     public override SynchronizationContext CreateCopy() => this;
 
-    public override void Post(SendOrPostCallback d, object? state) => _process.Spawn(() => d(state));
+    public override void OperationStarted() => Own?.OperationStarted();
+
+    public override void OperationCompleted() => Own?.OperationCompleted();
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        if (Own is null || _process.IsOver)
+        {
+            _process.SpawnTask(() => d(state));
+        }
+        else
+        {
+            Own.Post(d, state);
+        }
+    }
 
     public override int Wait(IntPtr[] waitHandles, bool waitAll, int millisecondsTimeout)
     {
@@ -36,22 +56,37 @@ internal sealed class ServiceContext : SynchronizationContext
         {
             return WaitHelper(waitHandles, waitAll, millisecondsTimeout);
         }
+        var result = WaitHandle.WaitTimeout;
         fiber.IsInRealWait = true;
-        var result = WaitHelper(waitHandles, waitAll, IsEnteringLock() ? ForeignLockMs : 0);
+        if (!IsSignaled(0) && IsEnteringLock())
+        {
+            var patience = new Patience();
+            while (!IsSignaled(Patience.PollMs) && patience.SpentMs < ForeignLockMs)
+            {
+                patience.Poll(isIdle: true);
+            }
+        }
         fiber.IsInRealWait = false;
         if (result == WaitHandle.WaitTimeout)
         {
-            var steps = (millisecondsTimeout + TimeoutStepMs - 1L) / TimeoutStepMs;
-            fiber.Process.WaitUntil(IsSignaled, millisecondsTimeout < 0 ? -1 : steps * TimeoutStepMs);
+            fiber.Process.WaitUntil(() => IsSignaled(0), VirtualMs(fiber, millisecondsTimeout));
         }
         return result;
 
-        bool IsSignaled()
+        bool IsSignaled(int realMs)
         {
-            result = result == WaitHandle.WaitTimeout ? WaitHelper(waitHandles, waitAll, 0) : result;
+            result = result == WaitHandle.WaitTimeout ? WaitHelper(waitHandles, waitAll, realMs) : result;
             return result != WaitHandle.WaitTimeout;
         }
     }
+
+    private static long VirtualMs(Fiber fiber, int timeoutMs) => timeoutMs switch
+    {
+        < 0 => -1,
+        > UntilDeadlineMs / 2 and <= UntilDeadlineMs when fiber.Deadline is { } deadline =>
+            Math.Max(0, deadline.MsSince(fiber.Process.Shard.Now)),
+        _ => (timeoutMs + TimeoutStepMs - 1L) / TimeoutStepMs * TimeoutStepMs,
+    };
 
     private static bool IsEnteringLock() => new StackTrace().GetFrames().Take(LockFrames).Any(static frame =>
         frame.GetMethod() is { DeclaringType.Name: nameof(Monitor) or nameof(Lock) } method

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
@@ -30,11 +31,11 @@ internal sealed class ServiceProcess : IWork
     private static readonly AsyncLocal<ServiceProcess?> Owner = new(OnOwnerChanged);
 
     private readonly List<Instant> _callStarts = [];    // of the client calls that have no result yet
-    private readonly Queue<Fiber> _ready = new();
+    private readonly List<Fiber> _ready = [];
     private readonly CancellationTokenSource _stopping = new();
-    private readonly ExecutionContext _cleanContext = ExecutionContext.Capture()!;
     private readonly Action<Exception> _onException;
     private bool _isPosted;
+    private bool _givesWay;
     private int _throwsAtEnd;
 
     /// <param name="name">The service's name, for messages.</param>
@@ -47,7 +48,20 @@ internal sealed class ServiceProcess : IWork
         (Name, Shard, Scheduler, _onException) = (name, shard, scheduler, onException);
         Context = new ServiceContext(this);
         scheduler.Add(this);
+        shard.Died += OnEnded;
     }
+
+    /// <summary>The process whose code runs on this thread, also after the run; or null.</summary>
+    public static ServiceProcess? Current => Fiber.Current?.Process ?? Owner.Value;
+
+    /// <summary>Called once, when the process dies or the run has ended.</summary>
+    public Action? Ended { get; set; }
+
+    /// <summary>What rewritten code finds in this process.</summary>
+    public ProgramProcess? Program { get; set; }
+
+    /// <summary>The branches that a program's own code has taken since <see cref="TakePath"/>.</summary>
+    public HashSet<int> Branches { get; } = [];
 
     public string Name { get; }
 
@@ -74,24 +88,40 @@ internal sealed class ServiceProcess : IWork
     /// </summary>
     public HashSet<ITimer> Timers { get; } = [];
 
-    /// <summary>Queues code of the service. A null body stands for an item in the thread pool.</summary>
-    public Fiber Spawn(Action? body)
+    /// <summary>Queues code of the service. Such pieces start in the order of the calls.</summary>
+    public Fiber Spawn(Action body) => Queue(new Fiber(this, body));
+
+    /// <summary>Queues a task of the service. A null body stands for an item in the thread pool.</summary>
+    public Fiber SpawnTask(Action? body) => Queue(new Fiber(this, body) { IsTask = true });
+
+    /// <summary>Returns a hash of the branches taken since the last call; 0 if there are none.</summary>
+    public ulong TakePath()
     {
-        var fiber = new Fiber(this, body);
-        if (!Scheduler.IsUnderControl)
-        {
-            OnEscape("was continued from outside the simulation. Replace real I/O with in-memory fakes.");
-        }
-        else if (!IsOver)
-        {
-            MakeReady(fiber);
-        }
-        return fiber;
+        var path = Branches.Aggregate(
+            0UL, static (all, one) => all ^ StableHash.Finish(StableHash.Add(StableHash.Seed, one)));
+        Branches.Clear();
+        return path;
+    }
+
+    /// <summary>Called on a fiber. Returns when the machine runs again, and never after a crash.</summary>
+    public void GiveWay()
+    {
+        Enter();
+        _givesWay = true;
+        _ready.Insert(0, Fiber.Current!);
+        Scheduler.Locks.YieldHolding(Fiber.Current!);
+        ThrowIfOver();
+    }
+
+    public void OnEnded()
+    {
+        (var handlers, Ended) = (Ended, null);
+        handlers?.Invoke();
     }
 
     public void MakeReady(Fiber fiber)
     {
-        _ready.Enqueue(fiber);
+        _ready.Add(fiber);
         Wake();
     }
 
@@ -196,7 +226,7 @@ internal sealed class ServiceProcess : IWork
 
     /// <summary>Called on a fiber's thread to run its code.</summary>
     public void Execute(Action body) => ExecutionContext.Run(
-        _cleanContext,
+        Scheduler.CleanContext,
         _ =>
         {
             Owner.Value = this;
@@ -233,11 +263,11 @@ internal sealed class ServiceProcess : IWork
         var wasPosted = _isPosted && token != DrainToken;
         _isPosted = true;    // this loop also runs the fibers that become ready meanwhile
         Scheduler.CheckWaiting();
-        for (var count = 0; IsAlive && Scheduler.CanContinue() && _ready.TryDequeue(out var fiber); count++)
+        for (var count = 0; IsAlive && Scheduler.CanContinue() && _ready.Count > 0 && !_givesWay; count++)
         {
-            var problem = fiber.Run() ?? (count < FibersPerInstantMax
+            var problem = TakeReady().Run() ?? (count < FibersPerInstantMax
                 ? null
-                : "never waits, so virtual time cannot advance. Await Task.Delay with host.Time.");
+                : "never waits, so virtual time cannot advance. Put a delay into its loop.");
             if (problem is not null)
             {
                 Scheduler.OnEscape($"{Name} {problem}");
@@ -245,7 +275,33 @@ internal sealed class ServiceProcess : IWork
             }
             Scheduler.CheckWaiting();
         }
-        _isPosted = wasPosted;
+        (_isPosted, var resumes, _givesWay) = (wasPosted, _givesWay && IsAlive, false);
+        if (resumes)
+        {
+            Wake();
+        }
+    }
+
+    private Fiber Queue(Fiber fiber)
+    {
+        if (!Scheduler.IsUnderControl)
+        {
+            OnEscape("was continued from outside the simulation. Replace real I/O with in-memory fakes.");
+        }
+        else if (!IsOver)
+        {
+            MakeReady(fiber);
+        }
+        return fiber;
+    }
+
+    private Fiber TakeReady()
+    {
+        var index = Scheduler.ShufflesTasks && _ready.Count > 1 ? Shard.Random("tasks").Below(_ready.Count) : 0;
+        index = _ready[index].IsTask ? index : _ready.FindIndex(static one => !one.IsTask);
+        var fiber = _ready[index];
+        _ready.RemoveAt(index);
+        return fiber;
     }
 
     private static void OnOwnerChanged(AsyncLocalValueChangedArgs<ServiceProcess?> change)
@@ -269,9 +325,10 @@ internal sealed class ServiceProcess : IWork
         }
         var fiber = Fiber.Current;
         var isCaught = fiber is { IsPooled: false } || CodePlace.IsInTask(new StackTrace());
-        if (isCaught && Interlocked.Increment(ref _throwsAtEnd) <= ThrowsAtEndMax)
+        var count = fiber is null ? Interlocked.Increment(ref _throwsAtEnd) : ++fiber.UnwindCount;
+        if (isCaught && count <= ThrowsAtEndMax)
         {
-            throw new OperationCanceledException("The simulated run is over.", Stopping);
+            throw new RunOverException(Stopping);
         }
         fiber?.Yield();
         Block();
@@ -297,3 +354,7 @@ internal sealed class ServiceProcess : IWork
         }
     }
 }
+
+/// <summary>Unwinds the threads of services after a run.</summary>
+internal sealed class RunOverException(CancellationToken stopping)
+    : OperationCanceledException("The simulated run is over.", stopping);

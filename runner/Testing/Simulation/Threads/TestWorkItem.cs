@@ -25,6 +25,10 @@ internal sealed class TestWorkItem
     /// <summary>The thread pool resets a thread's name when a work item has ended.</summary>
     private bool HasEnded => _thread is { } thread && thread.Name != _threadName;
 
+    /// <summary>An item that is neither queued nor started was run by the thread that waited for it.</summary>
+    private bool IsBlocked =>
+        _thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) ?? ThreadPool.PendingWorkItemCount == 0;
+
     /// <summary>Makes the current item a fiber and waits for its turn. False if there is no item.</summary>
     public static bool TryAdopt(ServiceProcess process)
     {
@@ -51,7 +55,9 @@ internal sealed class TestWorkItem
     /// <summary>Waits until it is clear whose work the item is. Returns null for the test's own.</summary>
     public Fiber? Settle()
     {
-        SpinWait.SpinUntil(() => _fiber.Task.IsCompleted || HasEnded, TimeSpan.FromMilliseconds(SettleMsMax));
+        var patience = new Patience();
+        SpinWait.SpinUntil(() => _fiber.Task.IsCompleted || HasEnded
+            || (patience.Poll(isIdle: IsBlocked) && patience.SpentMs > SettleMsMax));
         _fiber.TrySetResult(null);
         return _fiber.Task.Result;
     }

@@ -55,7 +55,7 @@ internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
         public void Run(long token)
         {
             Change(_period > TimeSpan.Zero ? _period : Timeout.InfiniteTimeSpan, _period);
-            process.Spawn(callback);
+            process.SpawnTask(callback);
         }
 
         /// <summary>Does nothing on a finalizer's thread, because a run cannot repeat that moment.</summary>

@@ -1,0 +1,62 @@
+using System.Collections.Generic;
+using System.Threading;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Knows which locks of rewritten code are held by waiting fibers. A fiber that needs one then waits in
+/// virtual time at once, and in the order of arrival, so that a loop around a lock starves nobody.
+/// </summary>
+internal sealed class FiberLocks
+{
+    private const int NotedMax = 8;
+
+    private readonly List<(Fiber Fiber, object Lock)> _held = [];
+    private readonly List<(Fiber Fiber, object Lock)> _wanted = [];
+
+    /// <summary>Called on the fiber before it tries to enter the lock.</summary>
+    public static void Note(Fiber fiber, object gate)
+    {
+        if (fiber.Locks.Count >= NotedMax)
+        {
+            fiber.Locks.RemoveAll(static one => !IsEntered(one));
+        }
+        if (fiber.Locks is not [.., var last] || last != gate)
+        {
+            fiber.Locks.Add(gate);
+        }
+    }
+
+    /// <summary>Called on the fiber. Returns when no other fiber holds the lock or is before it.</summary>
+    public void AwaitTurn(Fiber fiber, object gate)
+    {
+        if (_held.Count + _wanted.Count > 0 && !IsEntered(gate) && !IsFree(fiber, gate))
+        {
+            _wanted.Add((fiber, gate));
+            try
+            {
+                fiber.Process.WaitUntil(() => IsFree(fiber, gate));
+            }
+            finally
+            {
+                _wanted.RemoveAll(one => one.Fiber == fiber);
+            }
+        }
+    }
+
+    /// <summary>Called on the fiber. Returns at its next turn.</summary>
+    public void YieldHolding(Fiber fiber)
+    {
+        _held.AddRange(fiber.Locks.FindAll(IsEntered).ConvertAll(gate => (fiber, gate)));
+        fiber.Yield();
+        _held.RemoveAll(one => one.Fiber == fiber);
+    }
+
+    public bool IsHolder(Fiber fiber) => _held.Exists(one => one.Fiber == fiber);
+
+    private static bool IsEntered(object gate) =>
+        gate is Lock { IsHeldByCurrentThread: true } || Monitor.IsEntered(gate);
+
+    private bool IsFree(Fiber fiber, object gate) => !_held.Exists(one => one.Lock == gate)
+        && (_wanted.Find(one => one.Lock == gate && one.Fiber.Process == fiber.Process).Fiber ?? fiber) == fiber;
+}

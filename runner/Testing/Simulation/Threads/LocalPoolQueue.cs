@@ -1,0 +1,33 @@
+using System;
+using System.Reflection;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// A pool thread puts its new tasks into a queue of its own. If it then waits for one, it races with other
+/// threads to run it. A thread without that queue uses the global one, where no such race exists.
+/// </summary>
+internal static class LocalPoolQueue
+{
+    private static readonly FieldInfo? OfThread = Type
+        .GetType("System.Threading.ThreadPoolWorkQueueThreadLocals")
+        ?.GetField("threadLocals");
+
+    [ThreadStatic]
+    private static object? _hidden;
+
+    public static void Hide()
+    {
+        _hidden ??= OfThread?.GetValue(null);
+        OfThread?.SetValue(null, null);
+    }
+
+    public static void Restore()
+    {
+        if (_hidden is not null)
+        {
+            OfThread!.SetValue(null, OfThread.GetValue(null) ?? _hidden);
+            _hidden = null;
+        }
+    }
+}
