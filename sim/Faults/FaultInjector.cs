@@ -47,7 +47,7 @@ public sealed class FaultInjector
 
     public void Schedule(IEnumerable<Fault> faults)
     {
-        foreach (var fault in faults)
+        foreach (var fault in faults.Where(static fault => fault is not AtCall))
         {
             World.At(new Instant(0).PlusMs(fault.AtMs), () => Begin(fault));
         }

@@ -55,6 +55,7 @@ public static class FaultKinds
         new(RestoredPartition.Named, typeof(RestoredPartition), 2, RestoredPartition.Draw),
         new(LostJoiner.Named, typeof(LostJoiner), 0, LostJoiner.Draw),    // only as part of a LateRequest
         new(RefusedProduce.Named, typeof(RefusedProduce), 0, RefusedProduce.Draw) { IsForServices = true },
+        new(AtCall.Named, typeof(AtCall), 0, AtCall.Draw) { IsForServices = true },
     ];
 
     /// <summary>Returns the kinds that the plans of a sweep can contain.</summary>

@@ -28,11 +28,11 @@ internal static class FaultCheck
     public static IEnumerable<string> Problems(Plan plan, Fault fault)
     {
         var fields = PlanText.FieldsOf(fault);
-        if (fault.Nodes.Count == 0)
+        if (fault.Nodes.Count == 0 && fault is not AtCall)
         {
             yield return "names no node";
         }
-        foreach (var (name, value) in fields)
+        foreach (var (name, value) in fields.Where(static field => field.Key != "target"))
         {
             if (ProblemOf(plan, fault, name, value) is { } problem)
             {
@@ -89,6 +89,10 @@ internal static class FaultCheck
     /// <summary>Returns an error text if the fault could have no effect, otherwise null.</summary>
     private static string? IdlenessOf(Plan plan, Fault fault)
     {
+        if (fault is AtCall or { Companion: AtCall })
+        {
+            return fault is AtCall aimed ? aimed.ProblemIn(plan) : $"cannot start an {AtCall.Named} fault";
+        }
         var side = fault switch
         {
             NetworkPartition cut => cut.Side,

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.Json.Serialization;
 
 namespace Testbed.Sim.Plans;
 
@@ -22,6 +23,10 @@ public sealed record ScenarioPlan
 
     /// <summary>Tells the test's assembly how to generate the arguments of the test again.</summary>
     public string Inputs { get; init; } = "";
+
+    /// <summary>Whether the seed chooses the order of a service's ready tasks.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ShufflesTasks { get; init; }
 
     internal IEnumerable<int> MachineIds => Enumerable.Range(FirstMachine, Machines);
 }

@@ -21,6 +21,7 @@ public sealed class ServiceHost
         Time = new VirtualTime(process);
         Random = new Random(process.Shard.Random("service").Below(int.MaxValue));
         Loggers = new ServiceLoggers(this);
+        Calls = new ServiceCalls(this);
     }
 
     /// <summary>The name that the test gave the service.</summary>
@@ -40,7 +41,12 @@ public sealed class ServiceHost
     /// <summary>Creates loggers that write to <see cref="Log"/>.</summary>
     public ILoggerFactory Loggers { get; }
 
+    /// <summary>The host whose code runs on this thread, or null.</summary>
+    internal static ServiceHost? Current => Fiber.Current?.Process.Program?.Host;
+
     internal ServiceProcess Process { get; }
+
+    internal ServiceCalls Calls { get; }
 
     /// <summary>The clients that are open, for the test of whether the cluster is quiet.</summary>
     internal List<IBusyClient> Clients { get; } = [];

@@ -90,6 +90,7 @@ public sealed class SimulatedService
     private async Task RunMain(ServiceHost host)
     {
         host.Log("started");
+        _run.Journal.OnStarted(host, isAgain: StartCount > 1);
         try
         {
             await _main(host);
@@ -106,6 +107,7 @@ public sealed class SimulatedService
         if (!host.Process.IsOver && host == Host)
         {
             host.Log("returned");
+            _run.Journal.OnExit(host, null);
             Kill();
         }
     }
@@ -113,6 +115,7 @@ public sealed class SimulatedService
     private void OnException(Exception error)
     {
         Host!.Log($"threw {error.GetType().Name}: {error.Message}");
+        _run.Journal.OnExit(Host, error);
         if (!_restartsAfter.Exists(type => type.IsInstanceOfType(error)))
         {
             _run.Fail(ScenarioPromises.ServiceRuns, Name, error, _machine);

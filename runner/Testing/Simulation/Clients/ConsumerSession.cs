@@ -42,6 +42,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
         Assignment = new ConsumerAssignment(Link, Settings);
         Offsets = new StoredOffsets(
             Link, Settings, Assignment, offsets => _handlerCalls.Enqueue(() => handlers.Committed(offsets)));
+        Calls = new ConsumerCalls(Link, Settings.Group, () => Group.Rejoin());
         _ = Offsets.CommitPeriodically();
         _ = WatchPolls();
         host.Clients.Add(this);
@@ -54,6 +55,8 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     public ConsumerAssignment Assignment { get; }
 
     public StoredOffsets Offsets { get; }
+
+    public ConsumerCalls Calls { get; }
 
     /// <summary>The subscribed topics and patterns; empty if partitions are assigned by hand.</summary>
     public List<string> Subscription { get; private set; } = [];
@@ -118,6 +121,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     /// </summary>
     public ConsumerPoll? Poll(long timeoutMs, CancellationToken cancel)
     {
+        Calls.OnConsume();
         Link.Process.WaitUntil(() => !_isPolling);
         if (IsPollLate)
         {
@@ -191,6 +195,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     async EngineTask IRebalanceListener.OnAssigned(IReadOnlyList<EnginePartition> partitions)
     {
         Link.Host.Log($"assigned [{string.Join(", ", partitions)}]");
+        Calls.OnAssigned(partitions);
         var names = partitions.Select(static one => one.ToConfluent()).ToList();
         List<TopicPartitionOffset>? starts = [];    // stays empty if the handler throws
         await CallHandler(() => starts = _handlers.Assigned([.. names])?.ToList());
@@ -231,6 +236,7 @@ internal sealed class ConsumerSession : IRebalanceListener, IBusyClient
     private async EngineTask Revoke(IReadOnlyList<EnginePartition> partitions, bool isLost)
     {
         Link.Host.Log($"{(isLost ? "lost" : "revoked")} [{string.Join(", ", partitions)}]");
+        Calls.OnRevoked(partitions, isLost);
         var held = partitions.Select(Assignment.Find).OfType<HeldPartition>().ToList();
         var positions = held.ConvertAll(static one => one.Id.ToConfluent(one.Position));
         _isInLostHandler = isLost;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Sim.Faults;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
@@ -26,12 +27,21 @@ internal sealed class ProducerTransactions(ProducerSession session)
     public void SendOffsets(
         SortedDictionary<EnginePartition, OffsetAndMetadata> offsets,
         ConsumerGroupIdentity group,
-        long timeoutMs) =>
-        Call(producer => producer.SendOffsets(offsets, group, Limit(timeoutMs, transactions: 1)));
+        long timeoutMs)
+    {
+        session.Link.Enter();
+        session.Link.Host.RunWithOffsets(ServiceCallKind.SendOffsets, offsets, () =>
+            Call(producer => producer.SendOffsets(offsets, group, Limit(timeoutMs, transactions: 1))));
+    }
 
     public void End(bool isCommit, long timeoutMs)
     {
         session.Link.Enter();
+        session.Link.Host.RunTransactionEnd(isCommit, () => SendEnd(isCommit, timeoutMs));
+    }
+
+    private void SendEnd(bool isCommit, long timeoutMs)
+    {
         if (!session.Link.Process.WaitUntil(() => !session.HasUnrouted, timeoutMs))
         {
             throw new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut));

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using Confluent.Kafka;
 using Testbed.Client;
+using Testbed.Sim.Faults;
 using EngineError = Testbed.Wire.ErrorCode;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
@@ -102,7 +103,10 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
 
     public void StoreOffset(ConsumeResult<TKey, TValue> result) => StoreOffset(After(result));
 
-    public void StoreOffset(TopicPartitionOffset offset)
+    public void StoreOffset(TopicPartitionOffset offset) => Entered.Link.Host.RunWithOffsets(
+        ServiceCallKind.StoreOffset, new[] { offset }.ToEngine(), () => Store(offset));
+
+    private void Store(TopicPartitionOffset offset)
     {
         if (Entered.Settings.AutoStores)
         {
@@ -226,6 +230,11 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         {
             throw Errors.Exception(ErrorCode.Local_NoOffset);
         }
+        Entered.Link.Host.RunWithOffsets(ServiceCallKind.Commit, offsets, () => SendCommit(offsets));
+    }
+
+    private void SendCommit(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets)
+    {
         var result = Process.Call(() => session.Offsets.Commit(offsets));
         if (result.Error.IsError)
         {
@@ -274,13 +283,13 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         };
         if (raw.Message is { } message)
         {
-            result.Message = new Message<TKey, TValue>
+            result.Message = session.Calls.Read(raw, () => new Message<TKey, TValue>
             {
                 Key = RawResults.Deserialize(raw, keys, MessageComponentType.Key),
                 Value = RawResults.Deserialize(raw, values, MessageComponentType.Value),
                 Timestamp = session.Settings.Returns("timestamp") ? message.Timestamp : Timestamp.Default,
                 Headers = session.Settings.Returns("headers") ? message.Headers : null,
-            };
+            });
             result.Topic = session.Settings.Returns("topic") ? result.Topic : null;
         }
         return result;

@@ -151,12 +151,15 @@ internal sealed class SimulatedProducer<TKey, TValue>(
             Value = session.Settings.Reports("value") ? message.Value : default!,
             Headers = session.Settings.Reports("headers") ? headers : null,
         };
-        var outgoing = new OutgoingRecord(
-            record,
-            session.Link.Shard.Now,
-            (result, error) => report?.Invoke(ReportOf(copy, record, result, error)));
+        var call = session.Link.Host.BeginProduce(to.Topic, message, key, value);
+        var outgoing = new OutgoingRecord(record, session.Link.Shard.Now, (result, error) =>
+        {
+            call.EndProduce(result, error);
+            report?.Invoke(ReportOf(copy, record, result, error));
+        });
         if (session.Send(outgoing) is { } refusal)
         {
+            call.End(CallWords.Result(refusal));
             throw Refused(refusal, null);
         }
 

@@ -80,7 +80,9 @@ internal sealed class StoredOffsets(
     {
         if (settings.AutoCommits && offsets.Count > 0 && !link.Cluster.IsClosed)
         {
-            onAutoCommit(await Commit(offsets));
+            var result = await Commit(offsets);
+            link.Host.OnAutoCommit(offsets, result.Error);
+            onAutoCommit(result);
         }
     }
 }

@@ -8,9 +8,13 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Decides whether the cluster and the services have finished all their work.</summary>
 internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan quietFor)
 {
+    /// <summary>How long the signs of <see cref="CallWork"/> count after all other work has ended.</summary>
+    public const long DoubtMs = 120_000;
+
     private const long ShortCallMs = 1_000;    // shorter calls, such as regular lookups, are no sign of work
 
     private Instant _busyAt = run.World.Now;
+    private Instant _pendingAt;
     private string _reason = "";
 
     /// <summary>Returns the latest sign of work, or null if there has been none for long enough.</summary>
@@ -24,12 +28,16 @@ internal sealed class QuietCheck(ScenarioRun run, TestMachine machine, TimeSpan 
         {
             (_busyAt, _reason) = (run.ActiveAt, "a service keeps reading or writing; use RunFor or RunUntil");
         }
-        return run.World.Now.Ticks - _busyAt.Ticks >= quietFor.Ticks && Work() is null ? null : _reason;
+        _pendingAt = run.Work.IsPending ? run.World.Now : Instant.Max(_pendingAt, run.Work.ActiveAt);
+        var since = Instant.Max(_busyAt, Instant.Min(_pendingAt, _busyAt.PlusMs(DoubtMs)));
+        var isQuiet = run.World.Now.Ticks - since.Ticks >= quietFor.Ticks && Work() is null;
+        run.Aimed.IsAwaited = !isQuiet;
+        return isQuiet ? null : _reason;
     }
 
     private string? Work()
     {
-        if (run.World.Now < run.HealsAt)
+        if (run.World.Now < run.FaultsEndAt)
         {
             return "the faults have not ended";
         }

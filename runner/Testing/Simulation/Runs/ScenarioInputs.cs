@@ -29,8 +29,9 @@ internal sealed class ScenarioInputs
         _parameters = method.GetParameters();
         _arbitraries =
         [
-            .. _parameters.Select(one =>
-                one.ParameterType == typeof(SimulatedCluster) ? null : map.ArbFor(one.ParameterType)),
+            .. _parameters.Select(one => one.ParameterType == typeof(SimulatedCluster)
+                ? null
+                : DistinctInputs.For(one.ParameterType, map, arbitrary) ?? map.ArbFor(one.ParameterType)),
         ];
     }
 

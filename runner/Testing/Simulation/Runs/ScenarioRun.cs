@@ -26,6 +26,7 @@ internal sealed class ScenarioRun : IPlanRun
     private readonly Queue<string> _lines = new();
     private readonly List<object> _parts = [];
     private readonly int _machineCount;
+    private readonly bool _shufflesTasks;
     private FiberScheduler? _scheduler;
     private Instant _until = Instant.Never;
     private ServiceProcess? _testProcess;    // set if the test runs on a fiber
@@ -37,6 +38,9 @@ internal sealed class ScenarioRun : IPlanRun
         _stage = new ScenarioStage(plan, choice, OnBoot);
         (_test, _machineCount) = (test, plan.Scenario!.Machines);
         HealsAt = new Instant(0).PlusMs(plan.DurationMs);
+        _shufflesTasks = plan.Scenario.ShufflesTasks;
+        (Aimed, Journal, Work) = (new AimedFaults(this, plan), new RunJournal(this, plan), new CallWork(this));
+        World.Trace.AddOracle(Journal);
     }
 
     public World World => _stage.World;
@@ -49,7 +53,16 @@ internal sealed class ScenarioRun : IPlanRun
 
     public FiberScheduler Scheduler => _scheduler!;
 
+    /// <summary>The end of the period with random faults.</summary>
     public Instant HealsAt { get; }
+
+    public Instant FaultsEndAt => Instant.Max(HealsAt, Aimed.EndsAt);
+
+    public AimedFaults Aimed { get; }
+
+    public RunJournal Journal { get; }
+
+    public CallWork Work { get; }
 
     /// <summary>The last time at which a client read or wrote a record.</summary>
     public Instant ActiveAt { get; private set; }
@@ -76,7 +89,7 @@ internal sealed class ScenarioRun : IPlanRun
 
     public SimulationReport RunUntil(Instant until)
     {
-        (_until, _scheduler) = (until, new FiberScheduler(World));
+        (_until, _scheduler) = (until, new FiberScheduler(World) { ShufflesTasks = _shufflesTasks });
         try
         {
             RunWhile(() => AreBrokersUp ? null : "the brokers have not started", BootCheckMs);
@@ -211,6 +224,7 @@ internal sealed class ScenarioRun : IPlanRun
         }
         while (reason() is { } words)
         {
+            limit = Instant.Max(limit, FaultsEndAt.PlusMs(PatienceMs));
             if (World.Now >= limit)
             {
                 var late = $"{PatienceMs / 60_000} minutes after the last fault, {words}";

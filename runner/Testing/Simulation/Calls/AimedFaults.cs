@@ -1,0 +1,91 @@
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Counts the calls of a run, and starts the <see cref="AtCall"/> faults. Such a fault schedules nothing
+/// before it hits. A fault that an <see cref="IAimer"/> chooses during the run therefore gives the same run
+/// as that fault in the plan.
+/// </summary>
+internal sealed class AimedFaults(ScenarioRun run, Plan plan)
+{
+    /// <summary>The id of the first aimed fault. Random faults have lower ids.</summary>
+    public const int FirstId = 101;
+
+    private readonly Dictionary<(int Node, ServiceCallKind Kind, string Target), int> _counts = [];
+    private readonly List<AtCall> _waiting = [.. plan.Faults.OfType<AtCall>()];
+    private readonly CallEffects _effects = new(run, plan);
+
+    /// <summary>Adds faults after those of the plan; null to follow the plan only.</summary>
+    public IAimer? Aimer { get; set; }
+
+    /// <summary>True while the test is in RunUntilQuiet, which waits for any further fault.</summary>
+    public bool IsAwaited { get; set; }
+
+    /// <summary>The faults that have begun, in order.</summary>
+    public List<CallHit> Hits { get; } = [];
+
+    /// <summary>The faults of the plan whose calls have not come.</summary>
+    public IReadOnlyList<AtCall> Missed => _waiting;
+
+    /// <summary>The time by which all faults that have begun are over.</summary>
+    public Instant EndsAt => _effects.EndsAt;
+
+    private bool IsOpen => IsAwaited || run.World.Now < run.HealsAt;
+
+    public void Before(ServiceCall call)
+    {
+        var key = (call.Node, call.Kind, call.Target);
+        call.Nth = _counts[key] = _counts.GetValueOrDefault(key) + 1;
+        if (IsOpen)
+        {
+            Aimer?.Observe(call);
+        }
+        Reach(call, isAfter: false);
+    }
+
+    public void After(ServiceCall call) => Reach(call, isAfter: true);
+
+    private void Reach(ServiceCall call, bool isAfter)
+    {
+        var isInPlan = call.Node < ScenarioPlan.FirstMachine + plan.Scenario!.Machines;
+        if (!IsOpen || !(isInPlan || call.Node == AtCall.TestNode))
+        {
+            return;
+        }
+        if (_waiting.Count == 0 && Aimer?.Choose(call, isAfter) is var (effect, forMs))
+        {
+            _waiting.Add(new AtCall(call.Node, effect, isAfter, call.Kind, call.Target, call.Nth, forMs)
+            {
+                Id = FirstId + Hits.Count,
+            });
+        }
+        while (_waiting.Find(one => (one.Nth, one.Node, one.Call, one.Target, one.IsAfter)
+            == (call.Nth, call.Node, call.Kind, call.Target, isAfter)) is { } fault)
+        {
+            _waiting.Remove(fault);
+            Hits.Add(new CallHit(fault, call.Situation, call.Cause?.Content));
+            _effects.Begin(fault, call);
+        }
+    }
+}
+
+/// <summary>An aimed fault that has begun.</summary>
+/// <param name="Fault">The fault.</param>
+/// <param name="Situation">The situation of its call.</param>
+/// <param name="Subject">The content of the record that the service had read last.</param>
+internal sealed record CallHit(AtCall Fault, CallSituation Situation, string? Subject);
+
+/// <summary>Chooses faults while a run goes on. It must not change the run in any other way.</summary>
+internal interface IAimer
+{
+    /// <summary>Called first for each call that a fault could hit.</summary>
+    void Observe(ServiceCall call);
+
+    /// <summary>Called before and after such a call. Returns null to leave it alone.</summary>
+    (CallEffect Effect, long ForMs)? Choose(ServiceCall call, bool isAfter);
+}

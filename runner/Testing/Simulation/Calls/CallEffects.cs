@@ -1,0 +1,155 @@
+using System;
+using System.Collections.Generic;
+using System.Text.Json;
+using Testbed.Foundation;
+using Testbed.Sim;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+using Testbed.Wire;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Carries out aimed faults. Unlike random faults, they outlast the plan's duration.</summary>
+internal sealed class CallEffects : IMessageWatcher
+{
+    private const long DownAfterHangMs = 1_000;
+    private const long RequestWaitMs = 5_000;    // a call's request must leave within this time to be hit
+
+    private readonly ScenarioRun _run;
+    private readonly List<Loss> _losses = [];
+
+    public CallEffects(ScenarioRun run, Plan plan)
+    {
+        _run = run;
+        World.Trace.AddMessageWatcher(this);
+        foreach (var machine in plan.Scenario!.MachineIds)
+        {
+            World.Network.Refusals.Watch(machine);
+        }
+    }
+
+    public Instant EndsAt { get; private set; }
+
+    private World World => _run.World;
+
+    /// <summary>Called on the fiber of the call. Returns when the service may go on.</summary>
+    public void Begin(AtCall fault, ServiceCall call)
+    {
+        var (node, process) = (World.Node(new NodeId(fault.Node)), call.Host.Process);
+        var kind = JsonNamingPolicy.KebabCaseLower.ConvertName($"{fault.Effect}");
+        World.Trace.Remark(
+            node.Id,
+            new FaultBegan(fault.Id, kind, [new("node", $"{fault.Node}"), new("forMs", $"{fault.ForMs}")]));
+        _run.Journal.OnAimed(fault, call);
+        After(fault.ForMs, () => World.Trace.Remark(node.Id, new FaultEnded(fault.Id)));
+        switch (fault.Effect)
+        {
+            case CallEffect.Kill:
+                Kill(node, process, fault.ForMs);
+                break;
+            case CallEffect.Hang:
+                process.WaitUntil(static () => false, fault.ForMs);
+                Kill(node, process, DownAfterHangMs);
+                break;
+            case CallEffect.Freeze:
+                node.Pause(World.Now.PlusMs(fault.ForMs));
+                process.GiveWay();
+                break;
+            case CallEffect.Rebalance:
+                call.Host.Calls.Consumers.ForEach(consumer => _ = consumer.Rebalance(fault.ForMs));
+                break;
+            case CallEffect.CutOff:
+                CutOff(fault.Node, fault.ForMs);
+                break;
+            case CallEffect.Refuse:
+                World.Network.Refusals.Add(fault.Node, 0, World.Now.PlusMs(RequestWaitMs), static () => { });
+                break;
+            case CallEffect.Delay:
+                call.DelayMs = fault.ForMs;
+                break;
+            case CallEffect.LoseResponse when RequestOf(call.Kind) is { } api:
+                _losses.Add(new Loss(fault, api, World.Now.PlusMs(RequestWaitMs)));
+                break;
+            default:
+                call.LosesResponse = true;
+                break;
+        }
+    }
+
+    /// <summary>Holds back a response that is to be lost, until its connection is reset.</summary>
+    public void OnSent(World world, in NetworkMessage message)
+    {
+        foreach (var loss in _losses)
+        {
+            if (loss.Request is null && message.From.Value == loss.Fault.Node && message.Api == loss.Api
+                && world.Now < loss.Until)
+            {
+                loss.Request = message.Number;
+            }
+            else if (loss.Request == message.RequestNumber)
+            {
+                var (broker, client, forMs) = (message.From, message.To, loss.Fault.ForMs);
+                world.Network.HoldSending(world.Now.PlusMs(forMs + RequestWaitMs));
+                After(forMs, () => world.Network.ResetConnections(client, broker));
+                CutOff(client.Value, forMs);
+            }
+        }
+    }
+
+    public void OnReceived(World world, in NetworkMessage message, Instant leftAt)
+    {
+    }
+
+    private static ApiKey? RequestOf(ServiceCallKind kind) => kind switch
+    {
+        ServiceCallKind.Produce => ApiKey.Produce,
+        ServiceCallKind.Commit => ApiKey.OffsetCommit,
+        ServiceCallKind.SendOffsets => ApiKey.TxnOffsetCommit,
+        ServiceCallKind.CommitTransaction => ApiKey.EndTxn,
+        _ => null,
+    };
+
+    private void Kill(SimNode node, ServiceProcess process, long downMs)
+    {
+        World.Crash(node.Id, CrashKind.Process);
+        After(downMs, () =>
+        {
+            if (node.Shard is null)
+            {
+                World.Restart(node.Id);
+            }
+        });
+        process.GiveWay();
+    }
+
+    /// <summary>The end of the plan's duration heals all links, so a longer cut is then renewed.</summary>
+    private void CutOff(int node, long forMs)
+    {
+        var cuts = World.Network.CutOff([node], isBothWays: true);
+        var renewalMs = _run.HealsAt.MsSince(World.Now) + 1;
+        if (World.Now < _run.HealsAt && renewalMs < forMs)
+        {
+            After(renewalMs, () =>
+            {
+                World.Network.Heal(cuts);
+                CutOff(node, forMs - renewalMs);
+            });
+        }
+        else
+        {
+            After(forMs, () => World.Network.Heal(cuts));
+        }
+    }
+
+    private void After(long ms, Action step)
+    {
+        EndsAt = Instant.Max(EndsAt, World.Now.PlusMs(ms));
+        World.At(World.Now.PlusMs(ms), step);
+    }
+
+    private sealed record Loss(AtCall Fault, ApiKey Api, Instant Until)
+    {
+        /// <summary>The number of the request's message, once it is sent.</summary>
+        public long? Request { get; set; }
+    }
+}

@@ -1,0 +1,57 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Text;
+using System.Text.Unicode;
+using Confluent.Kafka;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Puts records, errors and times into the words of a story.</summary>
+internal static class CallWords
+{
+    private const int TextMax = 70;
+    private const int BinaryMax = 12;
+
+    /// <summary>Shows a key or value. Runs no code of the service, such as its ToString.</summary>
+    public static string Data(object? typed, byte[]? bytes)
+    {
+        if (bytes is null || typed is int or long or float or double)
+        {
+            return bytes is null ? "null" : Convert.ToString(typed, CultureInfo.InvariantCulture)!;
+        }
+        if (!Utf8.IsValid(bytes) || bytes.AsSpan().ContainsAnyInRange((byte)0, (byte)8))
+        {
+            var start = Convert.ToHexStringLower(bytes, 0, Math.Min(bytes.Length, BinaryMax));
+            return bytes.Length > BinaryMax ? $"0x{start}... ({bytes.Length} bytes)" : $"0x{start}";
+        }
+        var text = Short(Encoding.UTF8.GetString(bytes, 0, Math.Min(bytes.Length, 4 * (TextMax + 1))));
+        return text is ['{' or '[' or '"', ..] ? text : $"\"{text}\"";
+    }
+
+    public static string Message<TKey, TValue>(Message<TKey, TValue>? typed, byte[]? key, byte[]? value) =>
+        Data(typed is null ? null : typed.Value, value)
+        + (key is null || typeof(TKey) == typeof(Ignore)
+            ? ""
+            : $" with key {Data(typed is null ? null : typed.Key, key)}");
+
+    /// <summary>Makes one line of limited length.</summary>
+    public static string Short(string text, int lengthMax = TextMax) =>
+        string.Concat(text.EnumerateRunes().Take(lengthMax + 1).Select(
+            (one, index) => index == lengthMax ? "..." : Rune.IsControl(one) ? " " : one.ToString()));
+
+    public static string Failure(Exception error) =>
+        error is KafkaException kafka ? Result(kafka.Error) : $"failed with {error.GetType().Name}";
+
+    public static string Result(Error error) => error.IsError ? $"failed with {error.Code}" : "";
+
+    public static string Time(long ms) => Math.Abs(ms) < 1_000
+        ? string.Create(CultureInfo.InvariantCulture, $"{ms} ms")
+        : string.Create(CultureInfo.InvariantCulture, $"{ms / 1_000m:0.#} s");
+
+    public static string Count(long count, string one, string? many = null) =>
+        $"{count} {(count == 1 ? one : many ?? one + "s")}";
+
+    public static string List<T>(IEnumerable<T> items) => string.Join(", ", items);
+}

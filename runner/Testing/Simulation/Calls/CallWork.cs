@@ -1,0 +1,73 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Finds signs of work that the Kafka clients do not show: HTTP calls, database commits and slow starts. A
+/// service may show these signs forever, so <see cref="QuietCheck"/> waits for them only a limited time.
+/// </summary>
+internal sealed class CallWork(ScenarioRun run)
+{
+    private const int RepeatsMax = 3;    // further equal calls are polling
+    private const long ShortCallMs = 1_000;
+
+    private readonly List<ServiceCall> _open = [];
+    private readonly Dictionary<(int Node, string Words, string Result), int> _repeats = [];
+    private readonly Dictionary<string, int> _pollers = [];    // the most consumers of a start, by service
+    private readonly HashSet<string> _inputTopics = [];
+    private readonly HashSet<string> _readTopics = [];
+    private int _inputCount;    // the records and HTTP requests that the test has sent
+
+    /// <summary>When the last call ended that was not polling.</summary>
+    public Instant ActiveAt { get; private set; }
+
+    /// <summary>True if a call waits for its result, or a service seems to be starting.</summary>
+    public bool IsPending =>
+        _open.Exists(call => call.Host.Calls.IsLive && run.World.Now.MsSince(call.BeganAt) > ShortCallMs)
+        || run.Services.Any(service => service.IsRunning && IsStarting(service.Host!));
+
+    public void OnInput(string topic)
+    {
+        _inputTopics.Add(topic);
+        _inputCount++;
+    }
+
+    public void OnFirstPoll(ServiceHost host) =>
+        _pollers[host.Name] = Math.Max(_pollers.GetValueOrDefault(host.Name), host.Calls.Consumers.Count);
+
+    public void OnBegun(ServiceCall call)
+    {
+        _inputCount += call.Host.Calls.IsOfTest ? 1 : 0;
+        if (call.Kind == ServiceCallKind.Consume)
+        {
+            _readTopics.Add(call.Target);
+        }
+        else if (call.Kind is ServiceCallKind.Http or ServiceCallKind.HttpServe
+            or ServiceCallKind.DatabaseCommit or ServiceCallKind.Fake)
+        {
+            _open.Add(call);
+        }
+    }
+
+    /// <summary>Equal writes may each serve another input, so they count as polling later.</summary>
+    public void OnEnded(ServiceCall call, string result)
+    {
+        if (_open.Remove(call))
+        {
+            var key = (call.Node, call.Words, result);
+            var count = _repeats[key] = _repeats.GetValueOrDefault(key) + 1;
+            var isRead = call.Target.Split(' ')[0] is "GET" or "HEAD";
+            ActiveAt = count <= RepeatsMax + (isRead ? 0 : _inputCount) ? run.World.Now : ActiveAt;
+        }
+    }
+
+    private bool IsStarting(ServiceHost host) =>
+        run.World.Now.MsSince(host.Calls.StartedAt) < QuietCheck.DoubtMs
+        && (host.Calls.PollerCount < _pollers.GetValueOrDefault(host.Name)
+            || !_readTopics.IsSupersetOf(_inputTopics)
+            || (host.Process.Program?.Entry is not null && !host.Calls.HasCalled));
+}

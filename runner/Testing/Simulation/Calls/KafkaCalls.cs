@@ -1,0 +1,71 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Confluent.Kafka;
+using Testbed.Client;
+using Testbed.Sim.Faults;
+using EnginePartition = Testbed.Foundation.TopicPartition;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Reports writes and commits of Kafka clients to <see cref="ServiceCalls"/>.</summary>
+internal static class KafkaCalls
+{
+    public static ServiceCall BeginProduce<TKey, TValue>(
+        this ServiceHost host, string topic, Message<TKey, TValue> message, byte[]? key, byte[]? value)
+    {
+        if (host.Calls.IsOfTest)
+        {
+            host.Run.Work.OnInput(topic);
+        }
+        var words = $"sent {CallWords.Message(message, key, value)} to {topic}";
+        return host.Calls.Begin(
+            new ServiceCall(host, ServiceCallKind.Produce, topic, words) { Variant = value is null ? 1 : 0 });
+    }
+
+    /// <summary>Call before the service gets the delivery report.</summary>
+    public static void EndProduce(this ServiceCall call, in ProduceResult result, Error error)
+    {
+        if (error.IsError || result.Offset.Value < 0 || call.Entry is not { } entry)
+        {
+            call.End(CallWords.Result(error));
+            return;
+        }
+        entry.Written = ToldRecord.PlaceOf(result.Partition, result.Offset.Value);
+        call.End($"stored at {entry.Written}");
+    }
+
+    /// <summary>Observes StoreOffset, Commit or SendOffsetsToTransaction.</summary>
+    public static void RunWithOffsets(
+        this ServiceHost host,
+        ServiceCallKind kind,
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets,
+        Action effect)
+    {
+        var words = kind switch
+        {
+            ServiceCallKind.StoreOffset => $"marked {Done(offsets)} as done with StoreOffset",
+            ServiceCallKind.SendOffsets => $"added {Done(offsets)} to its transaction",
+            _ => $"committed {Done(offsets)}",
+        };
+        host.Calls.Run(kind, offsets.Keys.FirstOrDefault().Topic ?? "", words, effect);
+    }
+
+    public static void RunTransactionEnd(this ServiceHost host, bool isCommit, Action effect) =>
+        host.Calls.Run(
+            isCommit ? ServiceCallKind.CommitTransaction : ServiceCallKind.AbortTransaction,
+            "",
+            $"{(isCommit ? "committed" : "aborted")} its transaction",
+            effect);
+
+    public static void OnAutoCommit(
+        this ServiceHost host, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, Error error) =>
+        host.Run.Journal.Add(host, EntryKind.Call, $"auto-committed {Done(offsets)}")?.Result =
+            CallWords.Result(error);
+
+    /// <summary>Names the last record that is done, which is one below the committed offset.</summary>
+    private static string Done(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
+        CallWords.List(offsets.Select(static one => one.Value.Offset.Value > 0
+            ? $"{one.Key} through offset {one.Value.Offset.Value - 1}"
+            : $"nothing of {one.Key}").DefaultIfEmpty("nothing"));
+}

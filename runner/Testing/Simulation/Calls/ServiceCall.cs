@@ -1,0 +1,76 @@
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>One call of a service to Kafka, to an HTTP server or to a database.</summary>
+/// <param name="host">The caller.</param>
+/// <param name="kind">The kind of the call.</param>
+/// <param name="target">The topic, route or database. Calls are counted by kind and target.</param>
+/// <param name="words">Completes "just before billing ...", as in "committed orders-0 offset 7".</param>
+internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string target, string words)
+{
+    public ServiceHost Host => host;
+
+    public ServiceCallKind Kind => kind;
+
+    public string Target => target;
+
+    public string Words => words;
+
+    public int Node => host.Process.Shard.Id.Node.Value;
+
+    public Instant BeganAt { get; } = host.Run.World.Now;
+
+    /// <inheritdoc cref="AtCall.Nth"/>
+    public int Nth { get; set; }
+
+    /// <summary>Marks a special case of the call, such as a record without a value.</summary>
+    public int Variant { get; init; }
+
+    public CallSituation Situation { get; set; }
+
+    /// <summary>The record that the service had read last when the call began.</summary>
+    public ToldRecord? Cause { get; set; }
+
+    /// <summary>The call's line in the journal; null if it has none.</summary>
+    public JournalEntry? Entry { get; set; }
+
+    /// <summary>False if the caller has no way to report a lost response.</summary>
+    public bool MayLoseResponse { get; init; } = true;
+
+    /// <summary>True if the call must take effect, and then fail without a response.</summary>
+    public bool LosesResponse { get; set; }
+
+    /// <summary>The time by which an HTTP call must be delayed.</summary>
+    public long DelayMs { get; set; }
+
+    /// <summary>Call on a fiber just after the effect or its failure. May never return.</summary>
+    /// <param name="result">A few words such as "200 OK"; empty for a plain success.</param>
+    public void End(string result = "") => host.Calls.End(this, result);
+}
+
+/// <summary>
+/// Hashes that group similar calls, over all runs and instances. They guide the search, and are never saved.
+/// </summary>
+/// <param name="Target">Covers the kind and the target.</param>
+/// <param name="Site">Also covers the branches that led to the call.</param>
+/// <param name="Pair">Covers the targets of this call and of the previous one.</param>
+/// <param name="Sequence">Covers the sites of those two calls, and the target of the one before.</param>
+internal readonly record struct CallSituation(long Target, long Site, long Pair, long Sequence)
+{
+    public static long Mix(long first, long second) => unchecked(
+        (long)StableHash.Finish(StableHash.Add(StableHash.Add(StableHash.Seed, first), second)));
+
+    /// <summary>Returns the situation of the call that follows this one.</summary>
+    public CallSituation Then(ServiceCall call, long path)
+    {
+        var target = Mix((long)call.Kind, unchecked((long)StableHash.Of(call.Target)));
+        var site = Mix(Mix(target, call.Variant), path);
+
+        // The first call of a process is rare, but not for a reason that deserves faults.
+        return this == default
+            ? new(target, target, target, target)
+            : new(target, site, Mix(Target, target), Mix(Mix(Site, Pair), site));
+    }
+}

@@ -1,0 +1,94 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Observes the calls of one start of a service. Writes them to the journal, and lets faults hit them.
+/// </summary>
+internal sealed class ServiceCalls(ServiceHost host)
+{
+    private CallSituation _previous;
+    private Instant _previousAt;    // when the last call began or ended
+
+    public Instant StartedAt { get; } = host.Run.World.Now;
+
+    /// <summary>The consumers that have called Consume and are not closed.</summary>
+    public List<ConsumerCalls> Consumers { get; } = [];
+
+    /// <summary>The number of consumers that have called Consume, including the closed ones.</summary>
+    public int PollerCount { get; set; }
+
+    public bool HasCalled => _previous != default || PollerCount > 0;
+
+    public ToldRecord? LastRead { get; set; }
+
+    public bool IsOfTest => host.Process.Shard.Id.Node.Value == AtCall.TestNode;
+
+    public bool IsLive => host.Process is { IsOver: false, IsAlive: true };
+
+    /// <summary>Call on a fiber just before the effect. Never returns if a fault kills the service.</summary>
+    /// <inheritdoc cref="ServiceCall" path="/param"/>
+    public ServiceCall Begin(ServiceCallKind kind, string target, string words) => Begin(new ServiceCall(
+        host, kind, kind is ServiceCallKind.Http or ServiceCallKind.HttpServe ? Route(target) : target, words));
+
+    public ServiceCall Begin(ServiceCall call)
+    {
+        if (!IsObserved(call))
+        {
+            return call;
+        }
+
+        // A wait between two calls reveals a branch even in code that is not rewritten.
+        var hasWaited = call.Kind is not (ServiceCallKind.Consume or ServiceCallKind.HttpServe)
+            && call.BeganAt.MsSince(_previousAt) > 0;
+        var path = unchecked((long)host.Process.TakePath()) ^ (hasWaited ? 1 : 0);
+        call.Situation = _previous = _previous.Then(call, path);
+        call.Cause = call.Kind == ServiceCallKind.HttpServe ? LastRead = null : LastRead;
+        host.Run.Aimed.Before(call);
+        _previousAt = host.Run.World.Now;
+        host.Run.Journal.OnBegun(call);
+        host.Run.Work.OnBegun(call);
+        return call;
+    }
+
+    public void End(ServiceCall call, string result)
+    {
+        if (IsObserved(call))
+        {
+            host.Run.Journal.OnEnded(call, result);
+            host.Run.Work.OnEnded(call, result);
+            host.Run.Aimed.After(call);
+            _previousAt = host.Run.World.Now;
+        }
+    }
+
+    /// <summary>Observes a blocking call that throws if it fails.</summary>
+    public void Run(ServiceCall call, Action effect)
+    {
+        Begin(call);
+        try
+        {
+            effect();
+        }
+        catch (Exception error) when (IsLive)
+        {
+            call.End(CallWords.Failure(error));
+            throw;
+        }
+        call.End();
+    }
+
+    /// <inheritdoc cref="Run(ServiceCall, Action)"/>
+    public void Run(ServiceCallKind kind, string target, string words, Action effect) =>
+        Run(new ServiceCall(host, kind, target, words), effect);
+
+    /// <summary>Drops the query and the ids from a URL, so that calls of one route count together.</summary>
+    private static string Route(string url) => string.Join('/', url.Split('?')[0].Split('/').Select(
+        static (part, index) => index > 0 && part.Any(char.IsAsciiDigit) ? "*" : part));
+
+    private bool IsObserved(ServiceCall call) => IsLive && (!IsOfTest || call.Kind == ServiceCallKind.Http);
+}

@@ -1,0 +1,43 @@
+using System;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Marks a call into a fake, such as the commit of a fake database. The search aims faults at the call, and
+/// the story of a failure tells it. Outside a service, only the effect runs.
+/// </summary>
+public static class FakeCall
+{
+    /// <summary>
+    /// Runs the effect. The service may be killed just before or after it, so take locks only inside it.
+    /// </summary>
+    /// <param name="target">Names the operation without its arguments, as "orders.save".</param>
+    /// <param name="words">Says what the service did, as "saved order 3".</param>
+    /// <param name="effect">Changes or reads the fake's state.</param>
+    /// <param name="lostResponse">
+    /// Creates the exception to throw after the effect if a fault loses the response; null to lose none.
+    /// </param>
+    public static void Run(string target, string words, Action effect, Func<Exception>? lostResponse = null)
+    {
+        ArgumentNullException.ThrowIfNull(target);
+        ArgumentNullException.ThrowIfNull(effect);
+        if (ServiceHost.Current is not { } host)
+        {
+            effect();
+            return;
+        }
+        var call = new ServiceCall(host, ServiceCallKind.Fake, target, words)
+        {
+            MayLoseResponse = lostResponse is not null,
+        };
+        host.Calls.Run(call, () =>
+        {
+            effect();
+            if (call.LosesResponse && lostResponse is not null)
+            {
+                throw lostResponse();
+            }
+        });
+    }
+}

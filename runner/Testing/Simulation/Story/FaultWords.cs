@@ -1,0 +1,58 @@
+using System;
+using System.Linq;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Describes faults in plain sentences.</summary>
+internal static class FaultWords
+{
+    /// <param name="fault">An aimed fault.</param>
+    /// <param name="name">The name of its service.</param>
+    /// <param name="call">The words of its call.</param>
+    public static string Of(AtCall fault, string name, string call)
+    {
+        var (time, side) = (Time(fault.ForMs), fault.IsAfter ? "just after" : "just before");
+        return fault.Effect switch
+        {
+            CallEffect.Kill => $"{name} was killed {side} it {call}",
+            CallEffect.Hang => $"a thread of {name} got stuck {side} it {call}",
+            CallEffect.Freeze => $"{name} froze for {time} {side} it {call}",
+            CallEffect.Rebalance => $"another member joined the group for {time}, {side} {name} {call}",
+            CallEffect.CutOff => $"{name} lost its network for {time} {side} it {call}",
+            CallEffect.Delay => $"the network added a delay of {time} when {name} {call}",
+            CallEffect.Refuse => $"the broker refused one request for a retry when {name} {call}",
+            _ when fault.ForMs == 0 => $"the response was lost when {name} {call}",
+            _ => $"the response was lost in an outage of {time} when {name} {call}",
+        };
+    }
+
+    /// <param name="fault">A fault that begins at a time.</param>
+    /// <param name="nameOf">Returns the name of a node.</param>
+    public static string Of(Fault fault, Func<int, string> nameOf)
+    {
+        var names = string.Join(" and ", fault.Nodes.Select(nameOf));
+        return fault switch
+        {
+            ProcessCrash => $"{names} was killed",
+            PowerCut => $"{names} lost power",
+            Pause pause => $"{names} froze for {Time(pause.ForMs)}",
+            Restart => $"{names} was shut down for a restart",
+            RollingRestart => "a rolling restart of the brokers began",
+            NetworkPartition cut => $"{names} lost its network for {Time(cut.ForMs)}",
+            OneWayPartition cut => $"{names} could receive but not send for {Time(cut.ForMs)}",
+            ConnectionReset => $"the connections between {names} were reset",
+            Stall stall =>
+                $"traffic from {nameOf(stall.From)} to {nameOf(stall.To)} stalled for {Time(stall.ForMs)}",
+            MessageDelay delay => $"the link between {names} was slow for {Time(delay.ForMs)}",
+            RefusedProduce => $"a broker was set to refuse a coming request of {names} for a retry",
+            SlowDisk slow => $"the disk of {names} was slow for {Time(slow.ForMs)}",
+            FullDisk => $"the disk of {names} was full",
+            ClockSkew skew => $"the clock of {names} was off by {Time(skew.OffsetMs)} for {Time(skew.ForMs)}",
+            ClockJump jump => $"the clock of {names} jumped by {Time(jump.ByMs)}",
+            _ => $"the fault {fault.Kind} hit {names}",
+        };
+    }
+
+    private static string Time(long ms) => CallWords.Time(ms);
+}

@@ -1,0 +1,164 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Client;
+using Testbed.Foundation;
+using Testbed.Sim;
+using Testbed.Sim.Faults;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Writes down the calls, rebalances and faults of a run in plain words, and counts them.</summary>
+internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
+{
+    private const int EntriesMax = 50_000;    // beyond this, the older half of the calls is dropped
+    private const int ExceptionLengthMax = 200;
+    private const long NearMs = 1_000;        // a random fault meets the calls within this time
+    private const long SlowJoinMs = 4_000;
+
+    private readonly List<JournalEntry> _entries = [];
+    private readonly HashSet<(string Group, string Place)> _read = [];
+    private readonly HashSet<(string Group, TopicPartition Partition)> _assigned = [];
+    private readonly Dictionary<string, Instant> _assignedAt = [];    // by group
+    private readonly Dictionary<int, Instant> _killedAt = [];         // by node
+    private readonly List<Instant> _unmetFaults = [];    // when the random faults began that met no call yet
+    private Instant? _calledAt;
+
+    public IReadOnlyList<JournalEntry> Entries => _entries;
+
+    public RunTally Tally { get; } = new();
+
+    AppendEvents IOracle.Reads => AppendEvents.None;
+
+    private Instant Now => run.World.Now;
+
+    public string NameOf(int node) => node switch
+    {
+        AtCall.TestNode => "the test",
+        < ScenarioPlan.FirstMachine => $"broker {node}",
+        _ => run.Services.ElementAtOrDefault(node - ScenarioPlan.FirstMachine)?.Name ?? "an unused machine",
+    };
+
+    /// <summary>Adds a sentence with the service as its subject, unless the service has ended.</summary>
+    public JournalEntry? Add(ServiceHost host, EntryKind kind, string words) => host.Calls.IsLive
+        ? Add(host.Process.Shard.Id.Node.Value, kind, $"{host.Name} {words}")
+        : null;
+
+    public void OnBegun(ServiceCall call)
+    {
+        Tally.FaultsAtWork += _unmetFaults.Count(began => Now.MsSince(began) <= NearMs);
+        _unmetFaults.Clear();
+        _calledAt = Now;
+        if (call.Kind != ServiceCallKind.NextConsume)
+        {
+            var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;
+            call.Entry = Add(call.Node, kind, $"{call.Host.Name} {call.Words}", call.Cause);
+            call.Entry.Result = null;
+        }
+    }
+
+    public void OnEnded(ServiceCall call, string result)
+    {
+        var tookMs = Now.MsSince(call.BeganAt);
+        call.Entry?.Result = tookMs < NearMs
+            ? result
+            : $"{(result is "" ? "done" : result)} after {CallWords.Time(tookMs)}";
+    }
+
+    /// <summary>Returns true if the group has read the record before.</summary>
+    public bool CountRead(string group, ToldRecord record)
+    {
+        var isAgain = !_read.Add((group, record.Place));
+        Tally.Redeliveries += isAgain ? 1 : 0;
+        return isAgain;
+    }
+
+    public void OnAssigned(
+        ServiceHost host, GroupOptions group, IReadOnlyList<TopicPartition> partitions, bool isFirst)
+    {
+        if (partitions.Count == 0)
+        {
+            return;
+        }
+
+        // The members of a group get the assignments of one rebalance at about the same time.
+        var isMoved = partitions.Count(one => _assigned.Add((group.GroupId, one))) < partitions.Count;
+        Tally.Rebalances += isMoved && Now.MsSince(_assignedAt[group.GroupId]) > NearMs ? 1 : 0;
+        _assignedAt[group.GroupId] = Now;
+        var hasWaited = isFirst && Now.MsSince(host.Calls.StartedAt) > SlowJoinMs
+            && _killedAt.TryGetValue(host.Process.Shard.Id.Node.Value, out var killedAt)
+            && Math.Abs(Now.MsSince(killedAt) - group.SessionTimeoutMs) <= group.HeartbeatIntervalMs + NearMs;
+        var why = $", once its old session had timed out ({CallWords.Time(group.SessionTimeoutMs)})";
+        Add(host, EntryKind.Group, $"was assigned {CallWords.List(partitions)}{(hasWaited ? why : "")}");
+    }
+
+    public void OnAimed(AtCall fault, ServiceCall call)
+    {
+        Tally.Faults++;
+        Tally.FaultsAtWork++;
+        Tally.LostResponses += fault.Effect == CallEffect.LoseResponse ? 1 : 0;
+        Add(call.Node, EntryKind.Fault, FaultWords.Of(fault, call.Host.Name, call.Words), call.Cause);
+    }
+
+    public void OnStarted(ServiceHost host, bool isAgain) =>
+        Add(host, EntryKind.Start, isAgain ? "started again" : "started");
+
+    /// <summary>Tells that the service has returned, or has thrown this exception.</summary>
+    public void OnExit(ServiceHost host, Exception? error) => Add(
+        host,
+        EntryKind.End,
+        error is null
+            ? "returned"
+            : $"threw {error.GetType().Name}: {CallWords.Short(error.Message, ExceptionLengthMax)}");
+
+    public void OnTrace(World world, NodeId node, Instant time, ITraceEvent happened)
+    {
+        if (happened is FaultBegan began)
+        {
+            var fault = plan.Faults.FirstOrDefault(one => one.Id == began.Fault);
+            fault = fault?.Kind == began.Kind ? fault : fault?.Companion;
+            if (fault is { Companion: null })
+            {
+                OnRandomFault(fault);
+            }
+        }
+        else if (happened is NodeCrashed && node.Value >= ScenarioPlan.FirstMachine)
+        {
+            var told = _entries.FindLast(entry => entry.Node == node.Value);
+            var kind = told?.Time == time ? told.Kind : EntryKind.Call;
+            _killedAt[node.Value] = time;
+            Tally.Crashes += kind == EntryKind.End ? 0 : 1;
+            if (kind is not (EntryKind.Fault or EntryKind.End))
+            {
+                Add(node.Value, EntryKind.End, $"{NameOf(node.Value)} was killed");
+            }
+        }
+    }
+
+    private void OnRandomFault(Fault fault)
+    {
+        Tally.Faults++;
+        if (_calledAt?.PlusMs(NearMs) >= Now)
+        {
+            Tally.FaultsAtWork++;
+        }
+        else
+        {
+            _unmetFaults.Add(Now);
+        }
+        Add(fault.Nodes.Max(), EntryKind.Fault, FaultWords.Of(fault, NameOf));
+    }
+
+    private JournalEntry Add(int node, EntryKind kind, string words, ToldRecord? cause = null)
+    {
+        if (_entries.Count == EntriesMax)
+        {
+            var faults = _entries[..(EntriesMax / 2)].FindAll(static one => one.Kind == EntryKind.Fault);
+            _entries.RemoveRange(0, EntriesMax / 2);
+            _entries.InsertRange(0, faults);
+        }
+        _entries.Add(new JournalEntry(Now, node, kind, words) { Cause = cause });
+        return _entries[^1];
+    }
+}

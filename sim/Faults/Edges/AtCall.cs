@@ -1,0 +1,108 @@
+using System.Collections.Generic;
+using System.Text.Json.Serialization;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Sim.Faults;
+
+/// <summary>
+/// A service of a test meets a fault just before or after one of its calls. The fault has no atMs.
+/// </summary>
+/// <param name="Node">The service's machine; 1000 for the HTTP calls of the test itself.</param>
+/// <param name="Effect">kill, hang, freeze, rebalance, cut-off, lose-response, delay or refuse.</param>
+/// <param name="IsAfter">Whether the fault comes after the call instead of before it.</param>
+/// <param name="Call">
+/// consume, next-consume, produce, store-offset, commit, send-offsets, commit-transaction, abort-transaction,
+/// http, http-serve, database-commit or fake.
+/// </param>
+/// <param name="Target">The topic, HTTP route or database of the call.</param>
+/// <param name="Nth">Which of the calls with this kind and target, counted from 1 over all restarts.</param>
+/// <param name="ForMs">How long the fault lasts.</param>
+internal sealed record AtCall(
+    int Node, CallEffect Effect, bool IsAfter, ServiceCallKind Call, string Target, int Nth, long ForMs)
+    : Fault
+{
+    public const string Named = "at-call";
+
+    /// <summary>The node id of the machine on which the test itself runs.</summary>
+    public const int TestNode = 1_000;
+
+    internal override string Kind => Named;
+
+    internal override IReadOnlyList<int> Nodes => Node == TestNode ? [] : [Node];
+
+    internal override bool Waits => true;
+
+    internal static Fault Draw(FaultDraw draw) => new AtCall(
+        draw.AnyNode(), CallEffect.Kill, false, ServiceCallKind.CommitTransaction, "", 1, draw.LastingMs());
+
+    /// <summary>Whether the effect is possible at this side of such a call.</summary>
+    internal static bool Fits(CallEffect effect, bool isAfter, ServiceCallKind call, bool isOfTest) =>
+        call != (isAfter ? ServiceCallKind.NextConsume : ServiceCallKind.Consume) && effect switch
+        {
+            CallEffect.Delay => !isAfter && call == ServiceCallKind.Http,
+            CallEffect.LoseResponse when call == ServiceCallKind.Http => !isAfter,
+            _ when isOfTest => false,
+            CallEffect.LoseResponse => !isAfter && call is ServiceCallKind.Produce or ServiceCallKind.Commit
+                or ServiceCallKind.SendOffsets or ServiceCallKind.CommitTransaction or ServiceCallKind.Fake,
+            CallEffect.Refuse => !isAfter && call == ServiceCallKind.Produce,
+
+            // Later delivery reports would overtake a report that hangs, which librdkafka never allows.
+            CallEffect.Hang => !isAfter || call != ServiceCallKind.Produce,
+            _ => true,
+        };
+
+    /// <summary>Returns why the fault could never happen in this plan, or null.</summary>
+    internal string? ProblemIn(Plan plan) =>
+        plan.Scenario is null || Node < ScenarioPlan.FirstMachine ? "is only for the services of a test"
+        : AtMs != 0 || Nth < 1 ? "needs an nth of at least 1, and no atMs"
+        : Fits(Effect, IsAfter, Call, Node == TestNode) ? null
+        : $"has an effect that is not possible {(IsAfter ? "after" : "before")} its call";
+
+    /// <summary>Does nothing, because only the test's run sees the calls.</summary>
+    internal override void Begin(FaultInjector scene)
+    {
+    }
+}
+
+/// <summary>The action of an <see cref="AtCall"/> fault.</summary>
+[JsonConverter(typeof(KebabCase<CallEffect>))]
+internal enum CallEffect
+{
+    Kill,
+
+    /// <summary>The calling thread stops while the others go on. Then the process is killed.</summary>
+    Hang,
+    Freeze,
+
+    /// <summary>A further member joins the service's consumer groups, and leaves again.</summary>
+    Rebalance,
+    CutOff,
+    LoseResponse,
+    Delay,
+
+    /// <summary>A broker answers with an error that the producer retries.</summary>
+    Refuse,
+}
+
+/// <summary>The calls of a service at which a fault can be aimed.</summary>
+[JsonConverter(typeof(KebabCase<ServiceCallKind>))]
+internal enum ServiceCallKind
+{
+    /// <summary>Consume returns a record.</summary>
+    Consume,
+
+    /// <summary>The service calls Consume for the first time since it got a record.</summary>
+    NextConsume,
+    Produce,
+    StoreOffset,
+    Commit,
+    SendOffsets,
+    CommitTransaction,
+    AbortTransaction,
+    Http,
+
+    /// <summary>The service handles an HTTP request.</summary>
+    HttpServe,
+    DatabaseCommit,
+    Fake,
+}
