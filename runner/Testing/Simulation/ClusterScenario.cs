@@ -20,6 +20,7 @@ public sealed class ClusterScenario
 
     private readonly Type _type;
     private readonly MethodInfo _method;
+    private readonly ProgramContext? _context;    // set if the test runs as a rewritten copy
 
     /// <param name="type">The test's class.</param>
     /// <param name="method">The name of the test method. Its attribute, if any, gives the settings.</param>
@@ -39,6 +40,13 @@ public sealed class ClusterScenario
                 $"{method} must return void, bool, Task or Task<bool>, and must not be async void.");
         }
         Settings = ScenarioSettings.Of(_method);
+        if (ProgramUse.IsIn(_method))
+        {
+            var signature = $"{_method}";
+            _context = ProgramContext.Of(AssemblyPath);
+            _type = _context.Translate(type);
+            _method = _type.GetMethods(Any).First(one => $"{one}" == signature);
+        }
     }
 
     public ScenarioSettings Settings { get; set; }
@@ -48,9 +56,10 @@ public sealed class ClusterScenario
 
     internal string Name => $"{_type.FullName}.{_method.Name}";
 
-    internal string AssemblyPath => _type.Assembly.Location;
+    internal string AssemblyPath => ProgramContext.PathOf(_type.Assembly);
 
-    internal ScenarioInputs Inputs => new(_method, Settings.Arbitrary);
+    internal ScenarioInputs Inputs =>
+        new(_method, [.. Settings.Arbitrary.Select(type => _context?.Translate(type) ?? type)]);
 
     /// <summary>Runs all seeds. Returns a line that says how many runs have passed.</summary>
     /// <exception cref="ClusterPropertyException">
@@ -78,53 +87,31 @@ public sealed class ClusterScenario
         return new ScenarioRun(
             ScenarioDraw.Complete(plan),
             choice,
-            _method.ReturnType.IsAssignableTo(typeof(Task)) ? OnFiber : Test);
+            _context is not null || _method.ReturnType.IsAssignableTo(typeof(Task)) ? OnFiber : Test);
 
         void Test(SimulatedCluster cluster) => Invoke(inputs.Generate(plan.Seed, recipe, cluster));
 
-        void OnFiber(SimulatedCluster cluster) =>
-            cluster.Scenario.RunOnFiber(cluster.Machine.Host.Process, () => Test(cluster));
+        void OnFiber(SimulatedCluster cluster)
+        {
+            ProgramRun.Of(cluster.Scenario).Tests = _context;
+            cluster.Scenario.RunOnFiber(cluster.Machine.Host.Process, () =>
+            {
+                using var reflection = _context?.EnterContextualReflection();
+                Test(cluster);
+            });
+        }
     }
 
     private void Invoke(object?[] arguments)
     {
-        var instance = _method.IsStatic ? null : NewInstance();
-        using var disposable = instance as IDisposable;
-        CallLifetime(instance, "IAsyncLifetime", "InitializeAsync");
-        try
+        using var objects = new TestObjects();
+        var instance = _method.IsStatic ? null : objects.Create(_type, ConstructorArguments);
+        var result = _method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+        (result as Task)?.GetAwaiter().GetResult();
+        if (result is false || (_method.ReturnType == typeof(Task<bool>) && !((Task<bool>)result!).Result))
         {
-            var result = _method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, arguments, null);
-            (result as Task)?.GetAwaiter().GetResult();
-            if (result is false || (_method.ReturnType == typeof(Task<bool>) && !((Task<bool>)result!).Result))
-            {
-                throw new ClusterPropertyException("The property returned false.", null);
-            }
+            throw new ClusterPropertyException("The property returned false.", null);
         }
-        finally
-        {
-            CallLifetime(instance, "IAsyncLifetime", nameof(IAsyncDisposable.DisposeAsync));
-            CallLifetime(instance, nameof(IAsyncDisposable), nameof(IAsyncDisposable.DisposeAsync));
-        }
-    }
-
-    /// <summary>Finds the method by name, because xunit 2 and 3 declare IAsyncLifetime differently.</summary>
-    private static void CallLifetime(object? instance, string contract, string name)
-    {
-        if (instance?.GetType().GetInterface(contract)?.GetMethod(name) is { } method)
-        {
-            var result = method.Invoke(instance, BindingFlags.DoNotWrapExceptions, null, null, null);
-            (result is ValueTask value ? value.AsTask() : (Task)result!).GetAwaiter().GetResult();
-        }
-    }
-
-    private object NewInstance()
-    {
-        var constructor = _type.GetConstructors()[0];
-        var arguments = ConstructorArguments ?? [.. constructor.GetParameters().Select(StandIn.For)];
-
-        // xunit 3 passes its output helper as a function.
-        var values = arguments.Select(static one => one is Func<object> create ? create() : one);
-        return constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. values], null);
     }
 }
 

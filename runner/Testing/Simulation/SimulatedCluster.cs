@@ -38,6 +38,9 @@ public sealed class SimulatedCluster
     public DateTimeOffset UtcNow =>
         DateTimeOffset.FromUnixTimeMilliseconds(_run.World.Options.StartWallMs) + Elapsed;
 
+    /// <summary>A folder for files that several programs share. It is new in each run.</summary>
+    public string Folder => ProgramRun.Of(_run).Folder("shared");
+
     internal ScenarioRun Scenario => _run;
 
     internal TestMachine Machine => _machine;
@@ -54,6 +57,22 @@ public sealed class SimulatedCluster
         main(host);
         return Task.CompletedTask;
     });
+
+    /// <summary>
+    /// Runs the Main method of a referenced project on a new machine, as it was compiled. Call this once for
+    /// each instance. After a crash, the program starts again with new static fields.
+    /// </summary>
+    /// <typeparam name="TProgram">Any type of the program's assembly.</typeparam>
+    public SimulatedService RunProgram<TProgram>(string name, ProgramOptions? options = null) =>
+        options?.Path is null
+            ? AddProgram(name, options ?? new(), static tests => LoadedProgram.Of(typeof(TProgram), tests))
+            : throw new ArgumentException(
+                $"The options have the path '{options.Path}'. Give a type or a path, not both.", nameof(options));
+
+    /// <summary>Runs the program at the path of the options. See <see cref="RunProgram{TProgram}"/>.</summary>
+    public SimulatedService RunProgram(string name, ProgramOptions options) => options.Path is [_, ..] path
+        ? AddProgram(name, options, tests => LoadedProgram.At(path, tests))
+        : throw new ArgumentException("Give the options the path of the program's .dll.", nameof(options));
 
     /// <summary>Creates a topic. Without this call, a topic gets one partition on its first use.</summary>
     public void CreateTopic(
@@ -129,5 +148,19 @@ public sealed class SimulatedCluster
     {
         _run.LaunchServices();
         return _machine.Call(code);
+    }
+
+    private SimulatedService AddProgram(
+        string name, ProgramOptions options, Func<ProgramContext, LoadedProgram> load)
+    {
+        if (ProgramRun.Of(_run).Tests is not { } tests)
+        {
+            throw new InvalidOperationException("Call RunProgram from the test method or from code that it "
+                + "calls, and not through reflection or a delegate that was created before the run.");
+        }
+        var program = Fiber.Outside(() => load(tests));
+        var service = Run(name, static host => host.Process.Program!.Lifetime.Run());
+        (service.Program, service.Options, _run.RunsPrograms) = (program, options, true);
+        return service;
     }
 }

@@ -13,6 +13,7 @@ namespace Testbed.Testing.Simulation;
 public sealed class SimulatedService
 {
     private const long RestartMs = 1_000;
+    private const int VainStartsMax = 30;
 
     private readonly ScenarioRun _run;
     private readonly NodeId _machine;
@@ -20,6 +21,7 @@ public sealed class SimulatedService
     private readonly List<Type> _restartsAfter = [];
     private bool _isWanted = true;
     private Instant _notBefore;
+    private int _vainStarts;    // of a program, in a row, after the faults and without any work
 
     internal SimulatedService(ScenarioRun run, string name, NodeId machine, Func<ServiceHost, Task> main) =>
         (_run, Name, _machine, _main) = (run, name, machine, main);
@@ -31,6 +33,19 @@ public sealed class SimulatedService
 
     /// <summary>True from a start until the process ends.</summary>
     public bool IsRunning => Host is { Process.IsAlive: true };
+
+    /// <summary>
+    /// The folder with the files that a program has written below its working directory. They survive its
+    /// crashes, and last until the run ends. The test may put files there.
+    /// </summary>
+    public string Folder => ProgramRun.Of(_run).Folder($"{_machine.Value}");
+
+    /// <summary>The lines that a program has written to the console, in all its starts.</summary>
+    public IReadOnlyList<string> Output => ProgramRun.Of(_run).OutputOf(Name);
+
+    internal LoadedProgram? Program { get; set; }
+
+    internal ProgramOptions Options { get; set; } = new();
 
     internal ServiceHost? Host { get; private set; }
 
@@ -59,12 +74,14 @@ public sealed class SimulatedService
         EndProcess();
     }
 
-    /// <summary>Cancels <see cref="ServiceHost.Stopping"/>, and runs until the service has ended.</summary>
+    /// <summary>
+    /// Cancels <see cref="ServiceHost.Stopping"/> or sends a program SIGTERM, and runs until it has ended.
+    /// </summary>
     public void Stop()
     {
         _isWanted = false;
         Host?.Process.BeginStop();
-        _run.RunWhile(() => IsRunning ? $"{Name} has not returned after host.Stopping was cancelled" : null);
+        _run.RunWhile(() => IsRunning ? $"{Name} has not ended after it was told to stop" : null);
     }
 
     /// <summary>Starts a service again that was killed or stopped, or that has returned.</summary>
@@ -83,7 +100,7 @@ public sealed class SimulatedService
         }
         StartCount++;
         var host = Host = new ServiceHost(new ServiceProcess(Name, shard, _run.Scheduler, OnException), _run);
-        host.Process.Program = new ProgramProcess(host);
+        host.Process.Program = new ProgramProcess(host) { Program = Program, Options = Options };
         host.Process.Spawn(() => _ = RunMain(host));
     }
 
@@ -116,7 +133,9 @@ public sealed class SimulatedService
     {
         Host!.Log($"threw {error.GetType().Name}: {error.Message}");
         _run.Journal.OnExit(Host, error);
-        if (!_restartsAfter.Exists(type => type.IsInstanceOfType(error)))
+        var isInVain = Program is not null && _run.World.Now >= _run.HealsAt && _run.ActiveAt < _notBefore;
+        _vainStarts = isInVain ? _vainStarts + 1 : 0;
+        if (!_restartsAfter.Exists(type => type.IsInstanceOfType(error)) || _vainStarts > VainStartsMax)
         {
             _run.Fail(ScenarioPromises.ServiceRuns, Name, error, _machine);
             return;

@@ -1,22 +1,86 @@
 using System;
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO.Hashing;
+using System.Linq;
 using System.Reflection;
-using System.Runtime.Loader;
+using System.Runtime.InteropServices;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>What an operating system and the runtime would keep for one start of a program.</summary>
-internal sealed class ProgramProcess(ServiceHost host)
+/// <summary>
+/// What an operating system and the runtime would keep for one start of a program. The test has one too.
+/// </summary>
+internal sealed class ProgramProcess
 {
-    public static ProgramProcess Current =>
-        ServiceProcess.Current?.Program ?? throw new InvalidOperationException("No program runs here.");
+    [ThreadStatic]
+    private static ProgramProcess? _outside;
 
-    public ServiceHost Host => host;
+    private readonly ServiceHost? _host;
+    private readonly ConcurrentDictionary<string, Random> _randoms = new();
+    private readonly long _seed;
 
-    public ProgramOptions Options { get; set; } = new();
+    public ProgramProcess(ServiceHost? host)
+    {
+        (_host, StartedAt) = (host, host?.Time.GetUtcNow() ?? DateTimeOffset.UnixEpoch);
+        _seed = unchecked((long)(host?.Process.Shard.Random("program").Next() ?? 0));
+    }
 
-    /// <summary>The program's assembly; null for the test and for a service written for the host.</summary>
-    public Assembly? Entry { get; set; }
+    /// <summary>
+    /// Code that outlives its run keeps its dead process. Code outside all runs, such as a generator of
+    /// inputs, gets a process whose clock stands still. Nothing falls back to the real world.
+    /// </summary>
+    public static ProgramProcess Current => ServiceProcess.Current?.Program ?? (_outside ??= new(null));
 
-    public Assembly Load(string name) =>
-        AssemblyLoadContext.GetLoadContext(Entry!)!.LoadFromAssemblyName(new AssemblyName(name));
+    public ServiceHost Host => _host ?? throw new InvalidOperationException(
+        "This code runs outside a simulated run, so it has no threads, timers, files or clients.");
+
+    public bool HasHost => _host is not null;
+
+    public bool IsLive => _host?.Process is { IsAlive: true, IsOver: false };
+
+    public ProgramOptions Options { get; init; } = new();
+
+    /// <summary>Null for the test and for a service written for the host.</summary>
+    public LoadedProgram? Program { get; init; }
+
+    public Assembly? Entry => Program?.Entry;
+
+    public ProgramContext Context => Program?.Context ?? ProgramRun.Of(Host.Run).Tests!;
+
+    public StaticFields Statics => field ??= new();
+
+    public ProgramThreads Threads => field ??= new();
+
+    public ProgramConsole Console => field ??= new(this);
+
+    public ProgramLifetime Lifetime => field ??= new(this);
+
+    public ProgramFiles Files => field ??= new(this);
+
+    public DateTimeOffset StartedAt { get; }
+
+    /// <summary>The test sees a copy of the real environment.</summary>
+    public Dictionary<string, string> Variables => field ??= Program is not null
+        ? new(Options.Variables)
+        : Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .ToDictionary(static one => $"{one.Key}", static one => $"{one.Value}");
+
+    /// <summary>The switches and data that the program has given to AppContext.</summary>
+    public Dictionary<string, object?> Switches => field ??= [];
+
+    /// <summary>The machine's time at the last reading of a clock, and the readings at that time.</summary>
+    public (long Ticks, int Count) ClockReadings { get; set; }
+
+    public DateTimeOffset LastUtcNow { get; set; }
+
+    public Assembly Load(string name) => Context.Load(name);
+
+    /// <summary>One sequence for each caller, because a shared cache draws only in the first run.</summary>
+    public Random RandomOf(string site) => _randoms.GetOrAdd(
+        site,
+        static (name, seed) =>
+            new Random((int)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(name.AsSpan()), seed) >> 33)),
+        _seed);
 }

@@ -40,6 +40,8 @@ internal sealed class VirtualTime(ServiceProcess process) : TimeProvider
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
+            ArgumentOutOfRangeException.ThrowIfLessThan((long)dueTime.TotalMilliseconds, -1, nameof(dueTime));
+            ArgumentOutOfRangeException.ThrowIfLessThan((long)period.TotalMilliseconds, -1, nameof(period));
             if (_isDisposed || process.IsOver || !process.Scheduler.IsUnderControl)
             {
                 return false;

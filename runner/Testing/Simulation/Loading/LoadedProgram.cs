@@ -1,0 +1,42 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Reflection;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A program that is ready to start.</summary>
+/// <param name="Context">Loads its libraries.</param>
+/// <param name="Entry">Its rewritten assembly.</param>
+/// <param name="Content">The folder with its appsettings.json, which is its working directory.</param>
+internal sealed record LoadedProgram(ProgramContext Context, Assembly Entry, string Content)
+{
+    public static LoadedProgram Of(Type type, ProgramContext tests) =>
+        Checked(tests, type.Assembly.GetName().Name!);
+
+    public static LoadedProgram At(string path, ProgramContext tests)
+    {
+        var full = Path.GetFullPath(path);
+        var file = AssemblyFile.At(full) ?? throw new ArgumentException(
+            File.Exists(full)
+                ? $"{full} is no .NET assembly. Give the program's .dll from a build that is not a single file."
+                : $"{full} does not exist. Build the program, and give the path of its .dll.",
+            nameof(path));
+        var isBesideTests = tests.Build.Folder == Path.GetDirectoryName(full);
+        return Checked(isBesideTests ? tests : ProgramContext.Of(full, tests), file.Name);
+    }
+
+    private static LoadedProgram Checked(ProgramContext context, string name)
+    {
+        var file = context.Build.Find(name);
+        if (file is null || context.Load(name).EntryPoint is null)
+        {
+            throw new InvalidOperationException(
+                $"{name} has no Main method. Name the project that you would start with `dotnet run`.");
+        }
+        return file.References.Contains(RewriteScope.PackageName)
+            ? throw new InvalidOperationException($"{name} is a test project. Give RunProgram a type of the "
+                + "service's project; any public one will do.")
+            : new LoadedProgram(context, context.Load(name), context.Build.ContentOf(name));
+    }
+}

@@ -1,0 +1,44 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>What the programs of one run keep across their crashes: files and output.</summary>
+internal sealed class ProgramRun : IDisposable
+{
+    private readonly Dictionary<string, List<string>> _output = [];
+    private DirectoryInfo? _root;
+
+    /// <summary>The context of the test's rewritten copy; null if the test runs as it is.</summary>
+    public ProgramContext? Tests { get; set; }
+
+    /// <summary>Whether anything has needed the real folder yet.</summary>
+    public bool HasFiles => _root is not null;
+
+    /// <summary>The twins of real files. If such a twin is missing, the program has deleted it.</summary>
+    public HashSet<string> Copied { get; } = [];
+
+    public static ProgramRun Of(ScenarioRun run) => run.Part(static () => new ProgramRun());
+
+    /// <summary>Creates a real folder that lasts until the run ends.</summary>
+    public string Folder(string name) =>
+        (_root ??= Directory.CreateTempSubdirectory("testbed-run-")).CreateSubdirectory(name).FullName;
+
+    public bool Contains(string path) => _root is not null && ProgramFiles.IsBelow(path, _root.FullName);
+
+    public List<string> OutputOf(string service) =>
+        _output.TryGetValue(service, out var lines) ? lines : _output[service] = [];
+
+    public void Dispose()
+    {
+        try
+        {
+            _root?.Delete(recursive: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // A native library still has a file open. That must not change the verdict.
+        }
+    }
+}

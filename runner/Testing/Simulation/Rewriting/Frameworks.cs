@@ -1,0 +1,36 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.InteropServices;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Finds the installed shared frameworks, also from a self-contained `testbed` program.</summary>
+internal static class Frameworks
+{
+    private static readonly Lazy<HashSet<string?>> RuntimeNames =
+        new(static () => [.. Directory.GetFiles(Runtime, "*.dll").Select(Path.GetFileNameWithoutExtension)]);
+
+    public static string Runtime => field ??= Path.GetDirectoryName(typeof(object).Assembly.Location)
+        ?? Path.GetFullPath(Newest("Microsoft.NETCore.App"));
+
+    public static string AspNetCore => field ??= Path.GetFullPath(Newest("Microsoft.AspNetCore.App"));
+
+    public static bool IsInRuntime(string assembly) => RuntimeNames.Value.Contains(assembly);
+
+    private static string Newest(string framework) => Roots()
+        .Select(root => Path.Combine(root, framework))
+        .Where(Directory.Exists)
+        .SelectMany(static folder => Directory.GetDirectories(folder, $"{Environment.Version.Major}.*"))
+        .MaxBy(static folder => Version.TryParse(Path.GetFileName(folder), out var known) ? known : null)
+        ?? throw new InvalidOperationException(
+            $"Simulated programs need {framework} {Environment.Version.Major}. Install it.");
+
+    /// <summary>Whoever has loaded this package has found ASP.NET Core for it.</summary>
+    private static IEnumerable<string> Roots() => new[]
+    {
+        RuntimeEnvironment.GetRuntimeDirectory(),
+        Path.GetDirectoryName(typeof(Microsoft.AspNetCore.Http.HttpContext).Assembly.Location) ?? "",
+    }.Select(static folder => Path.Combine(folder, "..", ".."));
+}

@@ -1,0 +1,84 @@
+using System;
+using System.Linq;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Decides which code is rewritten, and which static fields belong to one start.</summary>
+internal static class RewriteScope
+{
+    /// <summary>The test's process and the programs use the same, unchanged copy of these.</summary>
+    private const string Shared = "Confluent.Kafka|FSharp.Core|FsCheck*|xunit*|nunit*|NUnit*|MSTest*|testhost"
+        + "|Microsoft.Extensions.DependencyInjection.Abstractions|Microsoft.Extensions.Logging.Abstractions"
+        + "|Microsoft.VisualStudio.*|Microsoft.Testing.*|Microsoft.TestPlatform.*|Microsoft.CodeCoverage*"
+        + "|Mono.Cecil*|Testbed.Testing*|Testbed.Foundation|Testbed.Compression|Testbed.Wire|Testbed.Log"
+        + "|Testbed.Client|Testbed.Node|Testbed.Net|Testbed.Models|Testbed.Sim";
+
+    /// <summary>
+    /// Libraries of the runtime that use threads, clocks or static lists, and whose types its other libraries
+    /// do not expose. The two facades must forward to the copies.
+    /// </summary>
+    private const string CopiedRuntime = "netstandard|mscorlib|System.Diagnostics.DiagnosticSource"
+        + "|System.Threading.Channels|System.Threading.Tasks.Parallel|System.Threading.Tasks.Dataflow"
+        + "|System.Linq.Parallel";
+
+    /// <summary>These keep only caches and constants in static fields, or serve the test itself.</summary>
+    private const string SharedStatics = "Microsoft.AspNetCore*|Microsoft.Net.*|Microsoft.Extensions.Options*"
+        + "|Microsoft.Extensions.Configuration*|Microsoft.Extensions.DependencyInjection"
+        + "|Microsoft.Extensions.File*|Microsoft.Extensions.Hosting*|Microsoft.Extensions.Logging*"
+        + "|Microsoft.Extensions.Primitives|System.Threading.*|SQLitePCLRaw.*|RocksDbSharp"
+        + "|Castle.Core|Moq|NSubstitute|FakeItEasy|FluentAssertions|AwesomeAssertions|Shouldly";
+
+    /// <summary>The exceptions among them: ASP.NET Core counts its requests in these types.</summary>
+    private const string Counters = "CorrelationIdGenerator|HttpRequestIdentifierFeature";
+
+    /// <summary>Coverage tools add these types, which must write to real files.</summary>
+    private const string Coverage = "Coverlet.Core.Instrumentation*|Microsoft.CodeCoverage.*|AltCover.*";
+
+    /// <summary>Compilers generate these types for cached lambdas, call sites and constants.</summary>
+    private const string Generated = "*<>*|<PrivateImplementationDetails*|*<RegexGenerator_g>*";
+
+    public static string PackageName { get; } = typeof(RewriteScope).Assembly.GetName().Name!;
+
+    public static bool IsShared(string assembly) => ShimTable.Matches(Shared, assembly)
+        || (Frameworks.IsInRuntime(assembly) && !ShimTable.Matches(CopiedRuntime, assembly));
+
+    /// <summary>The compiler is large, and runs outside the simulation; see CompilerShims.</summary>
+    public static bool IsLeftAlone(string assembly) => ShimTable.Matches("Microsoft.CodeAnalysis*", assembly);
+
+    public static bool IsLeftAlone(TypeDefinition type) => ShimTable.Matches(Coverage, type.FullName);
+
+    /// <summary>The bodies of lambdas count, although the compiler puts them into its own types.</summary>
+    public static bool IsHandwritten(MethodDefinition method) => !IsGenerated(method.DeclaringType)
+        || (!method.IsConstructor && ShimTable.Matches("*<>c*", method.DeclaringType.FullName));
+
+    public static bool IsTestCode(ModuleDefinition module) => module.AssemblyReferences.Any(
+        static one => one.Name == PackageName && one.MetadataToken.RID != 0);    // 0 if rewriting added it
+
+    public static bool SharesStatics(string assembly) =>
+        ShimTable.Matches(SharedStatics, assembly) || IsShared(assembly) || IsLeftAlone(assembly);
+
+    /// <summary>Whether each start has its own static fields of the type.</summary>
+    public static bool HasOwnStatics(TypeDefinition type) =>
+        (!SharesStatics(type.Module.Assembly.Name.Name) || ShimTable.Matches(Counters, type.Name))
+        && !IsTestCode(type.Module) && !IsGenerated(type) && !IsLeftAlone(type)
+        && type.BaseType?.Name != "EventSource"
+        && !type.Fields.Any(static one =>
+            one.IsStatic && (one.RVA != 0 || one.FieldType.IsPointer || one.FieldType.IsFunctionPointer));
+
+    /// <summary>A few shims suit only some callers.</summary>
+    public static bool Applies(MethodDefinition shim, MethodDefinition caller) => shim.DeclaringType.Name switch
+    {
+        nameof(DictionaryShims) => !SharesStatics(caller.Module.Assembly.Name.Name),
+        nameof(HashCodeShims) => !caller.Name.EndsWith(nameof(GetHashCode), StringComparison.Ordinal)
+            && caller.Body.Instructions.Any(static one => one.OpCode.Code is Code.Rem or Code.Rem_Un),
+
+        // An iterator compares real threads to save an allocation.
+        _ => shim.Name != nameof(ThreadShims.get_CurrentManagedThreadId)
+            || !caller.DeclaringType.Fields.Any(static one => one.Name == "<>l__initialThreadId")
+            || caller.Name == "MoveNext",
+    };
+
+    private static bool IsGenerated(TypeDefinition type) => ShimTable.Matches(Generated, type.FullName);
+}

@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Mono.Cecil;
+using Mono.Cecil.Cil;
+using Mono.Cecil.Rocks;
+using static Mono.Cecil.Cil.Instruction;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Moves static fields into <see cref="StaticFields"/>, so that a crash loses them.</summary>
+internal sealed class StaticsRewriter
+{
+    private readonly Dictionary<TypeDefinition, bool> _isMoved = [];
+
+    public void Rewrite(MethodEditor editor)
+    {
+        var (method, type) = (editor.Method, editor.Method.DeclaringType);
+        foreach (var use in method.Body.Instructions.ToList())
+        {
+            if (use.OpCode.Code is Code.Ldsfld or Code.Ldsflda or Code.Stsfld
+                && ((FieldReference)use.Operand).Resolve() is { } field && IsMoved(field.DeclaringType))
+            {
+                Move(editor, use, field);
+            }
+        }
+
+        // An explicit static constructor runs before the first instance or static call.
+        if (!type.IsBeforeFieldInit && method.IsStatic != method.IsConstructor && type.Name != "<Module>"
+            && IsMoved(type) && type.GetStaticConstructor() is not null)
+        {
+            TypeReference self = type.HasGenericParameters
+                ? Signatures.With(new GenericInstanceType(type), type.GenericParameters)
+                : type;
+            editor.InsertBefore(
+                method.Body.Instructions[0],
+                Create(OpCodes.Ldtoken, self),
+                editor.Call(typeof(StaticFields), nameof(StaticFields.Initialize)));
+        }
+    }
+
+    /// <summary>
+    /// Turns the static constructor into a method that each start runs again. That method also tells
+    /// reflection that the fields have moved. Returns false if the type stays as it is.
+    /// </summary>
+    public bool DetachConstructor(TypeDefinition type)
+    {
+        var method = type.GetStaticConstructor();
+        if ((method is null && !type.Fields.Any(static one => one.IsStatic && !one.IsLiteral)) || !IsMoved(type))
+        {
+            return false;
+        }
+        if (method is null)
+        {
+            method = new MethodDefinition(
+                "", MethodAttributes.Private | MethodAttributes.Static, type.Module.TypeSystem.Void);
+            method.Body.Instructions.Add(Create(OpCodes.Ret));
+            type.Methods.Add(method);
+        }
+        (method.Name, method.IsRuntimeSpecialName, method.IsSpecialName) = (StaticFields.Initializer, false, true);
+        return true;
+    }
+
+    private static void Move(MethodEditor editor, Instruction use, FieldDefinition field)
+    {
+        var reference = (FieldReference)use.Operand;
+        var index = field.DeclaringType.Fields.Where(static one => one.IsStatic).ToList().IndexOf(field);
+        var access = use.OpCode.Code switch
+        {
+            Code.Ldsfld => nameof(StaticFields.Get),
+            Code.Stsfld => nameof(StaticFields.Set),
+            _ => nameof(StaticFields.Address),
+        };
+        editor.Replace(
+            use,
+            Create(OpCodes.Ldtoken, reference.DeclaringType),
+            Create(OpCodes.Ldc_I4, Signatures.Has(field, nameof(ThreadStaticAttribute)) ? ~index : index),
+            editor.Call(typeof(StaticFields), access, Signatures.Close(reference.FieldType, reference)));
+    }
+
+    private bool IsMoved(TypeDefinition type) =>
+        _isMoved.TryGetValue(type, out var isMoved) ? isMoved : _isMoved[type] = RewriteScope.HasOwnStatics(type);
+}

@@ -1,0 +1,66 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Reflection;
+using System.Runtime.Loader;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A program that looks for assemblies finds its own rewritten ones, and no others.</summary>
+[Replaces(typeof(Assembly))]
+internal static class AssemblyShims
+{
+    private static ProgramProcess Current => ProgramProcess.Current;
+
+    public static Assembly? GetEntryAssembly() => Current.Entry;
+
+    public static string get_Location(Assembly self) => ProgramContext.PathOf(self);
+
+    public static AssemblyName[] GetReferencedAssemblies(Assembly self) =>
+        Array.FindAll(self.GetReferencedAssemblies(), static one => one.Name != RewriteScope.PackageName);
+
+    [Replaces(typeof(AssemblyLoadContext))]
+    public static AssemblyLoadContext get_Default() => Current.Context;
+
+    /// <summary>What is really loaded depends on other tests and on earlier runs.</summary>
+    [Replaces(typeof(AppDomain))]
+    public static Assembly[] GetAssemblies(AppDomain self) =>
+        Current.Program is { } program ? [.. program.Context.AssembliesOf(program.Entry)] : self.GetAssemblies();
+
+    [Replaces(typeof(AssemblyLoadContext))]
+    public static IEnumerable<Assembly> get_Assemblies(AssemblyLoadContext self) =>
+        self is ProgramContext ? GetAssemblies(AppDomain.CurrentDomain) : self.Assemblies;
+
+    [Intercepts(
+        "System.Reflection.Assembly::Load|LoadFile|LoadFrom|UnsafeLoadFrom",
+        "System.AppDomain::Load",
+        "System.Runtime.Loader.AssemblyLoadContext::LoadFrom*")]
+    public static object? Load(MethodBase method, object? self, object?[] arguments)
+    {
+        var context = Current.Context;
+        switch (arguments[0])
+        {
+            case byte[] image:
+                return context.LoadImage(image);
+            case Stream stream:
+                var copy = new MemoryStream();
+                stream.CopyTo(copy);
+                return context.LoadImage(copy.ToArray());
+            case string path when method.Name != nameof(Load):
+                var name = AssemblyName.GetAssemblyName(Current.Files.ToRead(path));
+                context.Build.Add(AssemblyFile.At(Current.Files.ToRead(path))!);
+                return context.LoadFromAssemblyName(name);
+            default:
+                var wanted = arguments[0] as AssemblyName ?? new AssemblyName($"{arguments[0]}");
+                var isPlugIn = self is AssemblyLoadContext && context.Build.Find(wanted.Name!) is null;
+                return isPlugIn ? Probes.Proceed(method, self, arguments) : context.LoadFromAssemblyName(wanted);
+        }
+    }
+
+    internal static string PlatformAssemblies() => string.Join(
+        Path.PathSeparator,
+        new[] { Current.Files.Content, Frameworks.Runtime, Frameworks.AspNetCore }
+            .SelectMany(static folder => Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal))
+            .DistinctBy(Path.GetFileName));
+}

@@ -1,0 +1,129 @@
+using System;
+using System.Collections;
+using System.Collections.Generic;
+using System.Collections.Specialized;
+using System.Diagnostics;
+using System.Globalization;
+using System.Linq;
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Reflection;
+using System.Threading.Tasks;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The machine's name, its environment, and the settings that apply to a whole process.</summary>
+[Replaces(typeof(Environment))]
+internal static class EnvironmentShims
+{
+    private static ProgramProcess Current => ProgramProcess.Current;
+
+    public static int get_ProcessorCount() => 2;
+
+    public static int get_ProcessId() => Current.HasHost
+        ? (Current.Host.Process.Shard.Id.Node.Value * 100) + Current.Host.Process.Shard.Incarnation
+        : 1;
+
+    public static string get_MachineName() => Current.HasHost ? Current.Host.Name : "testbed";
+
+    public static string get_UserName() => "app";
+
+    public static string[] GetCommandLineArgs() =>
+        [Current.Entry is { } entry ? ProgramContext.PathOf(entry) : "", .. Current.Options.Arguments];
+
+    public static string get_CommandLine() => string.Join(' ', GetCommandLineArgs());
+
+    public static string? GetEnvironmentVariable(string name) => Current.Variables.GetValueOrDefault(name);
+
+    public static string? GetEnvironmentVariable(string name, EnvironmentVariableTarget target) =>
+        GetEnvironmentVariable(name);
+
+    public static IDictionary GetEnvironmentVariables()
+    {
+        var all = new OrderedDictionary();
+        foreach (var (name, value) in Current.Variables)
+        {
+            all.Add(name, value);
+        }
+        return all;
+    }
+
+    public static IDictionary GetEnvironmentVariables(EnvironmentVariableTarget target) => GetEnvironmentVariables();
+
+    public static void SetEnvironmentVariable(string name, string? value)
+    {
+        Current.Variables.Remove(name);
+        if (value is not null)
+        {
+            Current.Variables.Add(name, value);
+        }
+    }
+
+    public static void SetEnvironmentVariable(string name, string? value, EnvironmentVariableTarget target) =>
+        SetEnvironmentVariable(name, value);
+
+    public static string ExpandEnvironmentVariables(string text) => Current.Variables.Aggregate(
+        text, static (result, one) => result.Replace($"%{one.Key}%", one.Value, StringComparison.Ordinal));
+
+    [Replaces(typeof(Process))]
+    public static int get_Id(Process self) => get_ProcessId();
+
+    [Replaces(typeof(Process))]
+    public static string get_ProcessName(Process self) => get_FriendlyName(AppDomain.CurrentDomain);
+
+    [Replaces(typeof(Process))]
+    public static DateTime get_StartTime(Process self) => Current.StartedAt.UtcDateTime;
+
+    [Replaces(typeof(AppDomain))]
+    public static string get_FriendlyName(AppDomain self) => Current.Entry?.GetName().Name ?? "test";
+
+    [Replaces(typeof(Dns))]
+    public static string GetHostName() => get_MachineName();
+
+    /// <summary>Libraries put their machine's address into ids. Any other name precedes a socket.</summary>
+    [Intercepts("System.Net.Dns::GetHostEntry*|GetHostAddresses*")]
+    public static object? Resolve(MethodBase method, object? self, object?[] arguments, string site)
+    {
+        var name = $"{arguments[0]}";
+        if (name is not ("" or "localhost") && name != GetHostName())
+        {
+            Refusals.Network($"Dns.{method.Name}(\"{name}\")", site);
+        }
+        var entry = new IPHostEntry { HostName = GetHostName(), AddressList = [IPAddress.Loopback], Aliases = [] };
+        object[] forms = [entry, entry.AddressList, Task.FromResult(entry), Task.FromResult(entry.AddressList)];
+        return Array.Find(forms, ((MethodInfo)method).ReturnType.IsInstanceOfType);
+    }
+
+    [Replaces(typeof(NetworkInterface))]
+    public static NetworkInterface[] GetAllNetworkInterfaces() => [];
+
+    [Replaces(typeof(AppContext))]
+    public static void SetSwitch(string name, bool isOn) => Current.Switches[name] = isOn;
+
+    [Replaces(typeof(AppContext))]
+    public static void SetData(string name, object? value) => Current.Switches[name] = value;
+
+    [Replaces(typeof(AppContext))]
+    public static bool TryGetSwitch(string name, out bool isOn) =>
+        bool.TryParse($"{GetData(name)}", out isOn) || AppContext.TryGetSwitch(name, out isOn);
+
+    [Replaces(typeof(AppContext))]
+    public static object? GetData(string name) => name switch
+    {
+        _ when Current.Switches.TryGetValue(name, out var value) => value,
+
+        // Each start would compile its services' constructors again, in the background.
+        "Microsoft.Extensions.DependencyInjection.DisableDynamicEngine" => true,
+        "TRUSTED_PLATFORM_ASSEMBLIES" => AssemblyShims.PlatformAssemblies(),
+        _ => AppContext.GetData(name),
+    };
+
+    /// <summary>The culture flows to all that the caller starts, and not to other tests.</summary>
+    [Replaces(typeof(CultureInfo))]
+    public static void set_DefaultThreadCurrentCulture(CultureInfo? culture) =>
+        CultureInfo.CurrentCulture = culture ?? CultureInfo.InvariantCulture;
+
+    [Replaces(typeof(CultureInfo))]
+    public static void set_DefaultThreadCurrentUICulture(CultureInfo? culture) =>
+        CultureInfo.CurrentUICulture = culture ?? CultureInfo.InvariantCulture;
+}

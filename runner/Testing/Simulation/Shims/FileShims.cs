@@ -1,0 +1,84 @@
+using System;
+using System.Diagnostics.CodeAnalysis;
+using System.IO;
+using System.Linq;
+using System.Reflection;
+using Microsoft.Win32.SafeHandles;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Leads the paths of a program to its machine's files. See <see cref="ProgramFiles"/>.</summary>
+internal static class FileShims
+{
+    private const string Infos = "System.IO.FileSystemInfo|System.IO.FileInfo|System.IO.DirectoryInfo";
+
+    private static ProgramFiles Files => ProgramProcess.Current.Files;
+
+    private static bool IsSimulated => ProgramProcess.Current.HasHost;
+
+    [FiltersArgument(
+        "path|sourceFileName",
+        "System.IO.File::Exists|Get*|OpenRead|OpenText|Read*|Copy",
+        "System.IO.Directory|System.IO.Path::Exists|Get*Time*",
+        "System.IO.StreamReader::.ctor")]
+    public static string? ToRead(string? path) => IsSimulated && IsValid(path) ? Files.ToRead(path) : path;
+
+    [FiltersArgument(
+        "path|*FileName|*DirName",
+        "System.IO.File::Append*|Create*|Delete|Move|OpenWrite|Replace|Set*|Write*",
+        "System.IO.Directory::CreateDirectory|CreateSymbolicLink|Delete|Move|Set*Time*",
+        "System.IO.StreamWriter::.ctor",
+        $"{Infos}::CopyTo|MoveTo|Replace",
+        "System.IO.MemoryMappedFiles.MemoryMappedFile::CreateFromFile",
+        "RocksDbSharp.RocksDb::Open*|*ListColumnFamilies")]
+    [FiltersArgument(
+        "dest*Name|outputFileName|fileName|filename",
+        "System.IO.File::Copy",
+        "System.IO.Compression.ZipFile*::*",
+        "System.Xml.*::Save|Create")]
+    public static string? ToWrite(string? path) => IsSimulated && IsValid(path) ? Files.ToWrite(path) : path;
+
+    [FiltersArgument("path|fileName", $"{Infos}::.ctor")]
+    public static string? ToFull(string? path) => IsSimulated && IsValid(path) ? DirectoryShims.GetFullPath(path) : path;
+
+    /// <summary>An info keeps the path that the program knows. Each use goes to the machine's file.</summary>
+    [FiltersArgument("self", $"{Infos}::get_Exists|get_Length|get_Attributes|get_*Time*|OpenRead|OpenText|CopyTo")]
+    public static FileSystemInfo ToRead(FileSystemInfo info) => At(info, ToRead(info.FullName)!);
+
+    [FiltersArgument("self", $"{Infos}::set_*|Append*|Create*|Delete|MoveTo|Open|OpenWrite|Replace")]
+    public static FileSystemInfo ToWrite(FileSystemInfo info) => At(info, ToWrite(info.FullName)!);
+
+    [Intercepts("System.IO.FileStream::.ctor", "System.IO.File::Open|OpenHandle")]
+    public static object? Open(MethodBase method, object? self, object?[] arguments)
+    {
+        var onlyReads = arguments.Any(static one => one is FileStreamOptions { Access: FileAccess.Read })
+            || (arguments.Contains(FileAccess.Read) && arguments.Contains(FileMode.Open));
+        if (arguments[0] is string path)
+        {
+            arguments[0] = onlyReads ? ToRead(path) : ToWrite(path);
+        }
+        return Probes.Proceed(method, self, arguments);
+    }
+
+    /// <summary>A crash closes the file, and loses what the program has not flushed.</summary>
+    [FiltersResult(
+        "System.IO.FileStream|System.IO.StreamWriter|System.IO.StreamReader::.ctor",
+        "System.IO.File|System.IO.FileInfo::Open*|Create|CreateText|AppendText")]
+    [SuppressMessage("Usage", "CA1816", Justification = "A finalizer would flush for a dead process.")]
+    public static object Track(object opened)
+    {
+        var inner = (opened as StreamWriter)?.BaseStream ?? (opened as StreamReader)?.BaseStream ?? opened;
+        if (IsSimulated && ((inner as FileStream)?.SafeFileHandle ?? inner as SafeFileHandle) is { } handle)
+        {
+            GC.SuppressFinalize(inner);
+            Files.CloseAtEnd(handle);
+        }
+        return opened;
+    }
+
+    /// <summary>The runtime answers for an invalid path as it always does.</summary>
+    private static bool IsValid([NotNullWhen(true)] string? path) => path is [_, ..] && !path.Contains('\0');
+
+    private static FileSystemInfo At(FileSystemInfo info, string path) =>
+        path == info.FullName ? info : info is FileInfo ? new FileInfo(path) : new DirectoryInfo(path);
+}

@@ -1,0 +1,30 @@
+using System;
+using System.Reflection;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The calls that the rewriter adds where no member is replaced.</summary>
+internal static class Probes
+{
+    // A single catch block may guard a callback from which no exception must escape. A loop comes back.
+    private const int CatchesAfterRunMax = 4;
+
+    public static void OnBranch(int id) => Fiber.Current?.Process.Branches.Add(id);
+
+    public static void OnCatch()
+    {
+        if (Fiber.Current is { Process.IsOver: true } fiber && ++fiber.UnwindCount > CatchesAfterRunMax)
+        {
+            throw new RunOverException(fiber.Process.Stopping);
+        }
+    }
+
+    public static MethodBase MethodOf(RuntimeMethodHandle method, RuntimeTypeHandle type) =>
+        MethodBase.GetMethodFromHandle(method, type)!;
+
+    /// <summary>Makes the call that a shim has intercepted.</summary>
+    public static object? Proceed(MethodBase method, object? self, object?[] arguments) =>
+        method is ConstructorInfo constructor
+            ? constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null)
+            : method.Invoke(self, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+}

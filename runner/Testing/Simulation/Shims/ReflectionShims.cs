@@ -1,0 +1,81 @@
+using System;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Reflection.Emit;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Lets reflection and generated code see the current start's static fields and shims.</summary>
+[Replaces(typeof(FieldInfo))]
+internal static class ReflectionShims
+{
+    public static object? GetValue(FieldInfo self, object? instance) =>
+        StaticFields.BoxOf(self) is { } box ? box.Value : self.GetValue(instance);
+
+    public static void SetValue(FieldInfo self, object? instance, object? value)
+    {
+        var box = StaticFields.BoxOf(self);
+        (box?.GetType().GetField(nameof(box.Value)) ?? self).SetValue(box ?? instance, value);
+    }
+
+    [FiltersResult("System.Linq.Expressions.Expression::Field|MakeMemberAccess")]
+    public static MemberExpression MovedField(MemberExpression access) =>
+        access.Member is FieldInfo field && StaticFields.BoxOf(field) is { } box
+            ? Expression.Field(Expression.Constant(box), nameof(box.Value))
+            : access;
+
+    /// <summary>In a query, <c>DateTime.UtcNow</c> would be the real time of the database.</summary>
+    [FiltersResult("System.Linq.Expressions.Expression::Property")]
+    public static MemberExpression VirtualNow(MemberExpression access) =>
+        (access.Member.DeclaringType?.FullName, access.Member.Name) switch
+        {
+            ("System.DateTime", "Now" or "UtcNow") => Read(ClockShims.get_UtcNow),
+            ("System.DateTime", "Today") => Read(ClockShims.get_Today),
+            ("System.DateTimeOffset", "Now" or "UtcNow") => Read(OffsetClockShims.get_UtcNow),
+            _ => access,
+        };
+
+    [Replaces(typeof(ILGenerator))]
+    public static void Emit(ILGenerator self, OpCode code, FieldInfo field)
+    {
+        if (code != OpCodes.Ldsfld || StaticFields.PositionOf(field) is not { } position)
+        {
+            self.Emit(code, field);
+            return;
+        }
+
+        // The generated assembly may not name an internal method, but it may call its address.
+        var get = typeof(StaticFields).GetMethod(nameof(StaticFields.Get))!.MakeGenericMethod(field.FieldType);
+        self.Emit(OpCodes.Ldtoken, field.DeclaringType!);
+        self.Emit(OpCodes.Ldc_I4, position);
+        self.Emit(OpCodes.Ldc_I8, (long)get.MethodHandle.GetFunctionPointer());
+        self.Emit(OpCodes.Conv_I);
+        self.EmitCalli(
+            OpCodes.Calli, CallingConventions.Standard, field.FieldType, [typeof(RuntimeTypeHandle), typeof(int)], null);
+    }
+
+    [Replaces(typeof(RuntimeHelpers))]
+    public static void RunClassConstructor(RuntimeTypeHandle type)
+    {
+        RuntimeHelpers.RunClassConstructor(type);
+        StaticFields.Initialize(type);
+    }
+
+    /// <summary>Each start would compile the pattern again.</summary>
+    [FiltersArgument("options", "System.Text.RegularExpressions.Regex::.ctor")]
+    public static RegexOptions Interpreted(RegexOptions options) => options & ~RegexOptions.Compiled;
+
+    /// <summary>A busy machine would reach the timeout.</summary>
+    [FiltersArgument("matchTimeout", "System.Text.RegularExpressions.Regex::*")]
+    public static TimeSpan WithoutTimeout(TimeSpan timeout) => Regex.InfiniteMatchTimeout;
+
+    private static MemberExpression Read<T>(Func<T> read) =>
+        Expression.Property(Expression.Constant(new Reading<T>(read)), nameof(Reading<>.Value));
+
+    private sealed class Reading<T>(Func<T> read)
+    {
+        public T Value => read();
+    }
+}

@@ -1,0 +1,94 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Reports the commits of one SQLite connection, so that faults can aim at them.</summary>
+internal sealed partial class SqliteCommits
+{
+    private const int Row = 100;
+    private const int Done = 101;
+
+    private static readonly ConditionalWeakTable<Type, Library> Libraries = [];
+    private static readonly ConditionalWeakTable<object, SqliteCommits> ByConnection = [];
+
+    private readonly List<string> _writes = [];    // of the open transaction, such as "insert into orders"
+    private (object Statement, ServiceCall Call)? _committing;
+
+    [GeneratedRegex(
+        """\b(insert( or \w+)? into|replace into|update|delete from) \S+?(?=[ (;]|$)""",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: -1)]
+    private static partial Regex Write { get; }
+
+    [Intercepts("SQLitePCL.raw::sqlite3_step")]
+    public static object? Step(MethodBase method, object? self, object?[] arguments)
+    {
+        var (sqlite, statement) = (Libraries.GetValue(method.DeclaringType!, static raw => new(raw)), arguments[0]!);
+        var commits = ByConnection.GetValue(sqlite.ConnectionOf(statement), static _ => new());
+        if (ProgramProcess.Current.IsLive && sqlite.Busy(statement) == 0)
+        {
+            commits.OnFirstStep(sqlite, statement);
+        }
+        var result = sqlite.Step(statement);
+        if (result != Row && commits._committing is var (committing, call) && committing == statement)
+        {
+            commits._committing = null;
+            call.End(result == Done ? "" : $"failed with SQLite error {result}");
+        }
+        return result;
+    }
+
+    /// <summary>A write outside a transaction commits by itself.</summary>
+    private void OnFirstStep(Library sqlite, object statement)
+    {
+        var words = sqlite.Text(statement).ToLowerInvariant().Replace("\"", "", StringComparison.Ordinal)
+            .Split([' ', '\t', '\r', '\n', ';'], StringSplitOptions.RemoveEmptyEntries);
+        var isAlone = sqlite.AutoCommit(sqlite.ConnectionOf(statement)) != 0;
+        if (isAlone)
+        {
+            _writes.Clear();
+        }
+        if (words is [not ("create" or "alter"), ..] && sqlite.ReadOnly(statement) == 0
+            && Write.Match(string.Join(' ', words)) is { Success: true } write)
+        {
+            _writes.Add(write.Value);
+        }
+        if (_writes.Count > 0 && (isAlone || words is ["commit" or "end", ..]))
+        {
+            var target = string.Join(", ", _writes.Distinct());
+            _committing = (statement, ProgramProcess.Current.Host.Calls.Begin(
+                ServiceCallKind.DatabaseCommit, target, $"committed to its database ({target})"));
+        }
+    }
+
+    /// <summary>The functions of the program's own copy of SQLitePCL.raw.</summary>
+    private sealed class Library(Type raw)
+    {
+        public Func<object, int> Step { get; } = Bind<int>(raw, "sqlite3_step");
+
+        public Func<object, int> Busy { get; } = Bind<int>(raw, "sqlite3_stmt_busy");
+
+        public Func<object, int> ReadOnly { get; } = Bind<int>(raw, "sqlite3_stmt_readonly");
+
+        public Func<object, int> AutoCommit { get; } = Bind<int>(raw, "sqlite3_get_autocommit");
+
+        public Func<object, object> ConnectionOf { get; } = Bind<object>(raw, "sqlite3_db_handle");
+
+        public Func<object, string> Text { get; } = Bind<string>(raw, "sqlite3_sql");
+
+        private static Func<object, T> Bind<T>(Type raw, string name)
+        {
+            var (method, handle) = (raw.GetMethod(name)!, Expression.Parameter(typeof(object)));
+            var call = Expression.Call(method, Expression.Convert(handle, method.GetParameters()[0].ParameterType));
+            var result = typeof(T) == typeof(string) ? Expression.Call(call, "utf8_to_string", null) : call;
+            return Expression.Lambda<Func<object, T>>(result, handle).Compile();
+        }
+    }
+}

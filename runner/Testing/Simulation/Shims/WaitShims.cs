@@ -1,0 +1,115 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Keeps real time out of waits and locks.</summary>
+[Replaces(typeof(SemaphoreSlim))]
+internal static class WaitShims
+{
+    private const string Waits = "System.Threading.*::Wait|WaitAll|WaitAny|WaitOne|SignalAndWait|TryEnter*";
+    private const string Collections = "System.Collections.Concurrent.BlockingCollection`1::Try*";
+    private const string Locks = "System.Threading.Monitor|System.Threading.Lock";
+    private const int FreeSpins = 10;
+    private const int SpinMsMax = 20;
+
+    /// <summary>The runtime subtracts real time from a timeout, so the fiber keeps the deadline.</summary>
+    [FiltersArgument("millisecondsTimeout", Waits, Collections)]
+    public static int Exact(int ms)
+    {
+        if (ms <= 0 || Fiber.Current is not { } fiber)
+        {
+            return ms;
+        }
+        fiber.Deadline = fiber.Process.Shard.Now.PlusMs(ms);
+        return ServiceContext.UntilDeadlineMs;
+    }
+
+    [FiltersArgument("timeout", Waits, Collections)]
+    public static TimeSpan Exact(TimeSpan time) => time.TotalMilliseconds is > 0 and <= int.MaxValue
+        ? TimeSpan.FromMilliseconds(Exact((int)Timeouts.Ms(time)))
+        : time;
+
+    [FiltersArgument("obj|self", $"{Locks}::Enter*")]
+    public static object? BeforeEnter(object? gate)
+    {
+        if (gate is not null && Fiber.Current is { } fiber)
+        {
+            fiber.Process.Scheduler.Locks.AwaitTurn(fiber, gate);
+        }
+        return BeforeTryEnter(gate);
+    }
+
+    [FiltersArgument("obj|self", $"{Locks}::TryEnter")]
+    public static object? BeforeTryEnter(object? gate)
+    {
+        if (gate is not null && Fiber.Current is { } fiber)
+        {
+            FiberLocks.Note(fiber, gate);
+        }
+        return gate;
+    }
+
+    public static Task<bool> WaitAsync(SemaphoreSlim self, int ms) => WaitAsync(self, ms, default);
+
+    public static Task<bool> WaitAsync(SemaphoreSlim self, TimeSpan time) => WaitAsync(self, time, default);
+
+    public static Task<bool> WaitAsync(SemaphoreSlim self, int ms, CancellationToken token) =>
+        WaitAsync(self, TimeSpan.FromMilliseconds(ms), token);
+
+    public static async Task<bool> WaitAsync(SemaphoreSlim self, TimeSpan time, CancellationToken token)
+    {
+        if (time <= TimeSpan.Zero || self.CurrentCount > 0)
+        {
+            return await self.WaitAsync(time, token);
+        }
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(token);
+        CancellationShims.WithTimer(timeout).CancelAfter(time);
+        var wait = self.WaitAsync(timeout.Token);
+        await wait.ConfigureAwait(TaskShims.KeepContext(ConfigureAwaitOptions.SuppressThrowing));
+        if (wait.IsCanceled)
+        {
+            token.ThrowIfCancellationRequested();
+        }
+        return !wait.IsCanceled;
+    }
+
+    [Replaces(typeof(SpinWait))]
+    public static void SpinOnce(ref SpinWait self, int sleepThreshold) => SpinOnce(ref self);
+
+    /// <summary>The first spins take no time, as on a real machine with several processors.</summary>
+    [Replaces(typeof(SpinWait))]
+    public static void SpinOnce(ref SpinWait self)
+    {
+        self.SpinOnce(sleep1Threshold: -1);
+        if (!get_NextSpinWillYield(ref self) || Fiber.Current is null)
+        {
+            return;
+        }
+        ThreadShims.Sleep(Math.Min(self.Count - FreeSpins, SpinMsMax));
+    }
+
+    [Replaces(typeof(SpinWait))]
+    public static bool get_NextSpinWillYield(ref SpinWait self) => self.Count >= FreeSpins;
+
+    [Replaces(typeof(SpinWait))]
+    public static void SpinUntil(Func<bool> condition) => SpinUntil(condition, Timeout.Infinite);
+
+    [Replaces(typeof(SpinWait))]
+    public static bool SpinUntil(Func<bool> condition, int ms) => SpinUntil(condition, TimeSpan.FromMilliseconds(ms));
+
+    [Replaces(typeof(SpinWait))]
+    public static bool SpinUntil(Func<bool> condition, TimeSpan time)
+    {
+        for (var leftMs = Timeouts.Ms(time); !condition(); leftMs -= SpinMsMax)
+        {
+            if (leftMs <= 0)
+            {
+                return false;
+            }
+            ThreadShims.Sleep((int)Math.Min(leftMs, SpinMsMax));
+        }
+        return true;
+    }
+}

@@ -1,0 +1,51 @@
+using System;
+using System.IO;
+using System.Linq;
+using Microsoft.Data.Sqlite;
+
+namespace Habits;
+
+/// <summary>Each of these counts its calls on the disk. Some leave a write unfinished and open.</summary>
+public static class Stores
+{
+    public static int RelativePath() => Append("count.txt");
+
+    public static int AbsolutePath() => Append(Path.Combine(Directory.CreateDirectory("/habits").FullName, "count"));
+
+    public static int TemporaryFile() => Append(Path.Combine(Path.GetTempPath(), "habits.txt"));
+
+    public static int ShippedFile() => Append(Path.Combine(AppContext.BaseDirectory, "shipped.txt")) - 1;
+
+    public static int Listing()
+    {
+        new FileInfo($"{Guid.NewGuid()}-shipped.txt").Create().Dispose();
+        return new DirectoryInfo(".").EnumerateFiles("*shipped.txt").Count(file => file.Exists) - 1;
+    }
+
+    public static long LockedFile()
+    {
+        var file = new FileStream("locked", FileMode.Append, FileAccess.Write, FileShare.None);
+        file.WriteByte(1);
+        file.Flush();
+        file.WriteByte(2);
+        return new FileInfo("locked").Length;
+    }
+
+    public static object? Sqlite()
+    {
+        var connection = new SqliteConnection("Data Source=habits.db");
+        connection.Open();
+        var command = connection.CreateCommand();
+        command.CommandText = """
+            CREATE TABLE IF NOT EXISTS calls (x); INSERT INTO calls VALUES (1);
+            BEGIN; INSERT INTO calls VALUES (2); SELECT count(*) - 1 FROM calls
+            """;
+        return command.ExecuteScalar();
+    }
+
+    private static int Append(string path)
+    {
+        File.AppendAllTextAsync(path, "line\n").Wait();
+        return File.ReadAllLines(path).Length;
+    }
+}

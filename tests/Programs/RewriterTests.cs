@@ -1,0 +1,43 @@
+using System.Linq;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using Testbed.Testing.Simulation;
+using Xunit;
+
+namespace Testbed.Tests.Programs;
+
+/// <summary>The rewriter against the real libraries of .NET.</summary>
+public sealed class RewriterTests
+{
+    private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static
+        | BindingFlags.Instance | BindingFlags.DeclaredOnly;
+
+    /// <summary>A shim with a wrong name or parameter would never be used.</summary>
+    [Fact]
+    public void Each_shim_replaces_a_member_that_exists() => Assert.Empty(
+        from one in ShimTable.Replacements
+        let own = one.Shim.GetParameters().Where(parameter => parameter.Name is not ("self" or "site")).ToList()
+        where !one.Type.GetMembers(Declared).OfType<MethodBase>().Any(member =>
+            ((member.IsConstructor ? "New" : member.Name) == one.Shim.Name || $"Base{member.Name}" == one.Shim.Name)
+            && member.GetParameters().Length == own.Count
+            && own.Zip(member.GetParameters(), Fits).All(fits => fits))
+        select $"{one.Type.Name}: {one.Shim}");
+
+    [Theory]
+    [InlineData("Habits")]
+    [InlineData("Microsoft.Data.Sqlite")]
+    [InlineData("Microsoft.Extensions.Hosting")]
+    [InlineData("System.Diagnostics.DiagnosticSource")]
+    public void Each_rewritten_method_compiles(string name)
+    {
+        var assembly = ProgramContext.Of(typeof(RewriterTests).Assembly.Location).Load(name);
+        Assert.Contains(assembly.GetReferencedAssemblies(), static one => one.Name == RewriteScope.PackageName);
+        Assert.All(
+            assembly.GetTypes().SelectMany(static type => type.GetMembers(Declared)).OfType<MethodBase>()
+                .Where(static method => !method.ContainsGenericParameters && method.GetMethodBody() is not null),
+            static method => RuntimeHelpers.PrepareMethod(method.MethodHandle));
+    }
+
+    private static bool Fits(ParameterInfo shim, ParameterInfo real) => real.ParameterType.IsGenericParameter
+        || shim.ParameterType == typeof(object) || shim.ParameterType.Name == real.ParameterType.Name;
+}
