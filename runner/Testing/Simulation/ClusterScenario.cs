@@ -97,7 +97,7 @@ public sealed class ClusterScenario
             cluster.Scenario.RunOnFiber(cluster.Machine.Host.Process, () =>
             {
                 using var reflection = _context?.EnterContextualReflection();
-                Test(cluster);
+                TestOverrides.RunAndCheck(cluster.Scenario, () => Test(cluster));
             });
         }
     }

@@ -1,4 +1,5 @@
 using Confluent.Kafka;
+using KafkaTests.Worker;
 using Testbed.Testing;
 using Testbed.Testing.Simulation;
 using Xunit;
@@ -8,18 +9,18 @@ namespace KafkaTests;
 public sealed class GreetingTests
 {
     [ClusterProperty(MaxTest = 50)]
-    public void Every_name_is_greeted_despite_faults(SimulatedCluster cluster, int[] numbers)
+    public void Every_name_is_greeted_despite_faults(SimulatedCluster cluster, Distinct<string> names)
     {
-        var names = numbers.Select(number => $"guest {number}").ToList();
-        cluster.Run("greeter", host => new GreetingService(
-            host.Consumer<Ignore, string>(GreetingService.Reading()),
-            host.Producer<Null, string>(new ProducerConfig())).Run(host.Stopping));
+        // A commit can fail during a rebalance. The worker then ends, and its supervisor starts it again.
+        cluster.RunProgram<Greeter>("greeter", new() { Settings = { ["Greeting"] = "Welcome" } })
+            .RestartsAfter<KafkaException>();
 
         cluster.Produce("names", names);
         cluster.RunUntilQuiet();
 
-        var expected = names.Select(name => $"Hello, {name}").ToHashSet();
-        Assert.Equal(expected, cluster.ReadAll<Null, string>("greetings").ToHashSet());
+        // Remove Distinct(), and the test finds a name that is greeted twice.
+        var greetings = cluster.ReadAll<Null, string>("greetings").Distinct();
+        Assert.Equal(names.Select(name => $"Welcome, {name}"), greetings);
     }
 
     [Fact]

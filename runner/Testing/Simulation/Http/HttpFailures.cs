@@ -1,0 +1,45 @@
+using System;
+using System.IO;
+using System.Net.Http;
+using System.Net.Sockets;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Creates the exceptions that .NET's own HTTP handler throws.</summary>
+internal static class HttpFailures
+{
+    public static HttpRequestException NotConnected(Uri uri, SocketError code)
+    {
+        var cause = new SocketException((int)code);
+        var kind = code == SocketError.HostNotFound
+            ? HttpRequestError.NameResolutionError
+            : HttpRequestError.ConnectionError;
+        return new HttpRequestException(kind, $"{cause.Message} ({uri.Host}:{uri.Port})", cause);
+    }
+
+    public static HttpRequestException NoResponse(CloseReason reason)
+    {
+        var cause = Broken(reason);
+        var kind = (cause as HttpIOException)?.HttpRequestError ?? HttpRequestError.Unknown;
+        return new HttpRequestException(kind, "An error occurred while sending the request.", cause);
+    }
+
+    public static IOException Broken(CloseReason reason)
+    {
+        var reset = new SocketException((int)SocketError.ConnectionReset);
+        return reason == CloseReason.Remote
+            ? new HttpIOException(HttpRequestError.ResponseEnded, "The response ended prematurely.")
+            : new IOException($"Unable to read data from the transport connection: {reset.Message}.", reset);
+    }
+
+    public static TaskCanceledException ConnectTimeout() => new(
+        "The operation was canceled.",
+        new TimeoutException("A connection could not be established within the configured ConnectTimeout."));
+
+    public static TaskCanceledException Timeout(TimeSpan timeout, Exception cause) => new(
+        "The request was canceled due to the configured HttpClient.Timeout of "
+            + $"{timeout.TotalSeconds} seconds elapsing.",
+        new TimeoutException(cause.Message, cause));
+}

@@ -1,0 +1,93 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Linq;
+using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The name service and load balancer of a run.</summary>
+internal sealed class HttpRoutes(ScenarioRun run)
+{
+    private const long StartPatienceMs = 60_000;
+
+    private static readonly TimeSpan LookupPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly List<HttpSite> _sites = [];
+
+    public static HttpRoutes Of(ScenarioRun run) => run.Part(() => new HttpRoutes(run));
+
+    public HttpSite SiteOf(SimulatedService service) =>
+        _sites.Find(site => site.Service == service) ?? Add(new HttpSite(service.Machine, service));
+
+    public HttpSite SiteOf(ServiceHost host) => SiteOf(
+        run.Services.FirstOrDefault(service => service.Host == host) ?? throw new InvalidOperationException(
+            "Only a service can listen for HTTP. In the test, use cluster.Serve or cluster.RunProgram."));
+
+    public HttpSite AddFake(ServiceHost host, string address)
+    {
+        var parsed = HttpAddress.Parse(address);
+        return _sites.Exists(site => site.Given.Contains(parsed))
+            ? throw new ArgumentException($"{parsed} has a server already.", nameof(address))
+            : Add(new HttpSite(host.Process.Shard.Id.Node, null) { Given = { parsed } });
+    }
+
+    /// <summary>Chooses the machine for a URL. Fails the run if none has that address.</summary>
+    public async Task<HttpSite> Resolve(ServiceHost caller, Uri uri, CancellationToken cancellation)
+    {
+        var address = HttpAddress.Of(uri);
+        var sites = Find(caller, address);
+        var place = sites.Count == 0 ? CodePlace.Of(new StackTrace(fNeedFileInfo: true)) : "";
+        var limit = caller.Calls.IsOfTest ? run.World.Now.PlusMs(StartPatienceMs) : run.World.Now.PlusMs(1);
+
+        // The test waits for a start. A service waits only for those that start together with it.
+        while (run.World.Now < limit && IsExpected(sites))
+        {
+            await Task.Delay(LookupPause, caller.Time, cancellation);
+            sites = Find(caller, address);
+        }
+        if (sites.Count > 0)
+        {
+            var ready = sites.FindAll(static site => site.IsListening) is [_, ..] some ? some : sites;
+            return ready[caller.Process.Shard.Random("load balancer").Below(ready.Count)];
+        }
+        if (IsExpected(sites) && run.World.Now < run.FaultsEndAt.PlusMs(StartPatienceMs))
+        {
+            throw HttpFailures.NotConnected(uri, SocketError.ConnectionRefused);
+        }
+        var name = uri.IsDefaultPort ? address.Host : $"{address}";
+        run.Scheduler.OnEscape(
+            $"{caller.Name} sent a request to {uri.Scheme}://{uri.Authority}{uri.AbsolutePath}, but nothing "
+                + $"in the test has that address. Add a fake with cluster.Serve(\"{name}\", ...), or give a "
+                + $"service the address with ServesAt(\"{name}\").",
+            place);
+        throw HttpFailures.NotConnected(uri, SocketError.HostNotFound);
+    }
+
+    private bool IsExpected(List<HttpSite> sites) => sites.Count == 0
+        ? _sites.Exists(static site => site.MayAddAddress)
+        : sites.Exists(static site => site.IsStarting) && !sites.Exists(static site => site.IsListening);
+
+    private List<HttpSite> Find(ServiceHost caller, HttpAddress address)
+    {
+        var services = run.Services.Select(SiteOf).ToList();
+        var anyPort = address with { Port = null };
+        List<HttpSite>[] byPriority =
+        [
+            _sites.FindAll(site => site.Given.Contains(address)),
+            _sites.FindAll(site => site.Given.Contains(anyPort)),
+            services.FindAll(site => HttpAddress.OfName(site.Service!.Name) == anyPort),
+            services.FindAll(site => address.IsLocal && site.Service!.Host == caller && site.Binds(address)),
+            services.FindAll(site => site.Binds(address)),
+        ];
+        return Array.Find(byPriority, static sites => sites.Count > 0) ?? [];
+    }
+
+    private HttpSite Add(HttpSite site)
+    {
+        _sites.Add(site);
+        return site;
+    }
+}

@@ -1,0 +1,111 @@
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Channels;
+using System.Threading.Tasks;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// One end of the simulated TCP connection that carries one HTTP exchange. Only a ticket for each message
+/// travels over it, so the message meets all network faults, and its text stays out of the run's hash.
+/// </summary>
+/// <remarks>
+/// The network reads Kafka's frames, so a ticket is a frame with an unknown API key:
+/// <code>size int32 | -1 int32 | number int32 | -1 int32</code>
+/// </remarks>
+internal sealed class HttpWire(ServiceHost host) : IConnectionHost, IConnectionSink
+{
+    private const int TicketBytes = 16;
+    private const int NumberAt = 8;
+
+    private readonly Channel<object> _inbox = Channel.CreateUnbounded<object>();
+    private readonly InTransit _transit = host.Run.Part(static () => new InTransit());
+    private readonly byte[] _ticket = new byte[TicketBytes];
+    private IConnection? _connection;
+    private int _receivedBytes;
+    private bool _isClosed;
+
+    /// <summary>The message to send as soon as the connection is open.</summary>
+    public object? First { get; init; }
+
+    public bool WasOpened => _connection is not null;
+
+    private bool MayAct => host.Process is { IsOver: false, IsAlive: true, Scheduler.IsUnderControl: true };
+
+    /// <summary>Returns the next message. The last one is a <see cref="CloseReason"/>.</summary>
+    public ValueTask<object> Receive(CancellationToken cancellation) => _inbox.Reader.ReadAsync(cancellation);
+
+    public void Send(object message)
+    {
+        if (_isClosed || !MayAct)
+        {
+            return;
+        }
+        var lease = host.Process.Shard.Buffers.Rent(TicketBytes);
+        lease.Span[..TicketBytes].Fill(byte.MaxValue);
+        BinaryPrimitives.WriteInt32BigEndian(lease.Span, TicketBytes - sizeof(int));
+        BinaryPrimitives.WriteInt32BigEndian(lease.Span[NumberAt..], ++_transit.LastNumber);
+        _transit.Messages.Add(_transit.LastNumber, message);
+        _connection!.Send(lease, 0, TicketBytes);
+    }
+
+    public void Close()
+    {
+        if (!_isClosed && MayAct)
+        {
+            _isClosed = true;
+            _connection?.Close(CloseReason.Local);
+        }
+    }
+
+    public IConnectionSink OnOpened(IConnection connection, long token)
+    {
+        _connection = connection;
+        if (_isClosed)
+        {
+            connection.Close(CloseReason.Local);
+        }
+        else if (First is not null)
+        {
+            Send(First);
+        }
+        return this;
+    }
+
+    public void OnConnectFailed(long token, CloseReason reason) => OnClosed(reason);
+
+    public Memory<byte> ReceiveBuffer() => _ticket.AsMemory(_receivedBytes);
+
+    public void OnReceived(int count)
+    {
+        _receivedBytes = (_receivedBytes + count) % TicketBytes;
+        if (_receivedBytes == 0)
+        {
+            var number = BinaryPrimitives.ReadInt32BigEndian(_ticket.AsSpan(NumberAt));
+            _transit.Messages.Remove(number, out var message);
+            Deliver(message!);
+        }
+    }
+
+    public void OnDrained()
+    {
+    }
+
+    public void OnClosed(CloseReason reason)
+    {
+        _isClosed = true;
+        Deliver(reason);
+    }
+
+    private void Deliver(object message) => host.Process.Spawn(() => _inbox.Writer.TryWrite(message));
+
+    private sealed class InTransit
+    {
+        public Dictionary<int, object> Messages { get; } = [];
+
+        public int LastNumber { get; set; }
+    }
+}
