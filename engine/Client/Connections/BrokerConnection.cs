@@ -130,6 +130,7 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
         _state = State.Open;
         _setup = new ConnectionSetup(_shard, _options, channel, Watch);
         _setup.Begin();
+        _options.OnConnect?.Invoke(Address, true);
         return channel;
     }
 
@@ -137,6 +138,7 @@ public sealed class BrokerConnection : IConnectionHost, IChannelOwner, IDeadline
     {
         if (_state == State.Connecting && token == _attempt)
         {
+            _options.OnConnect?.Invoke(Address, false);
             ResetToIdle(reason);
         }
     }

@@ -1,3 +1,4 @@
+using System;
 using Testbed.Foundation;
 
 namespace Testbed.Client;
@@ -51,4 +52,7 @@ public sealed record ConnectionOptions
     /// response may contain a batch that filled a whole Produce request, plus other batches.
     /// </summary>
     public int ResponseBytesMax { get; init; } = 2 * Limits.RequestMaxBytes;
+
+    /// <summary>Learns whether each attempt to connect has succeeded.</summary>
+    internal Action<NetworkAddress, bool>? OnConnect { get; init; }
 }

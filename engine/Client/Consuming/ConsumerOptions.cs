@@ -1,3 +1,6 @@
+using System;
+using Testbed.Wire.Messages;
+
 namespace Testbed.Client;
 
 /// <summary>The fetch settings of a consumer. The defaults are those of Kafka's consumer.</summary>
@@ -34,6 +37,9 @@ public sealed record ConsumerOptions
     public bool StopsWhereTruncated { get; init; }
 
     public long RequestTimeoutMs { get; init; } = 30_000;
+
+    /// <summary>Sees each partition of a successful fetch. The data is null if it has not changed.</summary>
+    internal Action<RequestedPartition, FetchResponsePartitionData?>? OnFetched { get; init; }
 }
 
 /// <summary>isolation.level: selects the records that a consumer sees. The numbers are Kafka's.</summary>

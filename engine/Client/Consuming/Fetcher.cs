@@ -72,6 +72,12 @@ internal sealed class Fetcher : IWork
         foreach (var part in call.Parts)
         {
             part.Partition.IsInFlight = false;
+            if (_options.OnFetched is { } observer
+                && call.Outcome.Response is { ErrorCode: ErrorCode.None } response
+                && call.ResponseFor(part, response) is (null or { ErrorCode: ErrorCode.None }) and var data)
+            {
+                observer(part, data);
+            }
             if (part.IsCurrent)
             {
                 HandleResponse(call, part);

@@ -168,7 +168,7 @@ public sealed class PartitionConsumer
     /// <summary>
     /// Starts fetches and waits for a response or the end of a backoff. Returns false at the deadline.
     /// </summary>
-    private async EngineTask<bool> WaitForFetch(Instant deadline)
+    internal async EngineTask<bool> WaitForFetch(Instant deadline)
     {
         _fetcher.Start(_partitions);
         if (_partitions.Exists(static partition => partition is { HasSomething: true, IsPaused: false }))
@@ -192,7 +192,8 @@ public sealed class PartitionConsumer
         return earliest;
     }
 
-    private bool TryTake(out ConsumerPoll poll)
+    /// <summary>Takes the records or the error of one partition, without waiting.</summary>
+    internal bool TryTake(out ConsumerPoll poll)
     {
         for (var i = 0; i < _partitions.Count; i++)
         {

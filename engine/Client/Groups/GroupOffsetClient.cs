@@ -20,6 +20,9 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
     /// </summary>
     public bool RequiresStable { get; init; } = true;
 
+    /// <summary>True if a fetch never uses topic ids, so that it does not wait for a deleted topic.</summary>
+    public bool FetchesByName { get; init; }
+
     /// <summary>
     /// Commits offsets, and retries retriable errors until the deadline. The coordinator rejects a wrong
     /// generation. UNKNOWN_TOPIC_OR_PARTITION is not retried. A member commits before it revokes partitions,
@@ -104,7 +107,7 @@ internal sealed class GroupOffsetClient(ClusterClient cluster, CoordinatorLink c
         };
         var request = new OffsetFetchRequest { Groups = [group], RequireStable = RequiresStable };
         var isById = group.Topics?.TrueForAll(static topic => !topic.TopicId.IsZero) == true;
-        var versionMax = isById ? IdsVersionMax : NamesVersionMax;
+        var versionMax = isById && !FetchesByName ? IdsVersionMax : NamesVersionMax;
         var terms = new RequestOptions(cluster.LeftMs(deadline), FetchVersionMin, versionMax);
         var reply = await coordinator.Send<OffsetFetchResponse>(request, terms);
         if (!reply.TryResponse(out var response))

@@ -1,47 +1,109 @@
 using System;
+using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
+using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The connections and the lifetime of one simulated client.</summary>
-internal sealed class ClientLink(ServiceHost host, RdKafkaSettings settings, string kind, bool createsTopics)
+/// <summary>The connections and the lifetime of one simulated client and of its dependent clients.</summary>
+internal sealed class ClientLink
 {
-    private bool _isDisposed;
+    private const int ClusterIdMs = 60_000;
 
-    public ServiceHost Host => host;
+    public ClientLink(ServiceHost host, RdKafkaSettings settings, bool isOfProgram)
+    {
+        (Host, Settings, IsOfProgram) = (host, settings, isOfProgram);
+        Handlers = new HandlerQueue(Process);
+        Notices = new ClientNotices(this);
+        Cluster = new ClusterClient(Shard, settings.Cluster(host.Run.Bootstrap, Notices.OnConnect));
+        Name = $"{Cluster.Options.Connections.ClientId}#{Type}-{host.NextClientNumber()}";
+    }
 
-    public ServiceProcess Process => host.Process;
+    public event Action? Closed;
 
-    public IShard Shard => host.Process.Shard;
+    public ServiceHost Host { get; }
 
-    public string Name { get; } =
-        $"{settings.Text("client.id") ?? "rdkafka"}#{kind}-{host.NextClientNumber()}";
+    public RdKafkaSettings Settings { get; }
 
-    public ClusterClient Cluster { get; } =
-        new(host.Process.Shard, settings.Cluster(host.Run.Bootstrap, createsTopics));
+    /// <summary>True if a program has built the client with Confluent's own builder.</summary>
+    public bool IsOfProgram { get; }
 
-    public static Handle Handle => throw new NotSupportedException(
-        "A simulated client has no native handle. Create each client through the host instead.");
+    public string Name { get; }
+
+    public ClusterClient Cluster { get; }
+
+    public HandlerQueue Handlers { get; }
+
+    public ClientNotices Notices { get; }
+
+    public ServiceProcess Process => Host.Process;
+
+    public IShard Shard => Host.Process.Shard;
+
+    public string Type => Settings.Kind == ClientKind.Consumer ? "consumer" : "producer";
+
+    public bool IsClosed => Cluster.IsClosed;
+
+    /// <summary>The deadline of a request that starts now and has no timeout of its own.</summary>
+    public Instant RequestDeadline => Shard.Now.PlusMs(Cluster.Options.RequestTimeoutMs);
 
     /// <summary>Call first in each method of the client.</summary>
     public void Enter()
     {
         Process.Enter();
-        ObjectDisposedException.ThrowIf(_isDisposed, typeof(IClient));
+        ObjectDisposedException.ThrowIf(IsClosed, typeof(IClient));
     }
 
-    /// <summary>Drops the connections. Returns false if there is nothing left to clean up.</summary>
-    public bool TryDispose()
+    /// <summary>Call first in a method with a timeout. Returns its deadline.</summary>
+    public Instant Enter(TimeSpan timeout)
     {
-        if (_isDisposed || Process.IsOver)
-        {
-            return false;
-        }
+        var ms = Timeouts.OfCall(timeout);
+        Enter();
+        return Shard.Now.PlusMs(ms);
+    }
+
+    /// <summary>Blocks the fiber. Returns false at the deadline, and if another thread disposes the client.</summary>
+    public bool WaitUntil(Func<bool> condition, Instant deadline)
+    {
+        var leftMs = deadline == Instant.Never ? -1 : deadline > Shard.Now ? Cluster.LeftMs(deadline) : 0;
+        return Process.WaitUntil(() => IsClosed || condition(), leftMs) && !IsClosed;
+    }
+
+    /// <summary>Waits in a background loop. Returns false if the client is closed by then.</summary>
+    public async EngineTask<bool> Pause(long ms)
+    {
+        await Shard.Delay(ms);
+        return !IsClosed;
+    }
+
+    /// <summary>
+    /// Returns librdkafka's code for a partition that does not exist, or null. The controller's view counts,
+    /// so that a lagging broker does not make a client give up.
+    /// </summary>
+    public ErrorCode? AbsenceOf(EnginePartition partition) => Host.Run.PartitionCount(partition.Topic) switch
+    {
+        0 => Testbed.Node.Controller.TopicNames.Problem(partition.Topic) is null
+            ? ErrorCode.UnknownTopicOrPart
+            : ErrorCode.TopicException,
+        var count when partition.Partition < 0 || partition.Partition >= count => ErrorCode.Local_UnknownPartition,
+        _ => null,
+    };
+
+    public async EngineTask<string?> FindClusterId(Instant deadline) =>
+        await Cluster.FindBrokers(deadline) ? Cluster.Metadata.ClusterId : null;
+
+    /// <summary>Called by serializers that name their schemas after the cluster.</summary>
+    public Task<string?> ResolveClusterId() =>
+        Process.Begin(() => FindClusterId(Shard.Now.PlusMs(ClusterIdMs)), static id => id);
+
+    /// <summary>Drops the connections and the pending calls of handlers.</summary>
+    public void Close()
+    {
         Process.Enter();
-        _isDisposed = true;
+        Handlers.Close();
         Cluster.Close();
-        return true;
+        Closed?.Invoke();
     }
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
@@ -15,16 +16,36 @@ namespace Testbed.Testing.Simulation;
 internal static class ConfluentTypes
 {
     public static EnginePartition ToEngine(this TopicPartition partition) =>
-        new(partition.Topic, partition.Partition.Value);
+        new(Arguments.Name(partition.Topic), partition.Partition.Value);
+
+    public static List<EnginePartition> ToEngine(this IEnumerable<TopicPartition> partitions) =>
+        [.. partitions.Select(ToEngine)];
+
+    public static List<TopicPartition> ToConfluent(this IEnumerable<EnginePartition> partitions) =>
+        [.. partitions.Select(static one => one.ToConfluent())];
+
+    /// <summary>Builds one entry of a request for each topic.</summary>
+    public static List<T> ByTopic<T>(this List<EnginePartition> partitions, Func<string, List<int>, T> entry) =>
+    [
+        .. partitions.Order().GroupBy(
+            static one => one.Topic, static one => one.Partition, (topic, indexes) => entry(topic, [.. indexes])),
+    ];
+
+    /// <summary>Gives each offset of a commit its own error.</summary>
+    public static List<TopicPartitionOffsetError> ToConfluent(
+        this CommitResult result, List<TopicPartitionOffset> offsets) => offsets.ConvertAll(one =>
+        {
+            var error = result.Refused.Count > 0
+                ? result.Refused.FirstOrDefault(refused => refused.Key == one.TopicPartition.ToEngine()).Value
+                : result.Error;
+            return new TopicPartitionOffsetError(one.TopicPartition, one.Offset, error.ToConfluent(), one.LeaderEpoch ?? -1);
+        });
 
     public static TopicPartition ToConfluent(this EnginePartition partition) =>
         new(partition.Topic, partition.Partition);
 
     public static TopicPartitionOffset ToConfluent(this EnginePartition partition, OffsetAndMetadata? at) =>
-        new(
-            partition.ToConfluent(),
-            at?.Offset.Value ?? Offset.Unset,
-            at?.Epoch.Value is >= 0 and var epoch ? epoch : null);
+        new(partition.ToConfluent(), at?.Offset.Value ?? Offset.Unset, at?.Epoch.Value ?? -1);
 
     public static TopicPartitionOffset ToConfluent(
         this EnginePartition partition, SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
@@ -56,6 +77,10 @@ internal static class ConfluentTypes
         },
         message);
 
+    /// <summary>Converts the error code in a response.</summary>
+    public static Error OfBroker(this EngineError error, string? message = null) =>
+        Errors.Of((ErrorCode)error, message);
+
     public static void ThrowIfFailed(this EngineError error, string? message = null)
     {
         if (error != EngineError.None)
@@ -63,17 +88,4 @@ internal static class ConfluentTypes
             throw new KafkaException(error.ToConfluent(message));
         }
     }
-}
-
-/// <summary>
-/// Creates errors that carry their text, because Confluent.Kafka would ask its native library.
-/// </summary>
-internal static class Errors
-{
-    public static Error None { get; } = Of(ErrorCode.NoError, "Success");
-
-    public static Error Of(ErrorCode code, string? reason = null, bool isFatal = false) =>
-        new(code, string.IsNullOrEmpty(reason) ? $"{code}" : reason, isFatal);
-
-    public static KafkaException Exception(ErrorCode code, string? reason = null) => new(Of(code, reason));
 }

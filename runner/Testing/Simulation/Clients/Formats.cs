@@ -6,7 +6,7 @@ using Confluent.Kafka;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// Chooses the default serializers: those of Confluent.Kafka, and JSON for all other types.
+/// Chooses the default serializers: those of Confluent.Kafka, and for `host` JSON for all other types.
 /// </summary>
 internal static class Formats
 {
@@ -16,11 +16,17 @@ internal static class Formats
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
     };
 
-    public static ISerializer<T> Serializer<T>() =>
-        BuiltIn<ISerializer<T>>(typeof(Serializers)) ?? new JsonFormat<T>();
+    public static ISerializer<T> Serializer<T>(bool allowsJson) =>
+        BuiltIn<ISerializer<T>>(typeof(Serializers)) ?? (allowsJson
+            ? new JsonFormat<T>()
+            : throw new ArgumentNullException(
+                typeof(T).Name, "The type has no default serializer. Set one on the ProducerBuilder."));
 
-    public static IDeserializer<T> Deserializer<T>() =>
-        BuiltIn<IDeserializer<T>>(typeof(Deserializers)) ?? new JsonFormat<T>();
+    public static IDeserializer<T> Deserializer<T>(bool allowsJson) =>
+        BuiltIn<IDeserializer<T>>(typeof(Deserializers)) ?? (allowsJson
+            ? new JsonFormat<T>()
+            : throw new InvalidOperationException(
+                $"{typeof(T).Name} has no default deserializer. Set one on the ConsumerBuilder."));
 
     public static string ToJson(object value) => JsonSerializer.Serialize(value, Json);
 
@@ -49,4 +55,9 @@ internal static class Timeouts
     /// <summary>A negative time means no limit.</summary>
     public static long Ms(TimeSpan time) =>
         time < TimeSpan.Zero ? ForeverMs : (long)Math.Min(Math.Ceiling(time.TotalMilliseconds), ForeverMs);
+
+    /// <summary>Converts the timeout of a client call, where only -1 ms means no limit.</summary>
+    /// <exception cref="OverflowException">The time is too long for Confluent.Kafka.</exception>
+    public static long OfCall(TimeSpan time) =>
+        checked((int)time.TotalMilliseconds) is not -1 and var ms ? Math.Max(ms, 0) : ForeverMs;
 }

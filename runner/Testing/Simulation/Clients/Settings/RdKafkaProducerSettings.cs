@@ -20,7 +20,7 @@ internal sealed class RdKafkaProducerSettings
             : new TransactionalOptions
         {
             TransactionalId = id,
-            TransactionTimeoutMs = given.Number("transaction.timeout.ms", 60_000, 1_000),
+            TransactionTimeoutMs = given.Number("transaction.timeout.ms", 60_000),
             ForcesOldProtocol = true,
         };
         var isIdempotent = given.Flag("enable.idempotence", Transactions is not null);
@@ -28,25 +28,16 @@ internal sealed class RdKafkaProducerSettings
         Sending = new ProducerOptions
         {
             IsIdempotent = isIdempotent,
-            Acks = given.Choice(
-                "acks",
-                EngineAcks.All,
-                ("all", EngineAcks.All),
-                ("-1", EngineAcks.All),
-                ("0", EngineAcks.None),
-                ("1", EngineAcks.Leader)),
-            Codec = given.Choice(
-                "compression.type",
-                CompressionCodec.None,
-                [.. Enum.GetValues<CompressionCodec>().Select(static codec => ($"{codec}", codec))]),
-            LingerMs = given.Number("linger.ms", 5, 0, 900_000),
-            BatchSizeBytes = given.Number("batch.num.messages", 10_000, 1) == 1
+            Acks = given.Text("acks") switch { "0" => EngineAcks.None, "1" => EngineAcks.Leader, _ => EngineAcks.All },
+            Codec = Enum.Parse<CompressionCodec>(given.Text("compression.type") ?? "none", ignoreCase: true),
+            LingerMs = given.Number("linger.ms", timeoutMs == 0 ? 5 : Math.Min(5, timeoutMs - 1)),
+            BatchSizeBytes = given.Number("batch.num.messages", 10_000) == 1
                 ? 1
-                : given.Number("batch.size", 1_000_000, 1),
-            RequestBytesMax = given.Number("message.max.bytes", 1_000_000, 1_000, 1_000_000_000),
+                : given.Number("batch.size", 1_000_000),
+            RequestBytesMax = given.Number("message.max.bytes", 1_000_000),
             BufferBytesMax = long.MaxValue,
-            InFlightMax = given.Number("max.in.flight", isIdempotent ? IdempotentInFlightMax : 1_000_000, 1),
-            RequestTimeoutMs = given.Number("request.timeout.ms", 30_000, 1, 900_000),
+            InFlightMax = given.Number("max.in.flight", isIdempotent ? IdempotentInFlightMax : 1_000_000),
+            RequestTimeoutMs = given.Number("request.timeout.ms", 30_000),
             DeliveryTimeoutMs = timeoutMs == 0 ? Timeouts.ForeverMs : timeoutMs,
             RetriesMax = given.Number("message.send.max.retries", int.MaxValue),
         };
@@ -54,21 +45,19 @@ internal sealed class RdKafkaProducerSettings
             ? max
             : int.MaxValue;
         TopicWaitMs = given.Number("topic.metadata.propagation.max.ms", 30_000);
-        string[] names =
-        [
-            "random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random",
-        ];
-        _partitioner =
-            given.Choice("partitioner", "consistent_random", [.. names.Select(static one => (one, one))]);
-        IsSticky = given.Number("sticky.partitioning.linger.ms", 10) > 0 && PartitionOf(null, 1) is null;
+        QueueBytesMax = given.Number("queue.buffering.max.kbytes", 1_048_576) * 1_024L;
+        _partitioner = given.Word("partitioner") ?? "consistent_random";
+        IsSticky = given.Number("sticky.partitioning.linger.ms", 2 * (int)Sending.LingerMs) > 0
+            && PartitionOf(null, 1) is null;
         HasReports = given.Flag("dotnet.producer.enable.delivery.reports", true);
-        Reports = given.Fields("dotnet.producer.delivery.report.fields");
-        _ = given.Number("compression.level", -1, -1, 12);
-        if (given.Flag("enable.gapless.guarantee", false) && !isIdempotent)
+        PollsInBackground = given.Flag("dotnet.producer.enable.background.poll", true);
+        Reports = given.Fields(
+            "dotnet.producer.delivery.report.fields", "key", "value", "timestamp", "headers", "status");
+        if (given.Text("delivery.report.only.error") is not null)
         {
-            throw new InvalidOperationException("`enable.gapless.guarantee` requires `enable.idempotence`");
+            throw new ArgumentException("Confluent.Kafka refuses delivery.report.only.error.", nameof(given));
         }
-        if (Conflict() is { } conflict)
+        if (Conflict(given) is { } conflict)
         {
             throw new InvalidOperationException(conflict);
         }
@@ -86,6 +75,10 @@ internal sealed class RdKafkaProducerSettings
 
     /// <summary>True if records without a key bypass a custom partitioner.</summary>
     public bool IsSticky { get; }
+
+    public long QueueBytesMax { get; }
+
+    public bool PollsInBackground { get; }
 
     public bool HasReports { get; }
 
@@ -106,8 +99,14 @@ internal sealed class RdKafkaProducerSettings
         (key ?? []).Aggregate(
             unchecked((int)0x811c9dc5), static (hash, next) => unchecked((hash ^ next) * 0x01000193));
 
-    private string? Conflict() => Sending switch
+    private string? Conflict(RdKafkaSettings given) => Sending switch
     {
+        { IsIdempotent: false } when given.Flag("enable.gapless.guarantee", false) =>
+            "`enable.gapless.guarantee` requires `enable.idempotence`",
+        { IsIdempotent: true } when given.Number("queue.buffering.backpressure.threshold", 1) > 1 =>
+            "`queue.buffering.backpressure.threshold` must be 1 when `enable.idempotence` is true",
+        _ when given.Number("socket.timeout.ms", 0) - 100 > Transactions?.TransactionTimeoutMs =>
+            "`socket.timeout.ms` must be set <= `transaction.timeout.ms` + 100",
         { IsIdempotent: false } when Transactions is not null =>
             "`transactional.id` requires `enable.idempotence=true`",
         { IsIdempotent: true, Acks: not EngineAcks.All } =>
@@ -118,7 +117,7 @@ internal sealed class RdKafkaProducerSettings
             "`retries` must be set >= 1 when `enable.idempotence` is true",
         _ when Sending.DeliveryTimeoutMs <= Sending.LingerMs =>
             "`message.timeout.ms` must be greater than `linger.ms`",
-        _ when Sending.DeliveryTimeoutMs > Transactions?.TransactionTimeoutMs =>
+        _ when given.Number("message.timeout.ms", 0) > Transactions?.TransactionTimeoutMs =>
             "`message.timeout.ms` must be set <= `transaction.timeout.ms`",
         _ => null,
     };

@@ -1,0 +1,24 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Confluent.Kafka;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Builds a simulated admin client.</summary>
+internal sealed class SimulatedAdminBuilder(ServiceHost host, IEnumerable<KeyValuePair<string, string>> config)
+    : AdminClientBuilder(config)
+{
+    /// <inheritdoc cref="ClientLink.IsOfProgram"/>
+    public bool IsOfProgram { get; init; }
+
+    public override IAdminClient Build()
+    {
+        host.Process.Enter();
+        var settings = new RdKafkaSettings(Config, ClientKind.Admin);
+        _ = new RdKafkaProducerSettings(settings);    // librdkafka checks an admin client as a producer
+        var admin = new SimulatedAdmin(new ClientLink(host, settings, IsOfProgram), owner: null);
+        admin.Link.Notices.Start<IAdminClient>(admin, ErrorHandler, LogHandler, StatisticsHandler);
+        return admin;
+    }
+}

@@ -1,0 +1,44 @@
+using System;
+using System.Collections.Generic;
+using Confluent.Kafka;
+using Confluent.Kafka.SyncOverAsync;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Builds a simulated consumer from the handlers and deserializers that the service has set.</summary>
+internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
+    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ConsumerBuilder<TKey, TValue>(config)
+{
+    /// <inheritdoc cref="ClientLink.IsOfProgram"/>
+    public bool IsOfProgram { get; init; }
+
+    public override IConsumer<TKey, TValue> Build()
+    {
+        host.Process.Enter();
+        var keys = Choose(KeyDeserializer, KeyDeserializerBuilder, AsyncKeyDeserializerBuilder, isKey: true);
+        var values =
+            Choose(ValueDeserializer, ValueDeserializerBuilder, AsyncValueDeserializerBuilder, isKey: false);
+        var given = new RdKafkaSettings(Config, ClientKind.Consumer);
+        var settings = new RdKafkaConsumerSettings(given);
+        var link = new ClientLink(host, given, IsOfProgram);
+        IConsumer<TKey, TValue> consumer = null!;
+        var handlers = new ConsumerHandlers(
+            PartitionsAssignedHandler is { } assigned ? partitions => assigned(consumer, partitions) : null,
+            PartitionsRevokedHandler is { } revoked ? positions => revoked(consumer, positions) : null,
+            PartitionsLostHandler is { } lost ? positions => lost(consumer, positions) : null,
+            OffsetsCommittedHandler is { } committed ? offsets => committed(consumer, offsets) : null,
+            RevokedOrLostHandlerIsFunc);
+        consumer = new SimulatedConsumer<TKey, TValue>(new ConsumerSession(link, settings, handlers), keys, values);
+        link.Notices.Start(consumer, ErrorHandler, LogHandler, StatisticsHandler);
+        keys.Attach(link);
+        values.Attach(link);
+        return consumer;
+    }
+
+    private PartReader<T> Choose<T>(
+        IDeserializer<T>? given, IDeserializerBuilder<T>? builder, IAsyncDeserializerBuilder<T>? later, bool isKey)
+    {
+        var built = builder?.Build(Config, isKey) ?? later?.Build(Config, isKey).AsSyncOverAsync();
+        return new(built ?? given ?? Formats.Deserializer<T>(allowsJson: !IsOfProgram), isKey, built is not null);
+    }
+}

@@ -1,0 +1,69 @@
+using System;
+using System.Collections.Generic;
+using Confluent.Kafka;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Builds a simulated producer from the handlers and serializers that the service has set.</summary>
+internal sealed class SimulatedProducerBuilder<TKey, TValue>(
+    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ProducerBuilder<TKey, TValue>(config)
+{
+    /// <inheritdoc cref="ClientLink.IsOfProgram"/>
+    public bool IsOfProgram { get; init; }
+
+    /// <summary>Builds a producer with its own serializers, and with the queue and transaction of another.</summary>
+    public static IProducer<TKey, TValue> BuildDependent(DependentProducerBuilder<TKey, TValue> given)
+    {
+        var owner = SimulatedClient.OwnerOf(given.Handle);
+        var session = owner.Producing
+            ?? throw new ArgumentException("A dependent producer needs the handle of a producer.", nameof(given));
+        var builder = new SimulatedProducerBuilder<TKey, TValue>(owner.Link.Host, owner.Link.Settings.Given)
+        {
+            IsOfProgram = true,
+            KeySerializer = given.KeySerializer,
+            ValueSerializer = given.ValueSerializer,
+            AsyncKeySerializer = given.AsyncKeySerializer,
+            AsyncValueSerializer = given.AsyncValueSerializer,
+            KeySerializerBuilder = given.KeySerializerBuilder,
+            ValueSerializerBuilder = given.ValueSerializerBuilder,
+            AsyncKeySerializerBuilder = given.AsyncKeySerializerBuilder,
+            AsyncValueSerializerBuilder = given.AsyncValueSerializerBuilder,
+        };
+        return builder.Build(() => session, owner);
+    }
+
+    public override IProducer<TKey, TValue> Build()
+    {
+        var producer = Build(NewSession, owner: null);
+        producer.Link.Notices.Start<IProducer<TKey, TValue>>(producer, ErrorHandler, LogHandler, StatisticsHandler);
+        return producer;
+    }
+
+    private ProducerSession NewSession()
+    {
+        var given = new RdKafkaSettings(Config, ClientKind.Producer);
+        var (settings, byTopic, other) = (new RdKafkaProducerSettings(given), Partitioners, DefaultPartitioner);
+        return new(new ClientLink(host, given, IsOfProgram), settings, topic => byTopic.GetValueOrDefault(topic) ?? other);
+    }
+
+    private SimulatedProducer<TKey, TValue> Build(Func<ProducerSession> session, SimulatedClient? owner)
+    {
+        host.Process.Enter();
+        var keys = new PartWriter<TKey>(
+            MessageComponentType.Key,
+            (KeySerializer, AsyncKeySerializer),
+            (KeySerializerBuilder, AsyncKeySerializerBuilder),
+            Config,
+            IsOfProgram);
+        var values = new PartWriter<TValue>(
+            MessageComponentType.Value,
+            (ValueSerializer, AsyncValueSerializer),
+            (ValueSerializerBuilder, AsyncValueSerializerBuilder),
+            Config,
+            IsOfProgram);
+        var producer = new SimulatedProducer<TKey, TValue>(session(), owner, keys, values);
+        keys.Attach(producer.Link);
+        values.Attach(producer.Link);
+        return producer;
+    }
+}

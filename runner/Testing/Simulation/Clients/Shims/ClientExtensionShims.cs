@@ -1,0 +1,82 @@
+using System;
+using System.Collections.Generic;
+using System.Threading.Tasks;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Replaces the members of Confluent.Kafka that work only with its own clients and handles.</summary>
+internal static class ClientExtensionShims
+{
+    // Confluent's own methods throw for every other class, including a wrapper.
+    [Replaces(typeof(IAdminClientExtensions))]
+    public static Task<DescribeTopicsResult> DescribeTopicsAsync(
+        IAdminClient client, TopicCollection topics, DescribeTopicsOptions? options) =>
+        CallsOf(client)?.DescribeTopics(topics, options ?? new()) ?? client.DescribeTopicsAsync(topics, options);
+
+    [Replaces(typeof(IAdminClientExtensions))]
+    public static Task<DescribeClusterResult> DescribeClusterAsync(
+        IAdminClient client, DescribeClusterOptions? options) =>
+        CallsOf(client)?.DescribeCluster(options ?? new()) ?? client.DescribeClusterAsync(options);
+
+    [Replaces(typeof(IAdminClientExtensions))]
+    public static Task<ListOffsetsResult> ListOffsetsAsync(
+        IAdminClient client, IEnumerable<TopicPartitionOffsetSpec> specs, ListOffsetsOptions? options) =>
+        CallsOf(client)?.ListOffsets(specs, options ?? new()) ?? client.ListOffsetsAsync(specs, options);
+
+    [Replaces(typeof(IAdminClientExtensions))]
+    public static Task<ElectLeadersResult> ElectLeadersAsync(
+        IAdminClient client,
+        ElectionType type,
+        IEnumerable<TopicPartition>? partitions,
+        ElectLeadersOptions? options) =>
+        CallsOf(client)?.ElectLeaders(type, partitions) ?? client.ElectLeadersAsync(type, partitions, options);
+
+    [Replaces(typeof(IConsumerExtensions))]
+    public static TopicPartitionOffset PositionTopicPartitionOffset<TKey, TValue>(
+        IConsumer<TKey, TValue> consumer, TopicPartition partition) =>
+        ((UntypedConsumer)SimulatedClient.OwnerOf(consumer.Handle)).PositionOf(partition);
+
+    [Replaces(typeof(ClientExtensions))]
+    public static string? ClusterId(IClient client, TimeSpan timeout)
+    {
+        var link = SimulatedClient.OwnerOf(client.Handle).Link;
+        var deadline = link.Enter(timeout);
+        return link.Process.Call(() => link.FindClusterId(deadline));
+    }
+
+    [Replaces(typeof(ClientExtensions))]
+    public static void OAuthBearerSetToken(
+        IClient client, string token, long lifetimeMs, string principal, IDictionary<string, string>? extensions)
+    {
+        ArgumentNullException.ThrowIfNull(token);
+        if (lifetimeMs <= WithOAuth(client).Shard.WallMs || extensions?.ContainsKey("auth") == true)
+        {
+            throw Errors.Invalid($"The token of {principal} has expired, or has the reserved extension `auth`.");
+        }
+    }
+
+    [Replaces(typeof(ClientExtensions))]
+    public static void OAuthBearerSetTokenFailure(IClient client, string error)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(error);
+        WithOAuth(client).Notices.Report(
+            Errors.Of(ErrorCode.Local_Authentication, $"Failed to acquire SASL OAUTHBEARER token: {error}"));
+    }
+
+    [Replaces(typeof(Handle))]
+    public static bool get_IsInvalid(Handle self) => SimulatedClient.Find(self) is null && self.IsInvalid;
+
+    private static AdminCalls? CallsOf(IAdminClient client) => (client as SimulatedAdmin)?.Calls;
+
+    private static ClientLink WithOAuth(IClient client)
+    {
+        var link = SimulatedClient.OwnerOf(client.Handle).Link;
+        link.Enter();
+        return link.Settings.Text("sasl.mechanism") == "OAUTHBEARER"
+            && link.Settings.Word("security.protocol") is "sasl_ssl" or "sasl_plaintext"
+            ? link
+            : throw Errors.Exception(ErrorCode.Local_State, "The client is not configured for SASL/OAUTHBEARER.");
+    }
+}
