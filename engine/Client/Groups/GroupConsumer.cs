@@ -85,16 +85,6 @@ public sealed class GroupConsumer
         _membership.RequestJoin("the consumer has subscribed");
     }
 
-    /// <summary>Makes a subscribed consumer rejoin its group. Returns the subscribed topics.</summary>
-    internal IReadOnlyList<string> Rejoin()
-    {
-        if (_topics.Count > 0 && !_isClosed)
-        {
-            _membership.RequestJoin("a rebalance was requested");
-        }
-        return _topics;
-    }
-
     /// <summary>
     /// Reads exactly these partitions, regardless of other consumers. The group is used only to store
     /// offsets. Cannot be combined with <see cref="Subscribe"/>.

@@ -7,16 +7,10 @@ namespace Testbed.Tests.Testing.Dialogues;
 
 /// <summary>
 /// Runs each dialogue with Confluent.Kafka against a real broker, and with the simulated clients in the
-/// simulator. Both must see the same, except as listed.
+/// simulator. Both must see the same.
 /// </summary>
 public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialogues>
 {
-    private static readonly Dictionary<string, string> Differences = new()
-    {
-        ["a type without a serializer"] = "The simulated clients use JSON, where Confluent.Kafka throws.",
-        ["the revoked handler after Unsubscribe"] = "It runs in Unsubscribe, and not in the next Consume.",
-    };
-
     public static TheoryData<string> Names => [.. All.Keys];
 
     internal static Dictionary<string, Action<Talk>> All { get; } = new(
@@ -29,29 +23,21 @@ public sealed class DialogueTests(RealDialogues real) : IClassFixture<RealDialog
     [MemberData(nameof(Names))]
     public async Task The_simulated_clients_behave_as_the_real_library(string name)
     {
-        var (ours, theirs) = (string.Join('\n', Simulate(All[name])), string.Join('\n', await real.Of(name)));
+        var ours = string.Join('\n', await DialogueRuns.Simulated(LinesOf(name)));
+        var theirs = string.Join('\n', await real.Of(name));
+
+        // Load can change a real run, so one that differs gets more attempts.
+        for (var attempt = 0; attempt < 2 && ours != theirs; attempt++)
+        {
+            theirs = string.Join('\n', await DialogueRuns.Real(LinesOf(name)));
+        }
         Assert.NotEmpty(theirs);
-        Assert.True(
-            Differences.ContainsKey(name) == (ours != theirs), $"real:\n{theirs}\nsimulated:\n{ours}");
+        Assert.True(ours == theirs, $"real:\n{theirs}\nsimulated:\n{ours}");
     }
 
-    private static List<string> Simulate(Action<Talk> dialogue)
+    internal static Func<Talk, List<string>> LinesOf(string name) => talk =>
     {
-        List<string> lines = [];
-        var settings = new Dictionary<string, string> { ["group.min.session.timeout.ms"] = "100" };
-        OneRun.Passes(
-            cluster =>
-            {
-                cluster.CreateTopic("t");
-                cluster.CreateTopic("m", 3);
-                lines = cluster.Call(host =>
-                {
-                    using var talk = new Talk(host, "simulated");
-                    dialogue(talk);
-                    return talk.Lines;
-                });
-            },
-            settings);
-        return lines;
-    }
+        All[name](talk);
+        return talk.Lines;
+    };
 }

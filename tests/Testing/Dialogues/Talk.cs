@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
@@ -34,13 +35,20 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
 
     public TimeProvider Time => host?.Time ?? TimeProvider.System;
 
-    public IAdminClient Admin => field ??=
-        Own((host?.AdminClientBuilder(Config([])) ?? new AdminClientBuilder(Config([]))).Build());
+    public IAdminClient Admin => field ??= NewAdmin();
+
+    public string Bootstrap => bootstrap;
 
     public static Message<string, string> Of(string value, string? key = null) =>
         new() { Key = key!, Value = value };
 
     public static TopicPartitionOffset At(long offset) => new(T0, offset);
+
+    public IAdminClient NewAdmin(params string[] settings)
+    {
+        var builder = new AdminClientBuilder(Config(settings));
+        return Own((host is null ? builder : builder.On(host)).Build());
+    }
 
     public IConsumer<string, string> Consumer(params string[] settings) =>
         Consumer<string, string>(null, settings);
@@ -49,10 +57,9 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
         Action<ConsumerBuilder<TKey, TValue>>? change = null, params string[] settings)
     {
         var config = Config([.. ConsumerDefaults, .. settings]);
-        var builder = host?.ConsumerBuilder<TKey, TValue>(config)
-            ?? new ConsumerBuilder<TKey, TValue>(config);
+        var builder = new ConsumerBuilder<TKey, TValue>(config);
         change?.Invoke(builder);
-        return Own(builder.Build());
+        return Own((host is null ? builder : builder.On(host)).Build());
     }
 
     /// <summary>
@@ -86,10 +93,9 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
         Action<ProducerBuilder<TKey, TValue>>? change = null, params string[] settings)
     {
         var config = Config(settings);
-        var builder = host?.ProducerBuilder<TKey, TValue>(config)
-            ?? new ProducerBuilder<TKey, TValue>(config);
+        var builder = new ProducerBuilder<TKey, TValue>(config);
         change?.Invoke(builder);
-        return Own(builder.Build());
+        return Own((host is null ? builder : builder.On(host)).Build());
     }
 
     /// <summary>A transactional producer with an open transaction.</summary>
@@ -175,14 +181,30 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
         }
     }
 
-    public void Dispose() => _clients.ForEach(static client => client.Dispose());
+    public void Dispose() => Enumerable.Reverse(_clients).ToList().ForEach(Release);
+
+    /// <summary>Waits for a limited time, because librdkafka sometimes never ends a consumer.</summary>
+    public void Release(IDisposable client)
+    {
+        _clients.Remove(client);
+        if (host is not null)
+        {
+            client.Dispose();
+            return;
+        }
+
+        // The admin client of Confluent.Kafka throws if it is disposed twice.
+        var disposing = new Thread(() => Record.Exception(client.Dispose)) { IsBackground = true };
+        disposing.Start();
+        disposing.Join(TimeSpan.FromSeconds(10));
+    }
 
     private static object? ResultOf(Task task) =>
         task.GetType().GetProperty("Result")?.GetValue(task) is { } result && Shown.IsKnown(result)
             ? result
             : "done";
 
-    private T Own<T>(T client)
+    public T Own<T>(T client)
         where T : IDisposable
     {
         _clients.Add(client);

@@ -70,7 +70,7 @@ internal static class PartitionCalls
 
     /// <summary>Takes no options, because Confluent.Kafka ignores them.</summary>
     public static Task<ElectLeadersResult> ElectLeaders(
-        this AdminCalls calls, Confluent.Kafka.Admin.ElectionType type, IEnumerable<TopicPartition>? partitions)
+        this AdminCalls calls, Confluent.Kafka.ElectionType type, IEnumerable<TopicPartition>? partitions)
     {
         var deadline = calls.Enter(null);
         var all = partitions?.ToEngine();

@@ -79,7 +79,7 @@ internal static class TopicCalls
             .OrThrow(static one => one.Error, static all => new CreatePartitionsException(all)));
     }
 
-    private static Task<bool>? Refusal(List<string> names) =>
+    private static Task? Refusal(List<string> names) =>
         names.Count == 0 ? AdminCalls.Invalid<bool>("Name one or more topics.") : null;
 
     /// <summary>Orders the results as the request. A timeout is a success if the caller does not wait.</summary>

@@ -101,12 +101,14 @@ internal sealed class GroupFollower
         _news.WakeAll();
     }
 
-    public void Rejoin()
+    /// <summary>Starts a rebalance if the consumer is subscribed. Returns its topics.</summary>
+    public IReadOnlyList<string> Rejoin()
     {
         if (_topics.Count > 0)
         {
             _membership.RequestJoin("a rebalance was requested");
         }
+        return _topics;
     }
 
     public void OnConsume()

@@ -40,7 +40,6 @@ internal sealed class RebalanceSteps(ConsumerSession session)
 
     public void Assign(List<EnginePartition> partitions) => Step(() =>
     {
-        session.Link.Host.Log($"assigned [{string.Join(", ", partitions)}]");
         session.Calls.OnAssigned(partitions);
         HasAssigned = true;
         var starts = session.Handlers.Assigned is { } handler
@@ -59,7 +58,6 @@ internal sealed class RebalanceSteps(ConsumerSession session)
     public void Revoke(List<EnginePartition> partitions) => Step(() =>
     {
         var isLost = session.Group.IsLost;
-        session.Link.Host.Log($"{(isLost ? "lost" : "revoked")} [{string.Join(", ", partitions)}]");
         session.Calls.OnRevoked(partitions, isLost);
         var handler = (isLost ? session.Handlers.Lost : null) ?? session.Handlers.Revoked;
         Call(() => handler?.Invoke(partitions.ConvertAll(one => one.ToConfluent(session.Assignment.Get(one).Position))));

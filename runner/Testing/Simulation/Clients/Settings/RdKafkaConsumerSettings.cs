@@ -37,6 +37,7 @@ internal sealed class RdKafkaConsumerSettings
                 "error" => OffsetReset.None,
                 _ => OffsetReset.Latest,
             },
+            AutoCommit = false,    // librdkafka commits stored offsets and not positions
         };
         Reading = new ConsumerOptions
         {

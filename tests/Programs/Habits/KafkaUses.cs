@@ -1,0 +1,101 @@
+using System;
+using System.Reflection;
+using Confluent.Kafka;
+using Confluent.Kafka.Admin;
+
+namespace Habits;
+
+/// <summary>Uses of Confluent.Kafka that work only if its builders and extension methods are replaced.</summary>
+public static class KafkaUses
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+    private static readonly TopicPartition First = new("t", 0);
+
+    public static string OverriddenBuild()
+    {
+        ProducerBuilder<Null, string> builder = new Shouting();
+        using var producer = builder.Build();
+        producer.ProduceAsync(First, new() { Value = "quiet" }).Wait();
+        return ReadFirst();
+    }
+
+    public static string SharedTransaction()
+    {
+        using var owner = new ProducerBuilder<int, int>(new ProducerConfig { TransactionalId = "x" }).Build();
+        owner.InitTransactions(Limit);
+        foreach (var value in new[] { "aborted", "committed" })
+        {
+            owner.BeginTransaction();
+            using (var dependent = new DependentProducerBuilder<Null, string>(Wrapper.Of(owner).Handle).Build())
+            {
+                dependent.ProduceAsync(First, new() { Value = value }).Wait();
+            }
+            (value == "aborted" ? owner.AbortTransaction : (Action)owner.CommitTransaction)();
+        }
+        return ReadFirst();
+    }
+
+    public static string AdminExtensions()
+    {
+        using var owner = new AdminClientBuilder([]).Build();
+        using var admin = new DependentAdminClientBuilder(owner.Handle).Build();
+        admin.CreateTopicsAsync([new() { Name = "t", NumPartitions = 2 }]).Wait();
+        var end = admin.ListOffsetsAsync([new() { TopicPartition = First, OffsetSpec = OffsetSpec.Latest() }]);
+        return string.Join(
+            ' ',
+            end.Result.ResultInfos[0].TopicPartitionOffsetError.Offset,
+            admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(["t"])).Result.TopicDescriptions[0].Partitions.Count,
+            admin.ElectLeadersAsync(ElectionType.Preferred).Result.TopicPartitions.Count,
+            admin.DescribeClusterAsync().Result.ClusterId == Wrapper.Of(admin).ClusterId(Limit),
+            admin.Handle.IsInvalid);
+    }
+
+    public static string Tokens()
+    {
+        var config = new ProducerConfig
+        {
+            SecurityProtocol = SecurityProtocol.SaslSsl, SaslMechanism = SaslMechanism.OAuthBearer,
+        };
+        var seen = ErrorCode.NoError;
+        using var producer = new ProducerBuilder<int, int>(config).SetErrorHandler((_, error) => seen = error).Build();
+        producer.OAuthBearerSetToken("token", DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), "me");
+        producer.OAuthBearerSetTokenFailure("expired");
+        producer.Poll(Limit);
+        return $"{seen}";
+    }
+
+    private static string ReadFirst()
+    {
+        using var consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig { GroupId = "g" }).Build();
+        consumer.Assign(new TopicPartitionOffset(First, 0));
+        return $"{consumer.Consume(Limit).Message.Value} {consumer.PositionTopicPartitionOffset(First).Offset}";
+    }
+
+    private sealed class Shouting() : ProducerBuilder<Null, string>([]), ISerializer<string>
+    {
+        public override IProducer<Null, string> Build()
+        {
+            SetValueSerializer(this);
+            return base.Build();
+        }
+
+        public byte[] Serialize(string data, SerializationContext context) =>
+            Serializers.Utf8.Serialize(data.ToUpperInvariant(), context);
+    }
+
+    /// <summary>Forwards by reflection, which no rewriter sees.</summary>
+    public class Wrapper : DispatchProxy
+    {
+        private IClient? _inner;
+
+        public static IClient Of(IClient inner)
+        {
+            var wrapper = Create<IClient, Wrapper>();
+            ((Wrapper)wrapper)._inner = inner;
+            return wrapper;
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.Invoke(_inner, args);
+    }
+}
