@@ -158,6 +158,9 @@ internal sealed class SimShrinkCommand
 
     private static string Size(Plan plan) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{plan.Faults.Count} faults, {plan.Clients.Count} clients, {plan.Topics.Count} topics, "
-        + $"{plan.DurationMs / 1_000m:0.###} s");
+        $"{plan.Faults.Count} faults, {Actors(plan)}, {plan.DurationMs / 1_000m:0.###} s");
+
+    private static string Actors(Plan plan) => plan.Scenario is { } test
+        ? $"{plan.Nodes.Count} brokers, inputs shrunk {test.Inputs.Count(static one => one == '/')} times"
+        : $"{plan.Clients.Count} clients, {plan.Topics.Count} topics";
 }

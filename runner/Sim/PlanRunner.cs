@@ -6,6 +6,7 @@ using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
+using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
 
 namespace Testbed.Runner.Sim;
@@ -41,6 +42,7 @@ internal sealed class PlanRunner(Output output, bool isTraced = false)
         return new SimRunResult(run.World, replay, run.AcknowledgedCount, watch.Elapsed)
         {
             Plan = run.GivenPlan,
+            Teller = run as ITellingRun,
             IsStopped = run.World.Violation is null && run.World.Now >= until,
         };
     }
@@ -59,6 +61,9 @@ internal sealed record SimRunResult(World World, string Replay, long Acknowledge
 
     /// <summary>The plan of the run. If events were reordered, it lists the choices that were made.</summary>
     public required Plan Plan { get; init; }
+
+    /// <summary>Null unless the plan runs a test with services.</summary>
+    public ITellingRun? Teller { get; init; }
 
     /// <summary>True if the run was stopped early, so that the end-of-run checks were skipped.</summary>
     public bool IsStopped { get; init; }

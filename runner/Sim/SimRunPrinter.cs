@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Text.Json;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -30,9 +32,16 @@ internal sealed class SimRunPrinter(Output output, bool isJson)
         var report = result.Report;
         if (report.Violation is { } violation)
         {
-            var culprit = violation.Node == NodeId.None ? "the world" : $"node {violation.Node}";
+            var told = result.Teller?.Tell();
+            var culprit = violation.Node != NodeId.None
+                ? told?.Names.GetValueOrDefault(violation.Node.Value) ?? $"node {violation.Node}"
+                : told is null ? "the world" : "the test";
             output.WriteLine($"broken promise {violation.Promise}");
             output.WriteLine($"  by {culprit} at {violation.Time} s of virtual time");
+            foreach (var line in told?.Lines.Where(static line => line.IsInStory) ?? [])
+            {
+                output.WriteLine($"  {line}");
+            }
             output.WriteLine($"  again: {result.Replay}");
         }
         var verdict = !result.IsOk ? "FAILED" : result.IsStopped ? "stopped" : "ok";

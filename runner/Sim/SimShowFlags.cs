@@ -73,11 +73,15 @@ internal sealed class SimShowFlags
 
     private static List<KeyValuePair<string, string>> Summary(Plan plan)
     {
+        if (plan.Scenario is { } scenario)
+        {
+            return [new("test", scenario.Test), new("brokers", $"{plan.Nodes.Count}")];
+        }
         var topics = plan.Topics.Select(static topic => $"{topic.Name} ({topic.Partitions})");
         return
         [
             new("nodes", $"{plan.Nodes.Count}"),
-            new("clients", $"{plan.Scenario?.Machines ?? plan.Clients.Count}"),
+            new("clients", $"{plan.Clients.Count}"),
             new("topics", string.Join(", ", topics)),
             new("faults", $"{plan.Faults.Count} ({plan.Mode.ToString().ToLowerInvariant()})"),
             new("duration", $"{plan.DurationMs / 1_000.0} s"),

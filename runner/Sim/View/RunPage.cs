@@ -20,7 +20,7 @@ internal static class RunPage
     [
         "search.js", "recording.js", "filter.js", "replicas.js", "notable.js", "palette.js", "layout.js",
         "lanes.js", "messages.js", "partitions.js", "timeline.js", "overview.js", "sidebar.js", "details.js",
-        "input.js", "page.js",
+        "story.js", "input.js", "page.js",
     ];
 
     public static string Write(ShownRun run, RunRecording recording)
@@ -42,6 +42,10 @@ internal static class RunPage
             json.WriteStartObject();
             WriteRun(json, run, recording);
             new RecordingWriter(json, recording).WriteMembers();
+            if (run.Run is ITellingRun teller)
+            {
+                WriteStory(json, teller.Tell());
+            }
             json.WriteEndObject();
         }
         return Convert.ToBase64String(packed.GetBuffer(), 0, (int)packed.Length);
@@ -64,6 +68,34 @@ internal static class RunPage
             json.WriteEndArray();
         }
         json.WriteEndArray();
+    }
+
+    private static void WriteStory(Utf8JsonWriter json, ToldRun told)
+    {
+        json.WriteStartObject("story");
+        json.WriteNumber("turn", told.Turn);
+        json.WriteStartObject("names");
+        foreach (var (id, name) in told.Names)
+        {
+            json.WriteString($"{id}", name);
+        }
+        json.WriteEndObject();
+        json.WriteStartArray("lines");
+        foreach (var line in told.Lines)
+        {
+            json.WriteStartObject();
+            json.WriteNumber("number", line.Number);
+            json.WriteNumber("ticks", line.Time.Ticks);
+            json.WriteString("text", line.Text);
+            json.WriteBoolean("isInStory", line.IsInStory);
+            json.WriteBoolean("isFault", line.IsFault);
+            json.WriteString("record", line.Record);
+            json.WriteString("content", line.Content);
+            json.WriteString("written", line.Written);
+            json.WriteEndObject();
+        }
+        json.WriteEndArray();
+        json.WriteEndObject();
     }
 
     private static string Part(string name)

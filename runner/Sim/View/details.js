@@ -23,7 +23,8 @@ function about(app, event) {
     }
     const message = recording.messageOf(event);
     return [
-        message < 0 ? fieldTable(recording.fields(event)) : journey(app, message),
+        recording.title(event) === storyEvent ? element('p', { class: 'words' }, recording.gist(event))
+            : message < 0 ? fieldTable(recording.fields(event)) : journey(app, message),
         companions(app, event),
         stateOf(app, event),
     ];

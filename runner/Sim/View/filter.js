@@ -114,7 +114,7 @@ class Filter {
         const texts = recording.texts.map(text => text.toLowerCase().includes(wantedValue));
         const kinds = recording.kinds.map(kind => !wantedField && kind.name.toLowerCase().includes(word));
         const partitions = recording.partitions.map(name => !wantedField && name.includes(word));
-        const nodes = recording.nodes.map(node => node.host === word);
+        const nodes = recording.nodes.map(node => node.host.toLowerCase() === word);
         return i => {
             if (kinds[recording.kind[i]] || partitions[recording.partition[i]] || nodes[recording.node[i]]) {
                 return 1;

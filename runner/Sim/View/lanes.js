@@ -35,7 +35,7 @@ function drawAbsence(pen, app, lane) {
 // Draws the periods in which the node's process is paused.
 function drawPauses(pen, app, lane) {
     for (const { kind, nodes, begin, end } of app.recording.faults) {
-        if (kind === 'pause' && nodes.includes(lane.node.id)) {
+        if (['pause', 'freeze'].includes(kind) && nodes.includes(lane.node.id)) {
             drawSilence(pen, app, lane, begin, end, 'paused');
         }
     }

@@ -13,6 +13,7 @@ class App {
         this.arrows = [];
         this.window = openingWindow(recording);
         this.selected = -1;
+        this.story = recording.run.story && new Story(this, document.getElementById('story'));
         this.overview = new Overview(this, document.querySelector('#overview canvas'));
         this.timeline = new Timeline(this, document.getElementById('timeline'));
     }
@@ -66,6 +67,7 @@ class App {
             + `${this.recording.nodeName(this.recording.node[event])}, ${seconds(at)} seconds`;
         this.tellTime();
         showDetails(this, document.getElementById('details'));
+        this.story?.mark();
         this.timeline.retouch();
     }
 
@@ -114,14 +116,17 @@ function habits(recording) {
         const does = asked[index];
         const [writes, reads] = [does.has('Produce'), does.has('Fetch')];
         const client = writes === reads ? 'client' : writes ? 'producer' : 'consumer';
-        return node.isBroker ? node.role : node.id === world ? '' : client;
+        return node.isBroker ? node.role : node.id === world || recording.run.story ? '' : client;
     });
 }
 
 function fillHeader({ recording }) {
     const { run, violation } = recording;
-    const by = violation && (violation.node < 0 ? 'the world' : `node ${violation.node}`);
-    document.getElementById('verdict').textContent = violation ? 'Broken promise' : 'Every promise held';
+    const by = violation && (run.story?.names[violation.node]
+        ?? (violation.node >= 0 ? `node ${violation.node}` : run.story ? 'the test' : 'the world'));
+    const [broken, held] = run.story ? ['Test failed', 'Test passed'] : ['Broken promise', 'Every promise held'];
+    document.getElementById('verdict').textContent = violation ? broken : held;
+    document.getElementById('to-violation').textContent = broken;
     document.getElementById('verdict').className = violation ? 'broken' : 'held';
     document.getElementById('headline').textContent = violation
         ? violation.words : `${seconds(recording.end, 1)} simulated seconds without a violation`;
@@ -137,7 +142,7 @@ function fillHeader({ recording }) {
     const example = recording.partitions.find(name => !name.startsWith('__')) ?? '';
     document.getElementById('search').placeholder = `Filter by text: appended  ${example}  end=120`;
     document.getElementById('to-violation').hidden = !violation;
-    document.title = `${violation ? 'Broken promise' : 'Run'}, seed ${run.seed}`;
+    document.title = `${violation ? broken : 'Run'}, seed ${run.seed}`;
 }
 
 function connectControls(app) {
@@ -191,7 +196,11 @@ async function start() {
     app.show(...app.window);
     const wanted = parseInt(location.hash.split('event=')[1], 10);
     const isWanted = wanted >= 0 && wanted < recording.count;
-    app.select(isWanted ? wanted : violationEvent(recording), isWanted);
+    if (app.story && recording.violation && !isWanted) {
+        app.story.open(app.story.turn);
+    } else {
+        app.select(isWanted ? wanted : violationEvent(recording), isWanted);
+    }
     document.body.dataset.state = 'ready';
 }
 

@@ -1,6 +1,7 @@
 // Decodes the recorded run: the columns of events, messages and replica changes from RecordingWriter.cs.
 
 const world = -1;    // the node id of events that belong to no node
+const testNode = 1000;
 const groups = ['Fact', 'Message', 'Disk', 'Node', 'Fault', 'Mark', 'Violation'];
 
 async function unpack(base64) {
@@ -23,11 +24,13 @@ class Recording {
     }
 
     // Lists the nodes, brokers first. Adds the pseudo-node `world` if any event belongs to no node. A fault
-    // that involves two nodes is shown at the first node.
+    // that involves two nodes is shown at the first node. In a test, the test's machine replaces `world`.
     readNodes(data) {
+        const nowhere = data.story?.names[testNode] ? testNode : world;
         const ids = data.events.node.map((id, i) =>
-            id === world && this.groupOf(i) === 'Fault' ? this.faultOf(i)?.nodes[0] ?? world : id);
-        this.nodes = [...data.nodes].sort((a, b) => b.isBroker - a.isBroker || a.id - b.id);
+            id !== world ? id : this.groupOf(i) === 'Fault' ? this.faultOf(i)?.nodes[0] ?? nowhere : nowhere);
+        this.nodes = data.nodes.map(node => ({ ...node, host: data.story?.names[node.id] ?? node.host }))
+            .sort((a, b) => b.isBroker - a.isBroker || a.id - b.id);
         if (ids.includes(world)) {
             this.nodes.push({ id: world, host: 'world', isBroker: false });
         }
@@ -172,8 +175,11 @@ class Recording {
         }
         const fault = this.groupOf(i) === 'Fault' && this.faultOf(i);
         if (fault) {
-            const hit = fault.nodes.map(id => `n${id}`).join(', ');
+            const hit = fault.nodes.map(id => this.nodeName(this.nodeIndex.get(id))).join(', ');
             return fault.end > fault.begin ? `${hit} for ${duration(fault.end - fault.begin)}` : hit;
+        }
+        if (this.title(i) === storyEvent) {
+            return fields.get('words');
         }
         if (this.partition[i] >= 0) {
             fields.delete('topic');

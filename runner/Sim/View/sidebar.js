@@ -20,6 +20,7 @@ function fillSidebar(app, place) {
     }
     const nodes = recording.nodes.map((node, id) => ({ id, name: node.host, note: app.habits[id] }));
     sections.push(checklist(app, 'Nodes', filter.nodes, nodes));
+    sections.at(-1).className = 'nodes';
     const partitions = recording.partitions.map((name, id) => ({ id, name, note: '' }))
         .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
     if (partitions.length > 0) {

@@ -105,7 +105,8 @@ class Timeline {
         const { palette, habits } = this.app;
         pen.fillStyle = palette.paper;
         pen.fillRect(0, y, gutterWidth - 1, height - 1);
-        write(pen, node.host, 12, middle + 4, 60, palette.ink, boldFont);
+        [pen.font, pen.fillStyle] = [boldFont, palette.ink];
+        pen.fillText(node.host, 12, middle + 4, gutterWidth - 16);
         const x = Math.max(56, 20 + pen.measureText(node.host).width);
         write(pen, habits[index], x, middle + 4, gutterWidth - x, palette.soft, plainFont);
     }

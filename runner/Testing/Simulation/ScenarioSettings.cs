@@ -41,6 +41,9 @@ public sealed record ScenarioSettings
     /// <summary>The text that a failure has printed. Only that run is then repeated.</summary>
     public string? Replay { get; init; }
 
+    /// <summary>The names of the attribute's FsCheck settings that have no effect here.</summary>
+    internal IReadOnlyList<string> Ignored { get; private init; } = [];
+
     /// <summary>Reads the named arguments of a method's ClusterProperty attribute.</summary>
     internal static ScenarioSettings Of(MethodInfo method)
     {
@@ -64,6 +67,8 @@ public sealed record ScenarioSettings
                     settings with { Arbitrary = [.. types.Select(static type => (Type)type.Value!)] },
                 nameof(BrokerSettings) when value is IEnumerable<CustomAttributeTypedArgument> entries =>
                     settings with { BrokerSettings = entries.Select(Entry).ToDictionary() },
+                var name when argument.MemberInfo.DeclaringType?.Namespace == "FsCheck.Xunit" =>
+                    settings with { Ignored = [.. settings.Ignored, name] },
                 _ => settings,
             };
         }
@@ -83,10 +88,10 @@ public enum ClusterFaults
 {
     None = 0,
 
-    /// <summary>Services are killed, lose power or are paused.</summary>
+    /// <summary>Services are killed, lose power or freeze, and their groups rebalance.</summary>
     Services = 1,
 
-    /// <summary>Links are cut or delayed, and connections are reset.</summary>
+    /// <summary>Links are cut or delayed, connections are reset, and responses are lost.</summary>
     Network = 2,
 
     /// <summary>Brokers are killed, lose power, are paused or are restarted.</summary>

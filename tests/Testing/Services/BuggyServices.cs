@@ -220,7 +220,7 @@ internal sealed class BuggyServices(bool hasBug = true)
         cluster.Run("second", main);
     }
 
-    private static ConsumerConfig Reading(Action<ConsumerConfig>? change = null)
+    internal static ConsumerConfig Reading(Action<ConsumerConfig>? change = null)
     {
         var config = new ConsumerConfig
         {

@@ -11,13 +11,13 @@ namespace Testbed.Tests.Testing.Services;
 public sealed class LifetimeTests
 {
     [Fact]
-    public void Each_run_initializes_and_disposes_its_instance()
+    public void A_run_and_its_repetition_each_initialize_and_dispose_an_instance()
     {
         List<string> calls = [];
         new ClusterScenario(typeof(Prepared), nameof(Prepared.Test))
         {
             ConstructorArguments = [calls],
-            Settings = new ScenarioSettings { MaxTest = 2, Brokers = 1, Faults = ClusterFaults.None },
+            Settings = new ScenarioSettings { MaxTest = 1, Brokers = 1, Faults = ClusterFaults.None },
         }.Check();
         Assert.Equal(["begin", "test 1", "end", "begin", "test 1", "end"], calls);
     }

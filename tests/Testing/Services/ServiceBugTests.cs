@@ -1,3 +1,4 @@
+using System.Linq;
 using Testbed.Testing.Simulation;
 using Testbed.Tests.Shared;
 using Xunit;
@@ -20,37 +21,46 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
         { nameof(BuggyServices.Duplicate_after_a_timeout), ClusterFaults.Network | ClusterFaults.Brokers },
         { nameof(BuggyServices.Null_value), ClusterFaults.All },
         { nameof(BuggyServices.Wrong_clock), ClusterFaults.All },
+        { nameof(RareBugs.Commit_before_the_dead_letter), ClusterFaults.All },
+        { nameof(RareBugs.Commit_first_for_one_order), ClusterFaults.All },
+        { nameof(RareBugs.Missing_await_for_one_order), ClusterFaults.All },
+        { nameof(RareBugs.Two_transactions_for_one_order), ClusterFaults.All },
     };
 
     [LongTheory]
     [MemberData(nameof(Bugs))]
-    public void The_bug_is_found_within_500_seeds_and_shrunk_to_three_faults(
-        string name, ClusterFaults faults)
+    public void The_bug_is_shrunk_to_three_faults(string name, ClusterFaults faults)
     {
-        var replay =
-            FindAndReplay(name, new ScenarioSettings { MaxTest = 500, Faults = faults, StartSize = 30 });
-        Assert.InRange(replay.Split(':')[3].Split(',').Length, 0, 3);
+        var replay = FindAndReplay(name, new ScenarioSettings { Faults = faults });
+        Assert.InRange(replay.ToPlan(name, new ScenarioSettings { Faults = faults }).Faults.Count, 0, 3);
     }
 
-    /// <summary>The short form shrinks less, and begins the longest search near its end.</summary>
     [Theory]
     [MemberData(nameof(Bugs))]
-    public void The_bug_is_found_and_its_replay_passes_after_the_fix(string name, ClusterFaults faults)
+    public void The_bug_is_found_and_its_replay_passes_after_the_fix(string name, ClusterFaults faults) =>
+        FindAndReplay(name, new ScenarioSettings { Faults = faults, ShrinkRunsMax = 2 });
+
+    [LongTheory]
+    [MemberData(nameof(Bugs))]
+    public void Nine_of_ten_searches_find_the_bug_within_30_runs(string name, ClusterFaults faults)
     {
-        var settings =
-            new ScenarioSettings { MaxTest = 500, Faults = faults, StartSize = 30, ShrinkRunsMax = 8 };
-        var isRare = name == nameof(BuggyServices.Cache_kept_after_a_loss);
-        FindAndReplay(name, isRare ? settings with { FirstSeed = 145, StartSize = 35 } : settings);
+        var settings = new ScenarioSettings { MaxTest = 30, Faults = faults, ShrinkRunsMax = 0 };
+        var runs = Enumerable.Range(1, 10)
+            .Select(search => Scenario(name, hasBug: true, settings with { FirstSeed = 1_000 * (ulong)search }))
+            .Select(static scenario => Record.Exception(scenario.Check)?.Message.Split("\nRun ")[1].Split(' ')[0])
+            .ToList();
+        output.WriteLine($"{name} was found in the runs {string.Join(' ', runs.Select(run => run ?? "-"))}");
+        Assert.InRange(runs.Count(static run => run is not null), 9, 10);
     }
 
     [LongTheory]
     [MemberData(nameof(Bugs))]
     public void The_fixed_service_passes(string name, ClusterFaults faults) =>
         output.WriteLine(
-            Scenario(name, hasBug: false, new ScenarioSettings { MaxTest = 100, Faults = faults }).Check());
+            Scenario(name, hasBug: false, new ScenarioSettings { MaxTest = 500, Faults = faults }).Check());
 
-    /// <summary>Returns the text that replays the failure.</summary>
-    private string FindAndReplay(string name, ScenarioSettings settings)
+    /// <summary>Returns the case that replays the failure.</summary>
+    private ScenarioCase FindAndReplay(string name, ScenarioSettings settings)
     {
         var found =
             Assert.Throws<ClusterPropertyException>(Scenario(name, hasBug: true, settings).Check).Message;
@@ -62,9 +72,12 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
             Assert.Throws<ClusterPropertyException>(Scenario(name, hasBug: true, settings).Check).Message;
         Assert.Equal(found[found.IndexOf(" Seed ")..], again[again.IndexOf(" Seed ")..]);
         Assert.StartsWith("The replayed run passed", Scenario(name, hasBug: false, settings).Check());
-        return settings.Replay;
+        return ScenarioCase.Parse(settings.Replay);
     }
 
     private static ClusterScenario Scenario(string name, bool hasBug, ScenarioSettings settings) =>
-        new(typeof(BuggyServices), name) { ConstructorArguments = [hasBug], Settings = settings };
+        new(typeof(RareBugs).GetMethod(name) is null ? typeof(BuggyServices) : typeof(RareBugs), name)
+        {
+            ConstructorArguments = [hasBug], Settings = settings,
+        };
 }

@@ -57,18 +57,15 @@ internal sealed class AimedFaults(ScenarioRun run, Plan plan)
         {
             return;
         }
-        if (_waiting.Count == 0 && Aimer?.Choose(call, isAfter) is var (effect, forMs))
+        if (_waiting.Count == 0 && Aimer?.Choose(call, isAfter) is { } chosen)
         {
-            _waiting.Add(new AtCall(call.Node, effect, isAfter, call.Kind, call.Target, call.Nth, forMs)
-            {
-                Id = FirstId + Hits.Count,
-            });
+            _waiting.Add(chosen with { Id = FirstId + Hits.Count });
         }
         while (_waiting.Find(one => (one.Nth, one.Node, one.Call, one.Target, one.IsAfter)
             == (call.Nth, call.Node, call.Kind, call.Target, isAfter)) is { } fault)
         {
             _waiting.Remove(fault);
-            Hits.Add(new CallHit(fault, call.Situation, call.Cause?.Content));
+            Hits.Add(new CallHit(fault, call.Situation, call.Subject));
             _effects.Begin(fault, call);
         }
     }
@@ -77,15 +74,17 @@ internal sealed class AimedFaults(ScenarioRun run, Plan plan)
 /// <summary>An aimed fault that has begun.</summary>
 /// <param name="Fault">The fault.</param>
 /// <param name="Situation">The situation of its call.</param>
-/// <param name="Subject">The content of the record that the service had read last.</param>
-internal sealed record CallHit(AtCall Fault, CallSituation Situation, string? Subject);
+/// <param name="Subject">See <see cref="ServiceCall.Subject"/>.</param>
+internal sealed record CallHit(AtCall Fault, CallSituation Situation, string Subject);
 
 /// <summary>Chooses faults while a run goes on. It must not change the run in any other way.</summary>
 internal interface IAimer
 {
     /// <summary>Called first for each call that a fault could hit.</summary>
-    void Observe(ServiceCall call);
+    void Observe(ServiceCall call)
+    {
+    }
 
     /// <summary>Called before and after such a call. Returns null to leave it alone.</summary>
-    (CallEffect Effect, long ForMs)? Choose(ServiceCall call, bool isAfter);
+    AtCall? Choose(ServiceCall call, bool isAfter);
 }

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Text.Json;
 using Testbed.Foundation;
 using Testbed.Sim;
 using Testbed.Sim.Faults;
@@ -36,7 +35,7 @@ internal sealed class CallEffects : IMessageWatcher
     public void Begin(AtCall fault, ServiceCall call)
     {
         var (node, process) = (World.Node(new NodeId(fault.Node)), call.Host.Process);
-        var kind = JsonNamingPolicy.KebabCaseLower.ConvertName($"{fault.Effect}");
+        var kind = CallWords.Name(fault.Effect);
         World.Trace.Remark(
             node.Id,
             new FaultBegan(fault.Id, kind, [new("node", $"{fault.Node}"), new("forMs", $"{fault.ForMs}")]));

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Text;
+using System.Text.Json;
 using System.Text.Unicode;
 using Confluent.Kafka;
 
@@ -52,6 +53,9 @@ internal static class CallWords
 
     public static string Count(long count, string one, string? many = null) =>
         $"{count} {(count == 1 ? one : many ?? one + "s")}";
+
+    /// <summary>Returns the name that a value has in plans.</summary>
+    public static string Name(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");
 
     public static string List<T>(IEnumerable<T> items) => string.Join(", ", items);
 }

@@ -33,6 +33,9 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
     /// <summary>The record that the service had read last when the call began.</summary>
     public ToldRecord? Cause { get; set; }
 
+    /// <summary>Tells which input the call serves, also in a run with fewer inputs.</summary>
+    public string Subject => Cause?.Content ?? words;
+
     /// <summary>The call's line in the journal; null if it has none.</summary>
     public JournalEntry? Entry { get; set; }
 

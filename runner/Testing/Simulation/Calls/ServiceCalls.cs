@@ -12,6 +12,7 @@ namespace Testbed.Testing.Simulation;
 internal sealed class ServiceCalls(ServiceHost host)
 {
     private CallSituation _previous;
+    private ServiceCall? _unended;    // the last call, until it ends
     private Instant _previousAt;    // when the last call began or ended
 
     public Instant StartedAt { get; } = host.Run.World.Now;
@@ -42,10 +43,11 @@ internal sealed class ServiceCalls(ServiceHost host)
             return call;
         }
 
-        // A wait between two calls reveals a branch even in code that is not rewritten.
+        // A wait or an overlap between two calls reveals a branch even in code that is not rewritten.
         var hasWaited = call.Kind is not (ServiceCallKind.Consume or ServiceCallKind.HttpServe)
             && call.BeganAt.MsSince(_previousAt) > 0;
-        var path = unchecked((long)host.Process.TakePath()) ^ (hasWaited ? 1 : 0);
+        var path = unchecked((long)host.Process.TakePath()) ^ (hasWaited ? 1 : 0) ^ (_unended is null ? 0 : 2);
+        _unended = call.Kind == ServiceCallKind.NextConsume ? null : call;
         call.Situation = _previous = _previous.Then(call, path);
         call.Cause = call.Kind == ServiceCallKind.HttpServe ? LastRead = null : LastRead;
         host.Run.Aimed.Before(call);
@@ -59,6 +61,7 @@ internal sealed class ServiceCalls(ServiceHost host)
     {
         if (IsObserved(call))
         {
+            _unended = _unended == call ? null : _unended;
             host.Run.Journal.OnEnded(call, result);
             host.Run.Work.OnEnded(call, result);
             host.Run.Aimed.After(call);

@@ -4,6 +4,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Linq;
 using System.Reflection;
 using Testbed.Sim.Exploring;
+using Testbed.Sim.Faults;
 using Testbed.Sim.Plans;
 using Testbed.Sim.Runs;
 
@@ -16,9 +17,28 @@ internal sealed class AssemblyScenarios(Assembly assembly) : IScenarioSource
 {
     public IPlanRun Prepare(Plan plan, IEventChoice? choice) => Find(plan).Prepare(plan, choice);
 
-    public IEnumerable<Plan> SimplerInputs(Plan plan) => Find(plan).Inputs
-        .Simpler(plan.Seed, plan.Scenario!.Inputs)
-        .Select(recipe => plan with { Scenario = plan.Scenario with { Inputs = recipe } });
+    /// <summary>Fewer inputs mean fewer calls, so each step is also tried with earlier aimed faults.</summary>
+    public IEnumerable<Plan> SimplerInputs(Plan plan)
+    {
+        var (inputs, scenario) = (Find(plan).Inputs, plan.Scenario!);
+        var count = inputs.ItemCount(plan.Seed, scenario.Inputs);
+        yield return Earlier(plan, int.MaxValue);
+        foreach (var recipe in inputs.Simpler(plan.Seed, scenario.Inputs))
+        {
+            var simpler = plan with { Scenario = scenario with { Inputs = recipe } };
+            yield return simpler;
+            yield return Earlier(simpler, count - inputs.ItemCount(plan.Seed, recipe));
+        }
+    }
+
+    private static Plan Earlier(Plan plan, int calls) => plan with
+    {
+        Faults =
+        [
+            .. plan.Faults.Select(
+                fault => fault is AtCall aimed ? aimed with { Nth = Math.Max(aimed.Nth - calls, 1) } : fault),
+        ],
+    };
 
     private ClusterScenario Find(Plan plan)
     {

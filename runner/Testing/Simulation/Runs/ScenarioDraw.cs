@@ -12,6 +12,8 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Generates the cluster and the faults of a test's run from a seed.</summary>
 internal static class ScenarioDraw
 {
+    public const long DurationMsMax = 200_000;
+
     private const long FirstFaultMs = 3_000;    // brokers have started and topics exist by then
     private const int FaultsMax = 8;
     private const int SkipMax = 5;
@@ -57,7 +59,7 @@ internal static class ScenarioDraw
         new("log.message.timestamp.after.max.ms", $"{long.MaxValue}"),
     ];
 
-    public static Plan Of(ulong seed, ScenarioPlan scenario, ScenarioSettings settings)
+    public static Plan Of(ulong seed, ScenarioPlan scenario, ScenarioSettings settings, long? durationMs)
     {
         var random = Prng.ForUse(seed, NodeId.None, "scenario");
         var (drawnBrokers, isLong) = (random.Chance(1, 2) ? 1 : 3, random.Chance(1, 5));
@@ -68,10 +70,11 @@ internal static class ScenarioDraw
             Scenario = scenario,
 
             // A long run has outages that exceed librdkafka's session timeout of 45 s.
-            DurationMs = isLong ? random.Between(120_000, 200_000) : random.Between(15_000, 35_000),
+            DurationMs = isLong ? random.Between(120_000, DurationMsMax) : random.Between(15_000, 35_000),
             Order = random.Chance(1, 4) ? OrderPlan.Of(random.Next() >> 32) : null,
             Nodes = Nodes(random, brokers, settings.BrokerSettings),
         };
+        plan = plan with { DurationMs = durationMs ?? plan.DurationMs };
         var count = random.Between(1, FaultsMax);
         var faults = Enumerable.Range(1, (int)count).Select(id => Draw(plan, settings.Faults, id));
         faults = faults.Append(settings.Faults.HasFlag(ClusterFaults.Brokers) ? Refusal(plan) : null);

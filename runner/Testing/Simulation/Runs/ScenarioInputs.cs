@@ -1,4 +1,5 @@
 using System;
+using System.Collections;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -13,7 +14,8 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Generates the arguments of a test with FsCheck. A recipe such as "40/0.3/1.0" gives the size, and then
-/// each shrinking step as an argument's index and the index of its simpler value.
+/// each shrinking step as an argument's index and the index of its simpler value. A negative index drops that
+/// many items from the start of a list.
 /// </summary>
 internal sealed class ScenarioInputs
 {
@@ -48,8 +50,11 @@ internal sealed class ScenarioInputs
                 : arbitrary.Generator.Sample(1, new Rnd(SeedOf(seed, index), Gamma), size)[0]).ToArray();
             foreach (var part in parts.Skip(1))
             {
-                var step = Array.ConvertAll(part.Split('.'), int.Parse);
-                values[step[0]] = Simpler(step[0], values).ElementAt(step[1]);
+                var step = Array.ConvertAll(
+                    part.Split('.'), static one => int.Parse(one, CultureInfo.InvariantCulture));
+                values[step[0]] = step[1] < 0
+                    ? Slice(AsList(values[step[0]]) ?? throw new FormatException(), (-step[1])..)
+                    : Simpler(step[0], values).ElementAt(step[1]);
             }
             return values;
         }
@@ -62,13 +67,26 @@ internal sealed class ScenarioInputs
         }
     }
 
-    /// <summary>Returns the recipes that are one shrinking step further.</summary>
+    /// <summary>
+    /// Returns the recipes that are one shrinking step further, shortest lists first. No step makes two items
+    /// of a list equal, because a reader could no longer tell them apart.
+    /// </summary>
     public IEnumerable<string> Simpler(ulong seed, string recipe)
     {
         var values = Generate(seed, recipe);
-        return Enumerable.Range(0, values.Length).SelectMany(index =>
-            Simpler(index, values).Select((_, number) => $"{recipe}/{index}.{number}"));
+        return values.SelectMany((value, index) =>
+        {
+            var cuts = Cuts(value).SelectMany(static (count, step) => step == 0 ? [0] : new[] { step, -count });
+            var repeats = RepeatsIn(value);
+            var steps = Simpler(index, values).Index().Where(one => RepeatsIn(one.Item) <= repeats);
+            return cuts.Union(steps.Select(static one => one.Index))
+                .Select(step => string.Create(CultureInfo.InvariantCulture, $"{recipe}/{index}.{step}"));
+        });
     }
+
+    /// <summary>Counts the items of all lists among the inputs.</summary>
+    public int ItemCount(ulong seed, string recipe) =>
+        Generate(seed, recipe).Sum(static value => ItemsOf(value).Count());
 
     public IEnumerable<string> Describe(ulong seed, string recipe) => Generate(seed, recipe)
         .Select(
@@ -85,7 +103,7 @@ internal sealed class ScenarioInputs
         {
             null => "null",
             string words => JsonSerializer.Serialize(words),
-            System.Collections.IEnumerable items =>
+            IEnumerable items =>
                 $"[{string.Join(", ", items.Cast<object?>().Select(Show))}]",
             _ when value.ToString() == value.GetType().ToString() => Formats.ToJson(value),
             _ => string.Concat(
@@ -96,27 +114,34 @@ internal sealed class ScenarioInputs
 
     private IEnumerable<object> Simpler(int index, object?[] values) =>
         _arbitraries[index] is { } arbitrary
-            ? Shorter(values[index]).Concat(arbitrary.Shrinker(values[index]!))
+            ? Cuts(values[index]).Select(count => Slice(AsList(values[index])!, ..^count))
+                .Concat(arbitrary.Shrinker(values[index]!))
             : [];
 
-    /// <summary>
-    /// Cuts off the end of an array or list in large steps. FsCheck removes one element at a time.
-    /// </summary>
-    private static IEnumerable<object> Shorter(object? value)
+    private static IEnumerable<object?> ItemsOf(object? value) =>
+        value is IEnumerable items and not string ? items.Cast<object?>() : [];
+
+    private static int RepeatsIn(object? value) => ItemsOf(value).Count() - ItemsOf(value).Distinct().Count();
+
+    private static IList? AsList(object? value) => value?.GetType() is { } type
+        && (type.IsSZArray || (type.IsGenericType && type.GetGenericTypeDefinition() == typeof(List<>)))
+            ? (IList)value
+            : null;
+
+    /// <summary>How many items to cut off an array or list. FsCheck removes only one at a time.</summary>
+    private static IEnumerable<int> Cuts(object? value)
     {
-        var isList = value?.GetType() is { IsGenericType: true } type
-            && type.GetGenericTypeDefinition() == typeof(List<>);
-        if (value is not System.Collections.IList items || !(isList || value.GetType().IsSZArray))
+        for (var count = AsList(value)?.Count ?? 0; count > 1; count /= 2)
         {
-            yield break;
+            yield return count;
         }
-        for (var removed = items.Count; removed > 1; removed /= 2)
-        {
-            var kept = Array.CreateInstance(
-                value.GetType().GetElementType() ?? value.GetType().GenericTypeArguments[0],
-                items.Count - removed);
-            Array.Copy(items.Cast<object?>().ToArray(), kept, kept.Length);
-            yield return isList ? Activator.CreateInstance(value.GetType(), kept)! : kept;
-        }
+    }
+
+    private static object Slice(IList items, Range range)
+    {
+        var (type, part) = (items.GetType(), ItemsOf(items).ToArray()[range]);
+        var kept = Array.CreateInstance(type.GetElementType() ?? type.GenericTypeArguments[0], part.Length);
+        Array.Copy(part, kept, kept.Length);
+        return type.IsArray ? kept : Activator.CreateInstance(type, kept)!;
     }
 }

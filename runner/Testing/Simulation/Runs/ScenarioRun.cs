@@ -7,18 +7,19 @@ using Testbed.Models.Histories;
 using Testbed.Sim;
 using Testbed.Sim.Exploring;
 using Testbed.Sim.Plans;
+using Testbed.Sim.Recording;
 using Testbed.Sim.Runs;
 using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>One run of a test: the plan's cluster and faults, and the services that the test adds.</summary>
-internal sealed class ScenarioRun : IPlanRun
+internal sealed class ScenarioRun : IPlanRun, ITellingRun
 {
     private const long CheckMs = 250;
     private const long BootCheckMs = 20;
     private const long PatienceMs = 600_000;
-    private const int LinesKept = 25;
+    private const int LinesKept = 15;
 
     private readonly ScenarioStage _stage;
     private readonly Action<SimulatedCluster> _test;
@@ -258,6 +259,8 @@ internal sealed class ScenarioRun : IPlanRun
             _lines.Dequeue();
         }
     }
+
+    public ToldRun Tell() => RunStory.Tell(this);
 
     public void OnActivity() => ActiveAt = World.Now;
 

@@ -21,9 +21,9 @@ internal static class FaultWords
             CallEffect.Rebalance => $"another member joined the group for {time}, {side} {name} {call}",
             CallEffect.CutOff => $"{name} lost its network for {time} {side} it {call}",
             CallEffect.Delay => $"the network added a delay of {time} when {name} {call}",
-            CallEffect.Refuse => $"the broker refused one request for a retry when {name} {call}",
+            CallEffect.Refuse => $"a broker refused one request with a retriable error when {name} {call}",
             _ when fault.ForMs == 0 => $"the response was lost when {name} {call}",
-            _ => $"the response was lost in an outage of {time} when {name} {call}",
+            _ => $"{name} {call} and the broker got it, but an outage of {time} lost the response",
         };
     }
 
@@ -45,7 +45,7 @@ internal static class FaultWords
             Stall stall =>
                 $"traffic from {nameOf(stall.From)} to {nameOf(stall.To)} stalled for {Time(stall.ForMs)}",
             MessageDelay delay => $"the link between {names} was slow for {Time(delay.ForMs)}",
-            RefusedProduce => $"a broker was set to refuse a coming request of {names} for a retry",
+            RefusedProduce => $"a broker was set to refuse a write of {names} with a retriable error",
             SlowDisk slow => $"the disk of {names} was slow for {Time(slow.ForMs)}",
             FullDisk => $"the disk of {names} was full",
             ClockSkew skew => $"the clock of {names} was off by {Time(skew.OffsetMs)} for {Time(skew.ForMs)}",

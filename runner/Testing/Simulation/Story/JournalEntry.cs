@@ -1,16 +1,23 @@
 using Testbed.Foundation;
+using Testbed.Sim.Recording;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>One thing that a service did or that happened to it, as a sentence.</summary>
 internal sealed class JournalEntry(Instant time, int node, EntryKind kind, string words)
 {
+    /// <inheritdoc cref="ToldLine.Number"/>
+    public int Number { get; init; }
+
     public Instant Time => time;
 
     /// <summary>The machine that is concerned most.</summary>
     public int Node => node;
 
     public EntryKind Kind => kind;
+
+    /// <summary>The words of a call without the service's name; null for other entries.</summary>
+    public string? Action { get; set; }
 
     /// <summary>How a call ended; empty for a plain success, and null while it has no result.</summary>
     public string? Result { get; set; } = "";
@@ -23,8 +30,27 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
 
     public string Text => Result is "" ? words : $"{words}: {Result ?? "no result"}";
 
-    public override string ToString() => $"{time.Ticks / Instant.TicksPerMs / 1_000,4}."
-        + $"{time.Ticks / Instant.TicksPerMs % 1_000:000} s  {Text}";
+    public ToldLine Line => new(Number, time, Text)
+    {
+        IsFault = kind is EntryKind.Fault or EntryKind.End,
+        Record = Cause?.Place,
+        Content = Cause?.Content,
+        Written = Written,
+    };
+
+    public override string ToString() => Line.ToString();
+}
+
+/// <summary>Trace event: the journal has a new entry.</summary>
+internal readonly record struct JournalNoted(int Number, string Words) : ITraceEvent
+{
+    public string Name => "story-line";
+
+    public void Describe(ITraceFields fields)
+    {
+        fields.Add("number", Number);
+        fields.Add("words", Words);
+    }
 }
 
 internal enum EntryKind

@@ -24,6 +24,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
     private readonly Dictionary<int, Instant> _killedAt = [];         // by node
     private readonly List<Instant> _unmetFaults = [];    // when the random faults began that met no call yet
     private Instant? _calledAt;
+    private int _count;
 
     public IReadOnlyList<JournalEntry> Entries => _entries;
 
@@ -54,7 +55,7 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
         {
             var kind = call.Kind == ServiceCallKind.Consume ? EntryKind.Read : EntryKind.Call;
             call.Entry = Add(call.Node, kind, $"{call.Host.Name} {call.Words}", call.Cause);
-            call.Entry.Result = null;
+            (call.Entry.Action, call.Entry.Result) = (call.Words, null);
         }
     }
 
@@ -158,7 +159,8 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
             _entries.RemoveRange(0, EntriesMax / 2);
             _entries.InsertRange(0, faults);
         }
-        _entries.Add(new JournalEntry(Now, node, kind, words) { Cause = cause });
+        _entries.Add(new JournalEntry(Now, node, kind, words) { Number = ++_count, Cause = cause });
+        run.World.Trace.Remark(new NodeId(node), new JournalNoted(_count, words));
         return _entries[^1];
     }
 }

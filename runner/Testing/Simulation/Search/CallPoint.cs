@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The facts about a call that decide which faults suit it. Holds no reference to its run.</summary>
+internal sealed class CallPoint
+{
+    private const long DefaultSessionMs = 45_000;
+    private const long AutoCommitMs = 5_000;    // librdkafka's default interval
+
+    private readonly int _node;
+    private readonly ServiceCallKind _kind;
+    private readonly string _target;
+    private readonly int _nth;
+    private readonly bool _mayLoseResponse;
+    private readonly bool _hasGroup;
+    private readonly long _heartbeatMs;
+    private readonly long _lengthMsMax;    // a test that does not wait for faults may rely on their end
+
+    public CallPoint(ServiceCall call)
+    {
+        var run = call.Host.Run;
+        var group = call.Host.Calls.Consumers.Find(static one => one.HasJoined)?.Group;
+        (_node, _kind, _target, _nth) = (call.Node, call.Kind, call.Target, call.Nth);
+        (_mayLoseResponse, _hasGroup) = (call.MayLoseResponse, group is not null);
+        (SessionMs, _heartbeatMs) = (group?.SessionTimeoutMs ?? DefaultSessionMs, group?.HeartbeatIntervalMs ?? 0);
+        SharesGroup = run.Services.Any(other => other.Host is { } host && host != call.Host
+            && host.Calls.Consumers.Exists(one => one.Group.GroupId == group?.GroupId));
+        _lengthMsMax = run.Aimed.IsAwaited
+            ? long.MaxValue
+            : Math.Max(ScenarioDraw.DurationMsMax - run.World.Now.MsSince(default), 1);
+    }
+
+    public static IReadOnlyList<CallEffect> Effects { get; } = Enum.GetValues<CallEffect>();
+
+    public long SessionMs { get; }
+
+    /// <summary>Whether another instance can take over the service's partitions.</summary>
+    public bool SharesGroup { get; }
+
+    /// <summary>Returns how often a fault should be tried here, relative to others; 0 for never.</summary>
+    public double WeightOf(CallEffect effect, bool isAfter, ClusterFaults allowed)
+    {
+        var isSending = !isAfter && _kind is not (ServiceCallKind.NextConsume or ServiceCallKind.StoreOffset);
+        var (group, weight) = effect switch
+        {
+            CallEffect.Kill => (ClusterFaults.Services, 4),
+            CallEffect.Hang => (ClusterFaults.Services, 2),
+            CallEffect.Freeze => (ClusterFaults.Services, SharesGroup ? 6 : 1),
+            CallEffect.Rebalance => (ClusterFaults.Services, !_hasGroup ? 0 : SharesGroup ? 2 : 1.5),
+            CallEffect.CutOff => (ClusterFaults.Network, SharesGroup || isSending ? 2 : 0),
+            CallEffect.LoseResponse => (ClusterFaults.Network, _mayLoseResponse ? 4 : 0),
+            CallEffect.Delay => (ClusterFaults.Network, 2),
+            _ => (ClusterFaults.Brokers, 2),
+        };
+        return allowed.HasFlag(group) && AtCall.Fits(effect, isAfter, _kind, _node == AtCall.TestNode)
+            ? weight
+            : 0;
+    }
+
+    public AtCall Draw(CallEffect effect, bool isAfter, Prng random) =>
+        new(_node, effect, isAfter, _kind, _target, _nth, Math.Min(LengthMs(effect, random), _lengthMsMax));
+
+    private long LengthMs(CallEffect effect, Prng random)
+    {
+        var pastSession = SessionMs + _heartbeatMs + random.Between(SessionMs / 8, SessionMs * 3 / 4);
+        var ms = effect switch
+        {
+            CallEffect.Kill => random.Between(100, 3_000),
+            CallEffect.Hang => AutoCommitMs + random.Between(500, 6_000),
+            CallEffect.Rebalance => (2 * _heartbeatMs) + random.Between(500, 4_000),
+            CallEffect.Refuse => 0,
+            CallEffect.LoseResponse when _kind is ServiceCallKind.Http or ServiceCallKind.Fake => 0,
+            CallEffect.LoseResponse when random.Chance(1, 3) => 100,
+            _ => random.Chance(SharesGroup ? 7 : 4, 8) ? pastSession : random.Between(1_000, 12_000),
+        };
+        return ms / 100 * 100;
+    }
+}

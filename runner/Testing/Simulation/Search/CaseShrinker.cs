@@ -1,0 +1,109 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Removes faults, the order of events and tasks, and inputs, as long as a failure stays. Each removal
+/// renumbers the calls, so the aimed faults look for their calls again during the run.
+/// </summary>
+internal sealed class CaseShrinker(ClusterScenario scenario, Trial failed)
+{
+    private readonly HashSet<string> _tried = [];
+    private readonly string? _key = failed.Key;
+    private Trial _smallest = failed with
+    {
+        Case = failed.Case with
+        {
+            Faults = [.. failed.Plan.Faults.Where(static one => one is not AtCall).Select(static one => one.Id)],
+            MayReorder = failed.Plan.Order is not null,
+        },
+    };
+
+    /// <summary>The call that an aimed fault hits, among those with its kind and target.</summary>
+    private enum Match
+    {
+        First,
+        SameRecord,
+        SameSituation,
+        SameNumber,
+    }
+
+    public int RunCount { get; private set; }
+
+    private ScenarioCase Case => _smallest.Case;
+
+    private bool MayTry => RunCount < scenario.Settings.ShrinkRunsMax;
+
+    public Trial Shrink()
+    {
+        for (var before = ""; before != $"{Case}";)
+        {
+            before = $"{Case}";
+            while (FewerFaults().Any(one => Try(one, Match.SameNumber)
+                || (one.Aimed.Count > 0 && (Try(one, Match.SameRecord) || Try(one, Match.SameSituation)))))
+            {
+            }
+            var match = Enum.GetValues<Match>().First(
+                one => one == Match.SameNumber || (Case.Aimed.Count > 0 && Try(Case, one)));
+            while (scenario.Inputs.Simpler(Case.Seed, Case.Inputs).TakeWhile(_ => MayTry)
+                .Any(recipe => Try(Case with { Inputs = recipe }, match)))
+            {
+            }
+        }
+        return _smallest;
+    }
+
+    private IEnumerable<ScenarioCase> FewerFaults()
+    {
+        var (one, ids) = (Case, Case.Faults!);
+        var plain = one with { Faults = [], Aimed = [] };
+        IEnumerable<ScenarioCase> all =
+        [
+            plain,
+            .. one.Aimed.Select(fault => plain with { Aimed = [fault] }),
+            one with { Aimed = [] },
+            one with { Faults = [] },
+            .. one.Aimed.Reverse().Select(fault => one with { Aimed = [.. one.Aimed.Except([fault])] }),
+            .. ids.Select(id => one with { Faults = [.. ids.Except([id])] }),
+            one with { MayReorder = false },
+            one with { ShufflesTasks = false },
+        ];
+        return all.Where(other => $"{other}" != $"{one}");
+    }
+
+    private bool Try(ScenarioCase one, Match match)
+    {
+        if (!MayTry || !_tried.Add($"{one} {match}"))
+        {
+            return false;
+        }
+        RunCount++;
+        var hits = _smallest.Run.Aimed.Hits.FindAll(hit => one.Aimed.Contains(hit.Fault));
+        var tried = match == Match.SameNumber
+            ? Trial.Of(scenario, one)
+            : Trial.Of(scenario, one with { Aimed = [] }, run => run.Aimed.Aimer = new Finder(hits, match));
+        _smallest = tried.Key == _key ? tried : _smallest;
+        return tried.Key == _key;
+    }
+
+    /// <summary>Repeats the faults of an earlier run, in their order, at the first matching calls.</summary>
+    private sealed class Finder(List<CallHit> hits, Match match) : IAimer
+    {
+        public AtCall? Choose(ServiceCall call, bool isAfter) =>
+            hits.ElementAtOrDefault(call.Host.Run.Aimed.Hits.Count) is { Fault: var fault } hit
+            && (hit.Situation.Target, fault.IsAfter) == (call.Situation.Target, isAfter)
+            && fault.Node == AtCall.TestNode == call.Host.Calls.IsOfTest
+            && match switch
+            {
+                Match.SameRecord => hit.Subject == call.Subject,
+                Match.SameSituation =>
+                    (hit.Situation.Site, hit.Situation.Pair) == (call.Situation.Site, call.Situation.Pair),
+                _ => true,
+            }
+                ? fault with { Node = call.Node, Nth = call.Nth }
+                : null;
+    }
+}

@@ -1,0 +1,78 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Chooses the aimed faults of one run, each with a chance in proportion to its interest. A call that no
+/// earlier run has made is therefore likely to be hit at once.
+/// </summary>
+internal sealed class RareCallAimer : IAimer
+{
+    public const int FaultsMax = 6;
+
+    private const double ChanceMax = 0.6;
+    private const double FirstInterest = 100;    // assumed for a run while no call is known
+    private const int Resolution = 1_000_000;
+    private const int FlakyOneIn = 8;
+
+    private readonly Dictionary<ServiceHost, CallPoint> _previous = [];
+    private readonly CallCoverage _coverage;
+    private readonly Prng _random;
+    private readonly double _scale;
+    private ScenarioCase _way;    // the run with the aimed faults that have begun
+
+    /// <param name="coverage">The knowledge from earlier runs, which this run adds to.</param>
+    /// <param name="one">The run.</param>
+    /// <param name="faults">The number of faults to add on average.</param>
+    /// <param name="random">Used for nothing else during the run.</param>
+    public RareCallAimer(CallCoverage coverage, ScenarioCase one, double faults, Prng random)
+    {
+        (_coverage, _way, _random) = (coverage, one, random);
+        _scale = faults / (coverage.BeginRun() is > 0 and var interest ? interest : FirstInterest);
+    }
+
+    /// <summary>Whether HTTP calls are also delayed and lose responses at random.</summary>
+    public bool HasFlakyHttp { get; init; }
+
+    public void Observe(ServiceCall call)
+    {
+        var (point, hits) = (new CallPoint(call), call.Host.Run.Aimed.Hits);
+        if (_way.Aimed.Count != hits.Count)
+        {
+            _way = _way with { Aimed = hits.ConvertAll(static hit => hit.Fault) };
+        }
+        _coverage.See(call, point, _previous.GetValueOrDefault(call.Host), _way);
+        _previous[call.Host] = point;
+    }
+
+    public AtCall? Choose(ServiceCall call, bool isAfter)
+    {
+        if (call.Host.Run.Aimed.Hits.Count >= FaultsMax)
+        {
+            return null;
+        }
+        var (point, side) = (new CallPoint(call), isAfter ? CallSide.After : CallSide.Before);
+        var chances = CallPoint.Effects
+            .Select(effect => _scale * _coverage.InterestOf(call.Situation, point, side, effect))
+            .ToList();
+        var drawn = Math.Max(chances.Sum() / ChanceMax, 1) * _random.Below(Resolution) / Resolution;
+        foreach (var (effect, chance) in CallPoint.Effects.Zip(chances))
+        {
+            drawn -= chance;
+            if (drawn < 0)
+            {
+                _coverage.OnTried(call.Situation, side, effect);
+                return point.Draw(effect, isAfter, _random);
+            }
+        }
+        var flaw = _random.Chance(1, 2) ? CallEffect.Delay : CallEffect.LoseResponse;
+        return HasFlakyHttp && call.Kind == ServiceCallKind.Http && _random.Chance(1, FlakyOneIn)
+            && point.WeightOf(flaw, isAfter, _coverage.Allowed) > 0
+            ? point.Draw(flaw, isAfter, _random)
+            : null;
+    }
+}

@@ -1,0 +1,74 @@
+using System;
+using Testbed.Foundation;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Chooses the runs of a search. Three kinds take turns: a new seed with aimed faults only, a new seed with
+/// random and aimed faults, and an earlier run with a new fault at a rare call. Random faults get a larger
+/// share later, when most calls have met their faults.
+/// </summary>
+internal sealed class RunSchedule(ScenarioSettings settings, ulong firstSeed)
+{
+    private const int EarlyRuns = 30;
+    private const int GrowingRuns = 5;    // rare branches need large inputs, so the size grows fast
+    private const int SessionsPerRun = 5;
+    private const long DenseDurationMs = 8_000;
+
+    private readonly CallCoverage _coverage = new(settings.Faults);
+
+    /// <summary>The most services that a run has had.</summary>
+    public int Machines { get; set; }
+
+    /// <summary>The run without faults.</summary>
+    public ScenarioCase First =>
+        new(firstSeed, Machines, $"{settings.StartSize}") { Faults = [], MayReorder = false };
+
+    /// <summary>Returns the run with this number, counted from 0, and the chooser of its faults.</summary>
+    public (ScenarioCase Case, IAimer Aimer) Next(int number)
+    {
+        var seed = firstSeed + (ulong)number;
+        var random = Prng.ForUse(seed, NodeId.None, "search");
+        var turn = number % (number < EarlyRuns ? 3 : 6);
+        if (number == 0)
+        {
+            return (First, new RareCallAimer(_coverage, First, faults: 0, random));
+        }
+        if (turn == 0 && _coverage.Revisit(random) is { } earlier)
+        {
+            earlier = earlier with { Machines = earlier.Faults is [] ? Machines : earlier.Machines };
+            return (earlier, new RareCallAimer(_coverage, earlier, faults: 2, random));
+        }
+        var one = new ScenarioCase(seed, Machines, $"{SizeOf(number, random)}")
+        {
+            ShufflesTasks = random.Chance(2, 3),
+        };
+        if (turn != 1)
+        {
+            var faults = turn == 2 ? 2 : 0.5;
+            return (one, new RareCallAimer(_coverage, one, faults, random) { HasFlakyHttp = turn == 2 });
+        }
+        one = one with { Faults = [], DurationMs = DurationOf(random) };
+
+        // One run with large inputs has no faults, to show which calls are rare by themselves.
+        return (one, new RareCallAimer(_coverage, one, faults: number == GrowingRuns - 1 ? 0 : 4, random));
+    }
+
+    /// <summary>
+    /// Dense inputs fill queues, and no later input repairs a damage. With several instances, inputs must
+    /// sometimes arrive before, during and after the time in which another instance takes over.
+    /// </summary>
+    private long? DurationOf(Prng random) =>
+        random.Chance(1, 3) ? DenseDurationMs
+        : _coverage.SharedSessionMs is { } ms
+            ? Math.Clamp(SessionsPerRun * ms, DenseDurationMs, ScenarioDraw.DurationMsMax)
+            : null;
+
+    private long SizeOf(int number, Prng random)
+    {
+        var step = number < GrowingRuns ? number + 1
+            : random.Chance(1, 6) ? random.Below(GrowingRuns)
+            : GrowingRuns;
+        return settings.StartSize + ((long)(settings.EndSize - settings.StartSize) * step / GrowingRuns);
+    }
+}

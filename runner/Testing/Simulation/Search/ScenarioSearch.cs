@@ -1,0 +1,137 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using Testbed.Foundation;
+using Testbed.Models.Histories;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>Runs the seeds of a test. Shrinks the first failure and throws its report.</summary>
+internal sealed class ScenarioSearch(ClusterScenario scenario)
+{
+    /// <summary>The runs after the first that are repeated, counted from 0.</summary>
+    private static readonly int[] Repeated = [5, 19];
+
+    private readonly ScenarioSettings _settings = scenario.Settings;
+    private readonly List<string> _warnings =
+    [
+        .. scenario.Settings.Ignored.Select(
+            static name => $"FsCheck's setting {name} has no effect on a ClusterProperty; remove it."),
+    ];
+
+    private bool _differs;
+
+    public string Run()
+    {
+        var serializer = PlanText.RetainSerializer();
+        var line = _settings.Replay is { } text ? Replay(ScenarioCase.Parse(text)) : Search(FirstSeed());
+        GC.KeepAlive(serializer);
+        return line + string.Concat(_warnings.Select(static warning => $"\nWarning: {warning}"));
+    }
+
+    private string Replay(ScenarioCase one)
+    {
+        var replayed = Trial.Of(scenario, one);
+        _warnings.AddRange(replayed.Run.Aimed.Missed.Select(fault =>
+            $"A fault did not happen, because {replayed.Run.Journal.NameOf(fault.Node)} no longer makes "
+            + $"call {fault.Nth} of the kind {$"{CallWords.Name(fault.Call)} {fault.Target}".TrimEnd()}."));
+        return replayed.Key is null
+            ? $"The replayed run passed. Remove Replay to run all {_settings.MaxTest} seeds."
+            : throw Failure(replayed, "The replayed run failed.");
+    }
+
+    private string Search(ulong first)
+    {
+        if (_settings.MaxTest < 1 || _settings.Brokers is < 0 or > Plan.NodesMax)
+        {
+            throw new PlanException($"MaxTest must be at least 1, and Brokers at most {Plan.NodesMax}.");
+        }
+        var (schedule, tally, ticks) = (new RunSchedule(_settings, first), new RunTally(), 0L);
+        for (var number = 0; number < _settings.MaxTest; number++)
+        {
+            // The search observes only the repetition of the first run, which finds all caches filled.
+            var cold = number == 0 ? Passed(Trial.Of(scenario, schedule.First), number) : null;
+            var (one, aimer) = schedule.Next(number);
+            var tried = Passed(Trial.Of(scenario, one, run => run.Aimed.Aimer = aimer), number);
+            if (cold is not null)
+            {
+                Compare(cold, tried, number);
+            }
+            else if (Repeated.Contains(number) && !_differs)
+            {
+                Compare(tried, Passed(Trial.Of(scenario, tried.Case), number), number);
+            }
+            schedule.Machines = Math.Max(schedule.Machines, tried.Run.Services.Count);
+            tally.Add(tried.Run.Journal.Tally);
+            ticks += tried.Run.World.Now.Ticks;
+        }
+        if (tally.FaultsAtWork == 0 && _settings.Faults != ClusterFaults.None)
+        {
+            _warnings.Add("No fault met any work, so the test says little about faults. Check that the "
+                + "services get inputs, wait with RunUntilQuiet, and allow more Faults or runs.");
+        }
+        return $"Ok, passed {CallWords.Count(_settings.MaxTest, "run")} from seed {first}, with "
+            + $"{CallWords.Count(tally.Faults, "fault")} in {ticks / TimeSpan.TicksPerSecond} s of virtual "
+            + $"time: {tally}.";
+    }
+
+    private ulong FirstSeed() => Environment.GetEnvironmentVariable("TESTBED_SEED") switch
+    {
+        null or "" => _settings.FirstSeed,
+        "random" => (ulong)Random.Shared.Next(),
+        var text => uint.TryParse(text, CultureInfo.InvariantCulture, out var seed)
+            ? seed
+            : throw new InvalidOperationException($"TESTBED_SEED is '{text}'; give a number or 'random'."),
+    };
+
+    /// <summary>Returns a run that has passed, and throws the report of any other.</summary>
+    private Trial Passed(Trial tried, int number)
+    {
+        if (tried.Key is null)
+        {
+            return tried;
+        }
+        var shrinker = new CaseShrinker(scenario, tried);
+        var smallest = tried.IsUncontrolled ? tried : shrinker.Shrink();
+        throw Failure(
+            smallest,
+            $"Run {number + 1} failed, and was shrunk in {CallWords.Count(shrinker.RunCount, "run")}.");
+    }
+
+    private void Compare(Trial earlier, Trial later, int number)
+    {
+        if (DifferenceOf(earlier, later) is not { } words)
+        {
+            return;
+        }
+        if (later.Run.RunsPrograms)
+        {
+            later.Run.World.Fail(new BrokenPromise(ScenarioPromises.Controlled, words), NodeId.None);
+            throw Failure(later, $"Run {number + 1} passed, but could not be repeated.");
+        }
+        _differs = true;
+        _warnings.Add(words);
+    }
+
+    private string? DifferenceOf(Trial earlier, Trial later) =>
+        Repetition.Difference(scenario, earlier, later) is { } place
+            ? $"Repetitions of seed {earlier.Case.Seed} keep differing, so a failure may not replay. "
+                + place + Repetition.Advice
+            : null;
+
+    private ClusterPropertyException Failure(Trial failed, string headline)
+    {
+        if (!failed.IsUncontrolled && !_differs)
+        {
+            var again = Trial.Of(scenario, failed.Case);
+            var warning = DifferenceOf(failed, again) ?? (again.Key == failed.Key
+                ? null
+                : $"A second run of this plan ended differently. {Repetition.Advice}");
+            _warnings.AddRange(warning is null ? [] : [warning]);
+        }
+        var report = new FailureReport(scenario, failed);
+        return new ClusterPropertyException(report.Write(headline, _warnings), failed.Run.Error);
+    }
+}

@@ -1,0 +1,27 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A finished run, with the case and the plan that repeat it.</summary>
+internal sealed record Trial(ScenarioCase Case, Plan Plan, ScenarioRun Run)
+{
+    /// <summary>Tells kinds of failures apart; null if the run has passed.</summary>
+    public string? Key =>
+        Run.World.Violation is { } found ? $"{found.Promise.Id} {Run.Error?.GetType()}" : null;
+
+    public ulong Hash => Run.World.Trace.Hash.Value;
+
+    public bool IsUncontrolled => Run.World.Violation?.Promise.Id == ScenarioPromises.Controlled;
+
+    /// <summary>Runs a case. The result's case has exactly the aimed faults that have begun.</summary>
+    public static Trial Of(ClusterScenario scenario, ScenarioCase one, Action<ScenarioRun>? prepare = null)
+    {
+        var run = scenario.NewRun(one.ToPlan(scenario.Name, scenario.Settings), null);
+        prepare?.Invoke(run);
+        run.RunUntil(Instant.Never);
+        one = one with { Aimed = run.Aimed.Hits.ConvertAll(static hit => hit.Fault) };
+        return new Trial(one, one.ToPlan(scenario.Name, scenario.Settings), run);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Text;
+using Testbed.Sim.Plans;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>The message of a failed test.</summary>
+internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
+{
+    private readonly ScenarioSettings _settings = scenario.Settings;
+
+    /// <summary>Saves the plan, and returns the message.</summary>
+    public string Write(string headline, IEnumerable<string> warnings)
+    {
+        var (one, plan, run) = failed;
+        var path = Path.GetFullPath(Path.Combine("failures", $"{scenario.Name}-{one.Seed}.json"));
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, PlanText.Write(plan with { Outcome = PlanOutcome.Of(run.World, "the test") }));
+        string[] facts =
+        [
+            CallWords.Count(plan.Nodes.Count, "broker"),
+            CallWords.Count(run.Journal.Tally.Faults, "fault"),
+            .. one.ShufflesTasks ? ["tasks in random order"] : Enumerable.Empty<string>(),
+        ];
+        var promise = run.World.Violation!.Promise;
+        var text = new StringBuilder(
+            $"{promise.Words}\n\n{headline} Seed {plan.Seed}, {CallWords.List(facts)}. Verdict: {promise.Id}.\n");
+        Section(text, "What happened", new RunStory(run).Lines.Select(static line => $"{line}"));
+        Section(text, "Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
+        Section(text, "Last log lines", run.Lines);
+        Section(text, "Warning", warnings);
+        Section(text, "Repeat it", [$"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"]);
+        Section(
+            text, "See its timeline", [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);
+        return text.ToString();
+    }
+
+    private static void Section(StringBuilder text, string title, IEnumerable<string> lines)
+    {
+        if (lines.ToList() is [_, ..] all)
+        {
+            text.Append('\n').Append(title).Append(":\n  ").AppendJoin("\n  ", all).Append('\n');
+        }
+    }
+
+    /// <summary>
+    /// The settings on which a seed's plan and inputs depend, as arguments of the attribute.
+    /// </summary>
+    private string KeptSettings()
+    {
+        var faults =
+            $"{_settings.Faults}".Split(", ").Select(static name => $"{nameof(ClusterFaults)}.{name}");
+        var types = _settings.Arbitrary.Select(static type => $"typeof({type.Name})");
+        var entries = _settings.BrokerSettings.Select(static one => $"\"{one.Key}={one.Value}\"").ToList();
+        return (_settings.Brokers > 0 ? $"Brokers = {_settings.Brokers}, " : "")
+            + (_settings.Faults != ClusterFaults.All ? $"Faults = {string.Join(" | ", faults)}, " : "")
+            + (entries.Count > 0 ? $"BrokerSettings = [{string.Join(", ", entries)}], " : "")
+            + (_settings.Arbitrary.Count > 0 ? $"Arbitrary = [{string.Join(", ", types)}], " : "");
+    }
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Testbed.Sim.Plans;
+using Testbed.Sim.Recording;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Picks about ten lines of a run's journal: each fault and each end of a process, the work that it
+/// interrupted, and how that work went on.
+/// </summary>
+internal sealed class RunStory
+{
+    private const int LinesMax = 12;    // only faults may exceed this
+    private const int EndsMax = 2;
+    private const int CallsMax = 4;     // in a row
+
+    private readonly List<JournalEntry> _all;
+    private readonly Dictionary<JournalEntry, int> _ranks = [];    // lower ranks are told first
+    private readonly List<string> _unread = [];
+
+    public RunStory(ScenarioRun run)
+    {
+        _all = [.. run.Journal.Entries];
+        var turns = _all.Where(static one => one.Kind == EntryKind.Fault)
+            .Concat(_all.Where(static one => one.Kind == EntryKind.End).TakeLast(EndsMax))
+            .ToList();
+        turns.ForEach(TellAround);
+        if (!turns.Exists(static one => one.Kind == EntryKind.Fault))
+        {
+            Rank(Enumerable.Reverse(_all).DistinctBy(static one => one.Text).Take(LinesMax), CallsMax);
+        }
+        var told = _ranks.OrderBy(static one => one.Value).ThenByDescending(static one => one.Key.Time.Ticks)
+            .Take(Math.Max(LinesMax, turns.Count))
+            .Select(static one => one.Key)
+            .ToHashSet();
+        var ending = run.World.Violation is null ? "the run ended" : "the test failed";
+        ending += _unread.Count > 0 ? $"; no service had read {CallWords.List(_unread.Distinct())} again" : "";
+        Lines = [.. _all.Where(told.Contains), new JournalEntry(run.World.Now, -1, EntryKind.End, ending)];
+        Turn = turns.FirstOrDefault() ?? Lines[Math.Max(Lines.Count - 2, 0)];
+    }
+
+    public IReadOnlyList<JournalEntry> Lines { get; }
+
+    /// <summary>The line at which a reader should begin.</summary>
+    public JournalEntry Turn { get; }
+
+    /// <summary>Returns the whole journal, with the lines of the story marked.</summary>
+    public static ToldRun Tell(ScenarioRun run)
+    {
+        var story = new RunStory(run);
+        var names = run.World.Nodes.Select(static node => node.Id.Value)
+            .Where(static id => id >= ScenarioPlan.FirstMachine)
+            .ToDictionary(static id => id, run.Journal.NameOf);
+        var lines = run.Journal.Entries.Append(story.Lines[^1])
+            .Select(entry => entry.Line with { IsInStory = story.Lines.Contains(entry) });
+        return new ToldRun(new(names), [.. lines], story.Turn.Number);
+    }
+
+    private static bool IsWork(JournalEntry entry) => entry.Kind is EntryKind.Read or EntryKind.Call;
+
+    private void TellAround(JournalEntry turn)
+    {
+        var at = _all.IndexOf(turn);
+        var isOfService = _all.Exists(one => one.Node == turn.Node && one.Kind == EntryKind.Start);
+        var later = _all[(at + 1)..];
+        var own = later.FindAll(IsOwn);
+        var before = _all.Take(at).Reverse().Where(IsOwn).TakeWhile(static one => one.Kind != EntryKind.Start)
+            .Where(IsWork)
+            .ToList();
+        var read = before.Find(one => one.Kind == EntryKind.Read && one.Cause == (turn.Cause ?? one.Cause));
+        var interrupted = before.TakeWhile(one => one != read)
+            .Where(static one => one.Kind == EntryKind.Call)
+            .Take(CallsMax)
+            .Union(before.Where(static one => one.Result is null).Take(CallsMax))
+            .ToList();
+        Rank([turn], 0);
+        Rank([read, .. interrupted], 1);
+        Rank(own.TakeWhile(static one => one.Kind != EntryKind.Start).Where(IsWork).Take(CallsMax), 2);
+        var restart = own.Find(static one => one.Kind is EntryKind.Start or EntryKind.Fault or EntryKind.End);
+        restart = restart?.Kind == EntryKind.Start && isOfService ? restart : null;
+        Rank([restart], 1);
+        Rank(later.Where(static one => one.Kind == EntryKind.Group).Take(restart is null ? 4 : 1), 2);
+
+        // The work goes on with the same record, with the same calls, or else with whatever comes next.
+        var again = later.Find(one => one.Kind == EntryKind.Read && one.Cause == read?.Cause);
+        var repeats = interrupted.Concat(own.Take(1).Where(IsWork))
+            .Select(call => later.Find(one => one != call && one.Action == (call.Action ?? "")));
+        Rank([again], 1);
+        Rank(repeats, 2);
+        if (again is not null)
+        {
+            Rank(later.Where(one => ReferenceEquals(one.Cause, again.Cause)).Take(CallsMax), 1);
+        }
+        else if (restart is not null)
+        {
+            Rank(own.SkipWhile(one => one != restart).Where(IsWork).Take(2), 2);
+            _unread.AddRange(read is null ? [] : [read.Cause!.Place]);
+        }
+
+        bool IsOwn(JournalEntry entry) => entry.Node == turn.Node || !isOfService;
+    }
+
+    /// <summary>Gives the first entry this rank, and each further one the next.</summary>
+    private void Rank(IEnumerable<JournalEntry?> entries, int rank)
+    {
+        foreach (var entry in entries.OfType<JournalEntry>())
+        {
+            _ranks[entry] = Math.Min(_ranks.GetValueOrDefault(entry, int.MaxValue), rank++);
+        }
+    }
+}
