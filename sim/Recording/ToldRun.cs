@@ -20,7 +20,7 @@ internal sealed record ToldLine(int Number, Instant Time, string Text)
 
     public bool IsFault { get; init; }
 
-    /// <summary>The place of the record that the service had read last, as "orders-0 offset 7".</summary>
+    /// <summary>The place of the record that the service was working on, as "orders-0 offset 7".</summary>
     public string? Record { get; init; }
 
     /// <summary>The content of that record.</summary>

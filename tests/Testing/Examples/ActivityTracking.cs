@@ -30,8 +30,10 @@ public sealed class ActivityTracking
 
     private void Count(ServiceHost host)
     {
-        using var consumer = host.Consumer<string, PageView>(
-            new ConsumerConfig { GroupId = "counters", AutoOffsetReset = AutoOffsetReset.Earliest });
+        using var consumer = host.Consumer<string, PageView>(new ConsumerConfig
+        {
+            GroupId = "counters", AutoOffsetReset = AutoOffsetReset.Earliest, EnableAutoOffsetStore = false,
+        });
         consumer.Subscribe("views");
         while (true)
         {
@@ -41,6 +43,7 @@ public sealed class ActivityTracking
                 _views[view.Message.Value.Page] = _views.GetValueOrDefault(view.Message.Value.Page) + 1;
                 _countedEnds[view.Partition] = view.Offset + 1;
             }
+            consumer.StoreOffset(view);
         }
     }
 }

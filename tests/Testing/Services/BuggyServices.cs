@@ -47,7 +47,7 @@ internal sealed class BuggyServices(bool hasBug = true)
         RunTwo(cluster, async host =>
         {
             var queue = Channel.CreateUnbounded<ConsumeResult<int, int>>();
-            using var consumer = host.Consumer<int, int>(Reading(one => one.EnableAutoOffsetStore = false));
+            using var consumer = host.Consumer<int, int>(Reading());
             consumer.Subscribe("in");
             _ = Task.Run(() =>
             {
@@ -99,6 +99,7 @@ internal sealed class BuggyServices(bool hasBug = true)
                 }
                 _table[key] = cache[key] = cache.GetValueOrDefault(key, _table.GetValueOrDefault(key)) + 1;
                 _ends[record.Partition] = record.Offset + 1;
+                consumer.StoreOffset(record);
             }
         });
         cluster.Produce("in", Numbers(inputs), KeyOf);
@@ -179,6 +180,7 @@ internal sealed class BuggyServices(bool hasBug = true)
                 var record = consumer.Consume();
                 var text = record.Message.Value;
                 _table[(int)record.Offset] = hasBug ? text.Length : text?.Length ?? 0;
+                consumer.StoreOffset(record);
             }
         });
         cluster.Produce("in", inputs.Select(static one => one?.ToString()));
@@ -197,10 +199,11 @@ internal sealed class BuggyServices(bool hasBug = true)
             consumer.Subscribe("in");
             while (true)
             {
-                var record = consumer.Consume().Message;
-                _table[record.Value] = hasBug
+                var record = consumer.Consume();
+                _table[record.Message.Value] = hasBug
                     ? host.Time.GetUtcNow().Minute
-                    : record.Timestamp.UtcDateTime.Minute;
+                    : record.Message.Timestamp.UtcDateTime.Minute;
+                consumer.StoreOffset(record);
             }
         });
         cluster.Produce("in", Numbers(inputs));
@@ -226,6 +229,7 @@ internal sealed class BuggyServices(bool hasBug = true)
         {
             GroupId = "g",
             AutoOffsetReset = AutoOffsetReset.Earliest,
+            EnableAutoOffsetStore = false,
             SessionTimeoutMs = 6_000,
             HeartbeatIntervalMs = 1_000,
             AutoCommitIntervalMs = 1_000,

@@ -42,6 +42,45 @@ public sealed class LifetimeTests
         Assert.Equal([1, 2], done);
     });
 
+    [Fact]
+    public void A_run_waits_for_a_slow_start_and_for_later_writes() => OneRun.Passes(cluster =>
+    {
+        var saves = 0;
+        cluster.Run("late", host =>
+        {
+            host.Sleep(TimeSpan.FromSeconds(40));
+            using (var consumer = host.Consumer<Ignore, int>(BuggyServices.Reading()))
+            {
+                consumer.Subscribe("in");
+                consumer.Consume();
+            }
+            while (saves < 10)
+            {
+                host.Sleep(TimeSpan.FromSeconds(4));
+                FakeCall.Run("store", $"saved part {saves}", () => saves++);
+            }
+        });
+        cluster.Produce("in", [1]);
+        cluster.RunUntilQuiet();
+        Assert.Equal(10, saves);
+    });
+
+    [Theory]
+    [InlineData(0, 15)]
+    [InlineData(1, 135)]
+    public void A_poller_does_not_keep_a_run_busy(int step, int secondsMax) => OneRun.Passes(cluster =>
+    {
+        cluster.Run("poller", host =>
+        {
+            for (var lease = 0; ; host.Sleep(TimeSpan.FromSeconds(1)))
+            {
+                FakeCall.Run("store", $"renewed lease {lease}", () => lease += step);
+            }
+        });
+        cluster.RunUntilQuiet();
+        Assert.InRange(cluster.Elapsed.TotalSeconds, 0, secondsMax);
+    });
+
     /// <summary>
     /// With this seed, the restarted service waits in InitTransactions when the faults end.
     /// </summary>

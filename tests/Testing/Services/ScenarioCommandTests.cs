@@ -1,7 +1,9 @@
 using System;
 using System.Diagnostics;
 using System.IO;
+using System.IO.Compression;
 using System.Linq;
+using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim.Faults;
@@ -43,6 +45,29 @@ public sealed class ScenarioCommandTests : IDisposable
         var small = PlanText.Read(await File.ReadAllTextAsync(In("small.json")));
         Assert.Empty(small.Faults);
         Assert.Contains('/', small.Scenario!.Inputs);
+    }
+
+    [Fact]
+    public async Task The_program_tells_shrinks_and_explores_an_aimed_failure()
+    {
+        var test = $"{typeof(BuggyServices).FullName}.{nameof(BuggyServices.Commit_before_processing)}";
+        var plan = Save(ScenarioCase.Parse("3:1:t::32:s:d5000:kill,101,before,produce,out,9,100")
+            .ToPlan(test, new ScenarioSettings { Brokers = 1 }));
+
+        var told = await Testbed(1, "sim", "replay", plan, "--assembly", Tests);
+        Assert.Contains("by the test at", told);
+        Assert.Contains("copier was killed just before it sent 8 to out", told);
+        await Testbed(1, "explore", plan, "--assembly", Tests, "--runs", "1");
+        await Testbed(0, "sim", "shrink", plan, "--assembly", Tests, "-o", "small.json", "--runs-max", "15");
+        await Testbed(0, "sim", "show", "small.json", "--assembly", Tests);
+        var packed = (await File.ReadAllTextAsync(In("small.html"))).Split("id=\"recording\">")[1].Split('<')[0];
+        using var page =
+            new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress);
+        var story = (await JsonNode.ParseAsync(page))!["story"]!;
+        var turn = story["lines"]!.AsArray().Single(line => (int)line!["number"]! == (int)story["turn"]!)!;
+        Assert.Equal(
+            ("copier", "copier was killed just before it sent 0 to out", "in-0 offset 0"),
+            ($"{story["names"]!["101"]}", $"{turn["text"]}", $"{turn["record"]}"));
     }
 
     [Fact]

@@ -107,7 +107,8 @@ internal sealed class ConsumerCalls(ClientLink link, GroupOptions group, Func<IR
             ToldRecord.PlaceOf(new EnginePartition(raw.Topic, raw.Partition), raw.Offset),
             CallWords.Message(typed, raw.Message.Key, raw.Message.Value));
         var isAgain = Host.Run.Journal.CountRead(group.GroupId, record);
-        (_lastTopic, Host.Calls.LastRead) = (raw.Topic, record);
+        _lastTopic = raw.Topic;
+        Host.Calls.Reads.Add(record);
         var words = $"read {record.Content} at {record.Place}{(isAgain ? " again" : "")}";
         var call = new ServiceCall(Host, ServiceCallKind.Consume, raw.Topic, words)
         {

@@ -48,7 +48,9 @@ internal static class KafkaCalls
             ServiceCallKind.SendOffsets => $"added {Done(offsets)} to its transaction",
             _ => $"committed {Done(offsets)}",
         };
-        host.Calls.Run(kind, offsets.Keys.FirstOrDefault().Topic ?? "", words, effect);
+        var (partition, next) = offsets.FirstOrDefault();
+        var place = offsets.Count == 1 ? ToldRecord.PlaceOf(partition, next.Offset.Value - 1) : null;
+        host.Calls.Run(new ServiceCall(host, kind, partition.Topic ?? "", words) { Place = place }, effect);
     }
 
     public static void RunTransactionEnd(this ServiceHost host, bool isCommit, Action effect) =>

@@ -30,7 +30,10 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
 
     public CallSituation Situation { get; set; }
 
-    /// <summary>The record that the service had read last when the call began.</summary>
+    /// <summary>The place of the last record that the call commits; null for other calls.</summary>
+    public string? Place { get; init; }
+
+    /// <summary>The record that the call seems to be for.</summary>
     public ToldRecord? Cause { get; set; }
 
     /// <summary>Tells which input the call serves, also in a run with fewer inputs.</summary>

@@ -25,7 +25,7 @@ internal sealed class ServiceCalls(ServiceHost host)
 
     public bool HasCalled => _previous != default || PollerCount > 0;
 
-    public ToldRecord? LastRead { get; set; }
+    public RecentReads Reads { get; } = new();
 
     public bool IsOfTest => host.Process.Shard.Id.Node.Value == AtCall.TestNode;
 
@@ -49,7 +49,7 @@ internal sealed class ServiceCalls(ServiceHost host)
         var path = unchecked((long)host.Process.TakePath()) ^ (hasWaited ? 1 : 0) ^ (_unended is null ? 0 : 2);
         _unended = call.Kind == ServiceCallKind.NextConsume ? null : call;
         call.Situation = _previous = _previous.Then(call, path);
-        call.Cause = call.Kind == ServiceCallKind.HttpServe ? LastRead = null : LastRead;
+        call.Cause = Reads.CauseOf(call);
         host.Run.Aimed.Before(call);
         _previousAt = host.Run.World.Now;
         host.Run.Journal.OnBegun(call);

@@ -35,12 +35,13 @@ internal static class Repetition
             : FirstDifference(Told(earlier), Told(later)) ?? FirstDifference(earlierLines, laterLines) ?? "";
     }
 
-    private static bool AreSame(Trial one, Trial other) => (one.Hash, one.Key) == (other.Hash, other.Key);
+    private static bool AreSame(Trial one, Trial other) =>
+        (one.Hash, one.Key) == (other.Hash, other.Key) && Told(one).SequenceEqual(Told(other));
 
     private static List<string> Told(Trial trial) =>
     [
         .. trial.Run.Journal.Entries.Select(static entry => $"{entry}".TrimStart()),
-        trial.Run.World.Violation?.Promise.Words ?? "the test passed",
+        trial.Key ?? "the test passed",
     ];
 
     private static string? FirstDifference(List<string> one, List<string> other) =>

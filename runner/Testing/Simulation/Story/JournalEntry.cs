@@ -22,7 +22,7 @@ internal sealed class JournalEntry(Instant time, int node, EntryKind kind, strin
     /// <summary>How a call ended; empty for a plain success, and null while it has no result.</summary>
     public string? Result { get; set; } = "";
 
-    /// <summary>The record that the service had read last.</summary>
+    /// <summary>The record that the service was working on.</summary>
     public ToldRecord? Cause { get; init; }
 
     /// <summary>The place of the record that the call stored.</summary>

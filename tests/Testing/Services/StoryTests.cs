@@ -1,0 +1,63 @@
+using System.Linq;
+using Confluent.Kafka;
+using Testbed.Testing.Simulation;
+using Xunit;
+
+namespace Testbed.Tests.Testing.Services;
+
+/// <summary>The lines in which a failure explains itself.</summary>
+public sealed class StoryTests
+{
+    [Fact]
+    public void A_duplicate_is_told_from_the_first_read_to_the_second_write() => Assert.Equal(
+        [
+            "copier read 2 at in-0 offset 1",
+            "copier sent 2 to out: stored at out-0 offset 1",
+            "copier was killed just before it committed in-0 through offset 1",
+            "copier started again",
+            "copier was assigned in-0, once its old session had timed out (6 s)",
+            "copier read 2 at in-0 offset 1 again",
+            "copier sent 2 to out: stored at out-0 offset 2",
+            "copier committed in-0 through offset 1",
+            "the test failed",
+        ],
+        StoryOf(LambdaSearch.Fails(LambdaSearch.With("kill,101,before,commit,in,2,100"), static cluster =>
+        {
+            AimedFaultTests.Copy(cluster);
+            Assert.Distinct(cluster.ReadAll<Null, int>("out"));
+        })));
+
+    [Fact]
+    public void A_loss_is_shrunk_to_its_record_and_one_fault()
+    {
+        var scenario = new ClusterScenario(typeof(RareBugs), nameof(RareBugs.Commit_before_the_dead_letter));
+        var message = Assert.Throws<ClusterPropertyException>(scenario.Check).Message;
+        Assert.Contains($"orders = [{RareBugs.Rare}]", message);
+        Assert.Contains(", 1 fault. ", message);
+        Assert.Equal("the test failed; no service had read orders-0 offset 0 again", StoryOf(message)[^1]);
+    }
+
+    [Fact]
+    public void A_service_that_reads_ahead_is_told_with_the_right_record() => Assert.Contains(
+        "batcher read 20 at in-0 offset 1 again",
+        StoryOf(LambdaSearch.Fails(LambdaSearch.With("kill,101,after,fake,store,2,100"), static cluster =>
+        {
+            var saves = 0;
+            cluster.Run("batcher", host =>
+            {
+                using var consumer = host.Consumer<Ignore, int>(BuggyServices.Reading());
+                consumer.Subscribe("in");
+                var batch = Enumerable.Range(0, 3).Select(_ => consumer.Consume().Message.Value).ToList();
+                batch.ForEach(number => FakeCall.Run("store", $"saved {number}", () => saves++));
+            });
+            cluster.Produce("in", [10, 20, 30]);
+            cluster.RunUntilQuiet();
+            Assert.Equal(3, saves);
+        })));
+
+    private static string[] StoryOf(string message) =>
+    [
+        .. message.Split("What happened:\n")[1].Split("\n\n")[0].Split('\n')
+            .Select(static line => line.Split(" s  ", 2)[1]),
+    ];
+}
