@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 using Testbed.Foundation;
 using Testbed.Sim;
@@ -133,6 +134,10 @@ public sealed class SimulatedService
     {
         Host!.Log($"threw {error.GetType().Name}: {error.Message}");
         _run.Journal.OnExit(Host, error);
+        if (error.GetBaseException() is MissingMemberException or TypeLoadException)
+        {
+            Program?.Context.VersionAdvice.ToList().ForEach(Host.Log);
+        }
         var isInVain = Program is not null && _run.World.Now >= _run.HealsAt && _run.ActiveAt < _notBefore;
         _vainStarts = isInVain ? _vainStarts + 1 : 0;
         if (!_restartsAfter.Exists(type => type.IsInstanceOfType(error)) || _vainStarts > VainStartsMax)

@@ -18,6 +18,10 @@ internal sealed class ProgramContext : AssemblyLoadContext
     /// <summary>Native libraries that would open real connections.</summary>
     private const string NativeClients = "*rdkafka*|*grpc_csharp*|*zmq*|*odbc*|*.SNI*|*msquic*";
 
+    /// <summary>The shims name types of these, so a program must use the test's version.</summary>
+    private static readonly string[] Contracts =
+        ["Confluent.Kafka", "Microsoft.Extensions.DependencyInjection.Abstractions"];
+
     private static readonly AssemblyLoadContext Outer = GetLoadContext(typeof(ProgramContext).Assembly)!;
     private static readonly ConcurrentDictionary<(string, ProgramContext?), Lazy<ProgramContext>> Known = new();
 
@@ -28,6 +32,10 @@ internal sealed class ProgramContext : AssemblyLoadContext
         : base($"Testbed {Path.GetFileName(mainPath)}") => (Build, _tests) = (new BuildFolder(mainPath), tests);
 
     public BuildFolder Build { get; }
+
+    /// <summary>Explains a missing member of a library that the test has in an older version.</summary>
+    public IEnumerable<string> VersionAdvice => Contracts.Where(IsNewer).Select(
+        name => $"The program has a newer {name} than the test. Add its version to the test project.");
 
     /// <param name="mainPath">The assembly of a test project or of a program.</param>
     /// <param name="tests">For a program in another folder, the context that it shares libraries with.</param>
@@ -89,9 +97,9 @@ internal sealed class ProgramContext : AssemblyLoadContext
     private Assembly? Choose(string name)
     {
         var file = Build.Find(name) ?? _tests?.Build.Find(name);
-        if (RewriteScope.IsShared(name))
+        if (UsesOuter(name))
         {
-            return ChooseShared(name, file);
+            return Outer.LoadFromAssemblyName(new AssemblyName { Name = name });
         }
         if (file is null || IsSameInTests(name, []))
         {
@@ -100,20 +108,14 @@ internal sealed class ProgramContext : AssemblyLoadContext
         return LoadFromAssemblyPath(RewriteScope.IsLeftAlone(name) ? file.Path : RewriteCache.PathOf(file, Build));
     }
 
-    private static Assembly ChooseShared(string name, AssemblyFile? file)
-    {
-        var assembly = Outer.LoadFromAssemblyName(new AssemblyName { Name = name });
-        if (file?.Version > assembly.GetName().Version)
-        {
-            throw new FileLoadException($"The program has {name} {file!.Version}, and the test has the older "
-                + $"{assembly.GetName().Version}. Add the program's version of that package to the test project.");
-        }
-        return assembly;
-    }
+    private bool UsesOuter(string name) => RewriteScope.IsShared(name) && (Contracts.Contains(name) || !IsNewer(name));
+
+    private bool IsNewer(string name) =>
+        _tests is not null && Build.Find(name)?.Version > (_tests.Build.Find(name)?.Version ?? new Version());
 
     /// <summary>Whether the tests have the same library, with the same libraries beneath it.</summary>
     private bool IsSameInTests(string name, HashSet<string> seen) => _tests is not null
-        && (!seen.Add(name) || RewriteScope.IsShared(name)
+        && (!seen.Add(name) || UsesOuter(name)
             || ((Build.Find(name) ?? _tests.Build.Find(name)) is var file
                 && file?.Hash == _tests.Build.Find(name)?.Hash
                 && (file?.References ?? []).All(other => IsSameInTests(other, seen))));

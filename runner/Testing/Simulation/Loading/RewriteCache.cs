@@ -32,7 +32,7 @@ internal static class RewriteCache
     /// <summary>Gives an assembly that a program has generated a file.</summary>
     public static AssemblyFile Store(byte[] image) =>
         AssemblyFile.At(Provide("generated", image, draft => File.WriteAllBytes(draft, image)))
-        ?? throw new BadImageFormatException();
+        ?? throw new ArgumentException("The bytes are no .NET assembly.", nameof(image));
 
     /// <summary>The names do not end in .dll, so that test runners and scanning programs pass them by.</summary>
     private static string Provide(string name, byte[] key, Action<string> write)

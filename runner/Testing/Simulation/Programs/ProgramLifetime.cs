@@ -29,9 +29,11 @@ internal sealed class ProgramLifetime(ProgramProcess process)
     /// <summary>The task ends with the process, and fails if the exit code is not 0.</summary>
     public Task Run()
     {
-        using var reflection = process.Context.EnterContextualReflection();
-        Host.Stopping.Register(OnStop);
-        ThreadShims.Start(ThreadShims.New(RunMain));
+        using (process.Context.EnterContextualReflection())
+        {
+            Host.Stopping.Register(OnStop);
+            ThreadShims.Start(ThreadShims.New(RunMain));
+        }
         return _ended.Task;
     }
 
