@@ -56,6 +56,19 @@ public sealed class EndingTests
     }
 
     [Fact]
+    public void A_loop_that_spins_ends_the_run()
+    {
+        var run = HabitRun.Run(HabitRun.Of("Endings.Spins"), static (cluster, _) =>
+        {
+            cluster.RunFor(Second);
+            var scenario = cluster.Scenario;
+            scenario.World.At(scenario.World.Now, () => scenario.Scheduler.HangMs = 100);
+            cluster.RunFor(Second * 2);
+        });
+        Assert.Contains($"app {Fiber.Spins}", $"{run.World.Violation?.Promise}");
+    }
+
+    [Fact]
     public void A_loop_that_catches_everything_gives_its_thread_back()
     {
         var run = RunASecond(HabitRun.Of("Endings.CatchesEverything"));

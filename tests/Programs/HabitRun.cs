@@ -44,5 +44,7 @@ internal sealed class HabitRun(ProgramOptions options, Action<SimulatedCluster, 
 
     private void Test(SimulatedCluster cluster) => steer(
         cluster,
-        options.Path is null ? cluster.RunProgram<HabitProgram>("app", options) : cluster.RunProgram("app", options));
+        options.Path is null
+            ? cluster.RunProgram<HabitProgram>("app", options)
+            : cluster.RunProgram("app", options));
 }

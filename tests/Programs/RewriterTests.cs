@@ -16,9 +16,11 @@ public sealed class RewriterTests
     [Fact]
     public void Each_shim_replaces_a_member_that_exists() => Assert.Empty(
         from one in ShimTable.Replacements
-        let own = one.Shim.GetParameters().Where(parameter => parameter.Name is not ("self" or "site")).ToList()
+        let own =
+            one.Shim.GetParameters().Where(parameter => parameter.Name is not ("self" or "site")).ToList()
         where !one.Type.GetMembers(Declared).OfType<MethodBase>().Any(member =>
-            ((member.IsConstructor ? "New" : member.Name) == one.Shim.Name || $"Base{member.Name}" == one.Shim.Name)
+            ((member.IsConstructor ? "New" : member.Name) == one.Shim.Name
+                || $"Base{member.Name}" == one.Shim.Name)
             && member.GetParameters().Length == own.Count
             && own.Zip(member.GetParameters(), Fits).All(fits => fits))
         select $"{one.Type.Name}: {one.Shim}");
@@ -31,10 +33,12 @@ public sealed class RewriterTests
     public void Each_rewritten_method_compiles(string name)
     {
         var assembly = ProgramContext.Of(typeof(RewriterTests).Assembly.Location).Load(name);
-        Assert.Contains(assembly.GetReferencedAssemblies(), static one => one.Name == RewriteScope.PackageName);
+        Assert.Contains(
+            assembly.GetReferencedAssemblies(), static one => one.Name == RewriteScope.PackageName);
         Assert.All(
             assembly.GetTypes().SelectMany(static type => type.GetMembers(Declared)).OfType<MethodBase>()
-                .Where(static method => !method.ContainsGenericParameters && method.GetMethodBody() is not null),
+                .Where(
+                    static method => !method.ContainsGenericParameters && method.GetMethodBody() is not null),
             static method => RuntimeHelpers.PrepareMethod(method.MethodHandle));
     }
 

@@ -14,7 +14,8 @@ public sealed record ProgramOptions
 
     /// <param name="path">The program's .dll in its build or publish folder.</param>
     /// <param name="arguments">The arguments of its Main method.</param>
-    public ProgramOptions(string path, params string[] arguments) => (Path, Arguments) = (path, [.. arguments]);
+    public ProgramOptions(string path, params string[] arguments) =>
+        (Path, Arguments) = (path, [.. arguments]);
 
     /// <summary>The program's .dll. A relative path starts at the test's working directory.</summary>
     public string? Path { get; init; }
@@ -27,9 +28,13 @@ public sealed record ProgramOptions
     /// <summary>Configuration entries such as "Kafka:GroupId". They win over all other sources.</summary>
     public IDictionary<string, string?> Settings { get; init; } = new Dictionary<string, string?>();
 
-    /// <summary>Replaces services with fakes. Runs at each start, after the program's registrations.</summary>
+    /// <summary>
+    /// Replaces services with fakes. Runs at each start, after the program's registrations.
+    /// </summary>
     public Action<IServiceCollection>? ConfigureServices { get; init; }
 
-    /// <summary>The text that each start reads from the console. After it, a read waits for the stop.</summary>
+    /// <summary>
+    /// The text that each start reads from the console. After it, a read waits for the stop.
+    /// </summary>
     public string Input { get; init; } = "";
 }

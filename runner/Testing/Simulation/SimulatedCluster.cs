@@ -67,9 +67,12 @@ public sealed class SimulatedCluster
         options?.Path is null
             ? AddProgram(name, options ?? new(), static tests => LoadedProgram.Of(typeof(TProgram), tests))
             : throw new ArgumentException(
-                $"The options have the path '{options.Path}'. Give a type or a path, not both.", nameof(options));
+                $"The options have the path '{options.Path}'. Give a type or a path, not both.",
+                nameof(options));
 
-    /// <summary>Runs the program at the path of the options. See <see cref="RunProgram{TProgram}"/>.</summary>
+    /// <summary>
+    /// Runs the program at the path of the options. See <see cref="RunProgram{TProgram}"/>.
+    /// </summary>
     public SimulatedService RunProgram(string name, ProgramOptions options) => options.Path is [_, ..] path
         ? AddProgram(name, options, tests => LoadedProgram.At(path, tests))
         : throw new ArgumentException("Give the options the path of the program's .dll.", nameof(options));

@@ -6,13 +6,15 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Data.Sqlite;
 
 namespace Habits;
 
 /// <summary>Each of these gives another value in each real process.</summary>
 public static class Chances
 {
-    public static object Ids() => (new Func<Guid>(Guid.NewGuid)(), Guid.CreateVersion7(), Path.GetRandomFileName());
+    public static object Ids() =>
+        (new Func<Guid>(Guid.NewGuid)(), Guid.CreateVersion7(), Path.GetRandomFileName());
 
     public static object Numbers() => (Random.Shared.Next(), new Random().Next());
 
@@ -28,13 +30,21 @@ public static class Chances
 
     public static object Clocks() => (DateTime.Now.Ticks, Environment.TickCount64, Stopwatch.GetTimestamp());
 
+    public static object? ClockOfSqlite()
+    {
+        using var connection = new SqliteConnection("Data Source=:memory:");
+        connection.Open();
+        return new SqliteCommand("SELECT datetime('now', 'subsec')", connection).ExecuteScalar();
+    }
+
     public static object OrderOfObjects() => string.Join(' ', new ConcurrentDictionary<object, int>(
         Enumerable.Range(0, 20).ToDictionary(_ => new object(), _ => Random.Shared.Next())).Values);
 
     public static object ThreadsOfTasks()
     {
         using var local = new ThreadLocal<int>(Random.Shared.Next);
-        var tasks = Enumerable.Range(0, 9).Select(_ => Task.Run(() => (local.Value, Environment.CurrentManagedThreadId)));
+        var tasks = Enumerable.Range(0, 9)
+            .Select(_ => Task.Run(() => (local.Value, Environment.CurrentManagedThreadId)));
         return string.Join(' ', Task.WhenAll(tasks).Result);
     }
 }

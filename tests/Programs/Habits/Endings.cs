@@ -28,7 +28,8 @@ public static class Endings
     {
         var stop = new TaskCompletionSource<string>();
         using var registration =
-            PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = stop.TrySetResult("bye"));
+            PosixSignalRegistration.Create(
+                PosixSignal.SIGTERM, signal => signal.Cancel = stop.TrySetResult("bye"));
         return stop.Task.Result;
     }
 
@@ -45,6 +46,14 @@ public static class Endings
     {
         AppDomain.CurrentDomain.ProcessExit += (_, _) => Console.WriteLine("{0}{1}{2}{3}", 'b', 'y', 'e', "");
         Thread.Sleep(Timeout.Infinite);
+    }
+
+    public static void Spins()
+    {
+        Thread.Sleep(2_000);
+        for (var isSet = false; !Volatile.Read(ref isSet);)
+        {
+        }
     }
 
     public static void CatchesEverything()

@@ -20,6 +20,7 @@ public sealed class HabitProgram
         var start = DateTime.UtcNow;
         var result = method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, null, null);
         await (result as Task ?? Task.CompletedTask);
-        Console.WriteLine(result is null or Task ? $"took {(DateTime.UtcNow - start).TotalSeconds:0.0} s" : result);
+        Console.WriteLine(
+            result is null or Task ? $"took {(DateTime.UtcNow - start).TotalSeconds:0.0} s" : result);
     }
 }

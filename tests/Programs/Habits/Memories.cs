@@ -21,7 +21,8 @@ public static class Memories
 
     public static int Field() => ++_count;
 
-    public static int GenericType() => Interlocked.Increment(ref Counter<string>.Counts[0]) + Counter<Uri>.Counts[0];
+    public static int GenericType() =>
+        Interlocked.Increment(ref Counter<string>.Counts[0]) + Counter<Uri>.Counts[0];
 
     public static int ThreadStatic()
     {

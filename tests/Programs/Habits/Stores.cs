@@ -10,7 +10,8 @@ public static class Stores
 {
     public static int RelativePath() => Append("count.txt");
 
-    public static int AbsolutePath() => Append(Path.Combine(Directory.CreateDirectory("/habits").FullName, "count"));
+    public static int AbsolutePath() =>
+        Append(Path.Combine(Directory.CreateDirectory("/habits").FullName, "count"));
 
     public static int TemporaryFile() => Append(Path.Combine(Path.GetTempPath(), "habits.txt"));
 

@@ -21,11 +21,13 @@ public static class Waits
 
     public static Task LongRunning() => new TaskFactory().StartNew(Sleep, TaskCreationOptions.LongRunning);
 
-    public static void NestedBlocking() => Task.Run(() => Task.Run(Sleep).ContinueWith(_ => { }).Wait()).Wait();
+    public static void NestedBlocking() =>
+        Task.Run(() => Task.Run(Sleep).ContinueWith(_ => { }).Wait()).Wait();
 
     public static void ParallelLoop() => Parallel.For(0, 2, _ => Sleep());
 
-    public static Task ParallelAsync() => Parallel.ForAsync(0, 4, async (_, token) => await Task.Delay(Ms / 2, token));
+    public static Task ParallelAsync() =>
+        Parallel.ForAsync(0, 4, async (_, token) => await Task.Delay(Ms / 2, token));
 
     public static void ParallelQuery() => ParallelEnumerable.Range(0, 2).ForAll(_ => Sleep());
 
@@ -84,6 +86,13 @@ public static class Waits
         using var never = new AutoResetEvent(false);
         ThreadPool.RegisterWaitForSingleObject(never, (_, _) => ticks.Writer.TryWrite(3), null, Ms / 4, true);
         await ticks.Reader.ReadAsync();
+    }
+
+    public static void InATransaction()
+    {
+        using var scope = new System.Transactions.TransactionScope();
+        Sleep();
+        scope.Complete();
     }
 
     public static async Task Dataflow()

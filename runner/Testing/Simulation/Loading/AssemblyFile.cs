@@ -10,7 +10,8 @@ using System.Reflection.PortableExecutable;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>What the loader knows of an assembly without loading it.</summary>
-internal sealed record AssemblyFile(string Path, string Name, Version Version, IReadOnlyList<string> References)
+internal sealed record AssemblyFile(
+    string Path, string Name, Version Version, IReadOnlyList<string> References)
 {
     private static readonly ConcurrentDictionary<string, AssemblyFile?> Known = new();
 
@@ -28,7 +29,8 @@ internal sealed record AssemblyFile(string Path, string Name, Version Version, I
             var assembly = metadata.GetAssemblyDefinition();
             var references = metadata.AssemblyReferences
                 .Select(one => metadata.GetString(metadata.GetAssemblyReference(one).Name));
-            return new AssemblyFile(path, metadata.GetString(assembly.Name), assembly.Version, [.. references]);
+            return new AssemblyFile(
+                path, metadata.GetString(assembly.Name), assembly.Version, [.. references]);
         }
         catch (Exception error) when (error is BadImageFormatException or InvalidOperationException)
         {

@@ -25,7 +25,8 @@ internal sealed class BuildFolder
         (Folder, _resolver) = (Path.GetDirectoryName(mainPath)!, new AssemblyDependencyResolver(mainPath));
         _usesAspNetCore = TextOf(Path.ChangeExtension(mainPath, "runtimeconfig.json"))
             ?.Contains("Microsoft.AspNetCore.App", StringComparison.Ordinal) == true;
-        var libraries = JsonNode.Parse(TextOf(Path.ChangeExtension(mainPath, "deps.json")) ?? "{}")?["libraries"];
+        var libraries =
+            JsonNode.Parse(TextOf(Path.ChangeExtension(mainPath, "deps.json")) ?? "{}")?["libraries"];
         _projects =
         [
             Path.GetFileNameWithoutExtension(mainPath),
@@ -54,13 +55,15 @@ internal sealed class BuildFolder
     /// </summary>
     public string ContentOf(string program) => Path.GetDirectoryName(
         (TextOf(Path.Combine(Folder, ProjectList)) ?? "").Split('\n', StringSplitOptions.TrimEntries)
-            .FirstOrDefault(path => Path.GetFileName(path) == $"{program}.dll" && File.Exists(path))) ?? Folder;
+            .FirstOrDefault(path => Path.GetFileName(path) == $"{program}.dll" && File.Exists(path)))
+                ?? Folder;
 
     private static string? TextOf(string path) => File.Exists(path) ? File.ReadAllText(path) : null;
 
     private AssemblyFile? Search(string name)
     {
-        var own = AssemblyFile.At(_resolver.ResolveAssemblyToPath(new AssemblyName { Name = name })) ?? In(Folder);
+        var own = AssemblyFile.At(_resolver.ResolveAssemblyToPath(new AssemblyName { Name = name }))
+            ?? In(Folder);
         var web = _usesAspNetCore || own is null ? In(Frameworks.AspNetCore) : null;
         return new[] { own, web, In(Frameworks.Runtime) }.MaxBy(static file => file?.Version);
 

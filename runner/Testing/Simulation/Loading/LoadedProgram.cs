@@ -19,7 +19,7 @@ internal sealed record LoadedProgram(ProgramContext Context, Assembly Entry, str
         var full = Path.GetFullPath(path);
         var file = AssemblyFile.At(full) ?? throw new ArgumentException(
             File.Exists(full)
-                ? $"{full} is no .NET assembly. Give the program's .dll from a build that is not a single file."
+                ? $"{full} is no .NET assembly. Give the program's .dll from an ordinary build."
                 : $"{full} does not exist. Build the program, and give the path of its .dll.",
             nameof(path));
         var isBesideTests = tests.Build.Folder == Path.GetDirectoryName(full);

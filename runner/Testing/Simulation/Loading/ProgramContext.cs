@@ -23,22 +23,29 @@ internal sealed class ProgramContext : AssemblyLoadContext
         ["Confluent.Kafka", "Microsoft.Extensions.DependencyInjection.Abstractions"];
 
     private static readonly AssemblyLoadContext Outer = GetLoadContext(typeof(ProgramContext).Assembly)!;
-    private static readonly ConcurrentDictionary<(string, ProgramContext?), Lazy<ProgramContext>> Known = new();
+    private static readonly ConcurrentDictionary<(string, ProgramContext?), Lazy<ProgramContext>> Known =
+        new();
 
     private readonly ProgramContext? _tests;
     private readonly ConcurrentDictionary<string, Lazy<Assembly?>> _loaded = new();
 
     private ProgramContext(string mainPath, ProgramContext? tests)
-        : base($"Testbed {Path.GetFileName(mainPath)}") => (Build, _tests) = (new BuildFolder(mainPath), tests);
+        : base($"Testbed {Path.GetFileName(mainPath)}") =>
+            (Build, _tests) = (new BuildFolder(mainPath), tests);
 
     public BuildFolder Build { get; }
+
+    /// <summary>Whether this context has loaded native SQLite, and has given it the virtual clock.</summary>
+    public bool HasSqlite { get; private set; }
 
     /// <summary>Explains a missing member of a library that the test has in an older version.</summary>
     public IEnumerable<string> VersionAdvice => Contracts.Where(IsNewer).Select(
         name => $"The program has a newer {name} than the test. Add its version to the test project.");
 
     /// <param name="mainPath">The assembly of a test project or of a program.</param>
-    /// <param name="tests">For a program in another folder, the context that it shares libraries with.</param>
+    /// <param name="tests">
+    /// For a program in another folder, the context that it shares libraries with.
+    /// </param>
     public static ProgramContext Of(string mainPath, ProgramContext? tests = null) =>
         Known.GetOrAdd((mainPath, tests), _ => new(() => new ProgramContext(mainPath, tests))).Value;
 
@@ -70,7 +77,8 @@ internal sealed class ProgramContext : AssemblyLoadContext
 
     /// <summary>Loads code that a program has generated. Equal images give the same assembly.</summary>
     public Assembly LoadImage(byte[] image) => Once($"{XxHash128.HashToUInt128(image)}", () =>
-        new GeneratedContext(this).LoadFromAssemblyPath(RewriteCache.PathOf(RewriteCache.Store(image), Build)))!;
+        new GeneratedContext(this)
+            .LoadFromAssemblyPath(RewriteCache.PathOf(RewriteCache.Store(image), Build)))!;
 
     protected override Assembly? Load(AssemblyName assemblyName) =>
         Once(assemblyName.Name!, () => Choose(assemblyName.Name!));
@@ -81,7 +89,12 @@ internal sealed class ProgramContext : AssemblyLoadContext
         {
             Refusals.Network($"the native library {unmanagedDllName}", "its code");
         }
-        return Build.FindNative(unmanagedDllName) is { } path ? LoadUnmanagedDllFromPath(path) : 0;
+        var library = Build.FindNative(unmanagedDllName) is { } path ? LoadUnmanagedDllFromPath(path) : 0;
+        if (library != 0 && Fiber.Outside(() => SqliteSystem.TryInstall(library)))
+        {
+            HasSqlite = true;
+        }
+        return library;
     }
 
     private Assembly? Once(string key, Func<Assembly?> load) => Fiber.Outside(() =>
@@ -105,10 +118,12 @@ internal sealed class ProgramContext : AssemblyLoadContext
         {
             return file is null ? null : _tests!.Load(name);
         }
-        return LoadFromAssemblyPath(RewriteScope.IsLeftAlone(name) ? file.Path : RewriteCache.PathOf(file, Build));
+        return LoadFromAssemblyPath(
+            RewriteScope.IsLeftAlone(name) ? file.Path : RewriteCache.PathOf(file, Build));
     }
 
-    private bool UsesOuter(string name) => RewriteScope.IsShared(name) && (Contracts.Contains(name) || !IsNewer(name));
+    private bool UsesOuter(string name) =>
+        RewriteScope.IsShared(name) && (Contracts.Contains(name) || !IsNewer(name));
 
     private bool IsNewer(string name) =>
         _tests is not null && Build.Find(name)?.Version > (_tests.Build.Find(name)?.Version ?? new Version());

@@ -32,7 +32,8 @@ internal static class ProgramUse
         HashSet<MethodDefinition> seen = [];
         while (open.TryPop(out var next))
         {
-            if (next is { Name: nameof(SimulatedCluster.RunProgram), DeclaringType.Name: nameof(SimulatedCluster) })
+            if (next.Name == nameof(SimulatedCluster.RunProgram)
+                && next.DeclaringType.Name == nameof(SimulatedCluster))
             {
                 return true;
             }

@@ -34,7 +34,9 @@ internal static class RewriteCache
         AssemblyFile.At(Provide("generated", image, draft => File.WriteAllBytes(draft, image)))
         ?? throw new ArgumentException("The bytes are no .NET assembly.", nameof(image));
 
-    /// <summary>The names do not end in .dll, so that test runners and scanning programs pass them by.</summary>
+    /// <summary>
+    /// The names do not end in .dll, so that test runners and scanning programs pass them by.
+    /// </summary>
     private static string Provide(string name, byte[] key, Action<string> write)
     {
         var path = Path.Combine(Root.Value, $"{name}.{XxHash3.HashToUInt64(key):x16}");
@@ -63,7 +65,8 @@ internal static class RewriteCache
         // Each build leaves files that the last tests no longer used.
         var files = root.GetFiles();
         var limit = files.Max(static one => (DateTime?)one.LastAccessTimeUtc) - StaleAfter;
-        Array.ForEach(Array.FindAll(files, one => one.LastAccessTimeUtc < limit), static one => Try(one.Delete));
+        Array.ForEach(
+            Array.FindAll(files, one => one.LastAccessTimeUtc < limit), static one => Try(one.Delete));
         return root.FullName;
     }
 

@@ -31,7 +31,8 @@ internal sealed class ProgramConsole(ProgramProcess process)
 
             // A logger writes an entry of several lines at once. The timeline gets it without stack frames.
             process.Host.Log(string.Join(' ', lines.Select(static line => line.Trim())
-                .Where(static (line, index) => index == 0 || !ShimTable.Matches("at *(*|--- End of *", line))));
+                .Where(
+                    static (line, index) => index == 0 || !ShimTable.Matches("at *(*|--- End of *", line))));
         }
         _unfinished.Append(text[(end + 1)..]);
     }

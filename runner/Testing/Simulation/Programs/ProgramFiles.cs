@@ -36,7 +36,8 @@ internal sealed class ProgramFiles
 
     private string Folder => field ??= _run.Folder(Machine);
 
-    public static bool IsBelow(string path, string folder) => path.StartsWith(folder, StringComparison.Ordinal)
+    public static bool IsBelow(string path, string folder) =>
+        path.StartsWith(folder, StringComparison.Ordinal)
         && (path.Length == folder.Length || path[folder.Length] == Path.DirectorySeparatorChar);
 
     public string ToRead(string path)

@@ -74,7 +74,8 @@ internal sealed class ProgramLifetime(ProgramProcess process)
         object?[] arguments = main.GetParameters() is [] ? [] : [process.Options.Arguments.ToArray()];
         try
         {
-            ExitCode = main.Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null) as int? ?? ExitCode;
+            ExitCode = main.Invoke(null, BindingFlags.DoNotWrapExceptions, null, arguments, null) as int?
+                ?? ExitCode;
         }
         catch (OperationCanceledException) when (Host.Stopping.IsCancellationRequested)
         {
@@ -94,7 +95,8 @@ internal sealed class ProgramLifetime(ProgramProcess process)
         }
         var isTerminated = Signals.Exists(static one => one.Signal == PosixSignal.SIGTERM);
         var signal = new PosixSignalContext(isTerminated ? PosixSignal.SIGTERM : PosixSignal.SIGINT);
-        var key = (ConsoleCancelEventArgs)RuntimeHelpers.GetUninitializedObject(typeof(ConsoleCancelEventArgs));
+        var key =
+            (ConsoleCancelEventArgs)RuntimeHelpers.GetUninitializedObject(typeof(ConsoleCancelEventArgs));
         Signals.FindAll(one => one.Signal == signal.Signal).ForEach(one => one.Handler(signal));
         (isTerminated ? null : CancelKeyPress)?.Invoke(null, key);
         if (!signal.Cancel && !key.Cancel && !_waitsForInput)

@@ -18,14 +18,16 @@ internal sealed class StaticFields
     private const BindingFlags Declared =
         BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
 
-    private static readonly ConcurrentDictionary<Type, (FieldInfo[] Fields, Action? Initialize)> Layouts = new();
+    private static readonly ConcurrentDictionary<Type, (FieldInfo[] Fields, Action? Initialize)> Layouts =
+        new();
 
     private readonly ConcurrentDictionary<nint, TypeState> _types = new();
     private readonly ConcurrentDictionary<Module, bool> _modules = new();
 
     public static T Get<T>(RuntimeTypeHandle type, int position) => Address<T>(type, position);
 
-    public static void Set<T>(T value, RuntimeTypeHandle type, int position) => Address<T>(type, position) = value;
+    public static void Set<T>(T value, RuntimeTypeHandle type, int position) =>
+        Address<T>(type, position) = value;
 
     public static ref T Address<T>(RuntimeTypeHandle type, int position) =>
         ref ((StrongBox<T>)(Slot(type, position) ??= new StrongBox<T>())).Value!;
@@ -35,7 +37,8 @@ internal sealed class StaticFields
     /// <summary>Returns null if the field has not moved.</summary>
     public static int? PositionOf(FieldInfo field)
     {
-        if (field is not { IsStatic: true, IsLiteral: false, DeclaringType: { } type } || type.Assembly.IsDynamic
+        if (field is not { IsStatic: true, IsLiteral: false, DeclaringType: { } type }
+            || type.Assembly.IsDynamic
             || type.ContainsGenericParameters || LayoutOf(type) is not (var fields, not null))
         {
             return null;
@@ -55,7 +58,8 @@ internal sealed class StaticFields
     {
         if (_modules.TryAdd(module, true))
         {
-            Array.Find(module.GetMethods(Declared), static one => one.Name == Initializer)?.Invoke(null, null);
+            Array.Find(module.GetMethods(Declared), static one => one.Name == Initializer)?.Invoke(
+                null, null);
         }
     }
 
@@ -63,7 +67,9 @@ internal sealed class StaticFields
     {
         var process = ProgramProcess.Current;
         var state = process.Statics.StateOf(type);
-        return ref position >= 0 ? ref state.Boxes[position] : ref process.Threads.Current.Slot(state, position);
+        return ref position >= 0
+            ? ref state.Boxes[position]
+            : ref process.Threads.Current.Slot(state, position);
     }
 
     private static (FieldInfo[] Fields, Action? Initialize) LayoutOf(Type type) => Layouts.GetOrAdd(
@@ -100,7 +106,9 @@ internal sealed class StaticFields
         {
             fiber.Process.WaitUntil(() => state.InitializedBy is null);
         }
-        return state.Error is null ? state : throw new TypeInitializationException(type.FullName, state.Error);
+        return state.Error is null
+            ? state
+            : throw new TypeInitializationException(type.FullName, state.Error);
     }
 
     private sealed class TypeState(object?[] boxes)

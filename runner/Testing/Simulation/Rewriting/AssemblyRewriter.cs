@@ -10,7 +10,9 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Rewrites an assembly so that it runs on a simulated machine. No signature changes.</summary>
 internal static class AssemblyRewriter
 {
-    /// <summary>Writes the assembly with embedded symbols, or an empty file if nothing has to change.</summary>
+    /// <summary>
+    /// Writes the assembly with embedded symbols, or an empty file if nothing has to change.
+    /// </summary>
     /// <param name="from">The assembly. Symbols beside it are read too.</param>
     /// <param name="to">The new file.</param>
     /// <param name="pathOf">Finds the assemblies that it refers to.</param>
@@ -73,7 +75,8 @@ internal static class AssemblyRewriter
         var types = module.TypeSystem;
         if (module.GetType(Space, Name) is not { } type)
         {
-            type = new TypeDefinition(Space, Name, TypeAttributes.Sealed, module.ImportReference(typeof(Attribute)));
+            type = new TypeDefinition(
+                Space, Name, TypeAttributes.Sealed, module.ImportReference(typeof(Attribute)));
             type.Methods.Add(new MethodDefinition(
                 ".ctor",
                 MethodAttributes.Public | MethodAttributes.SpecialName | MethodAttributes.RTSpecialName,
@@ -90,7 +93,9 @@ internal static class AssemblyRewriter
         });
     }
 
-    /// <summary>Cecil looks up the type of each constant, even if it is from an absent optional library.</summary>
+    /// <summary>
+    /// Cecil looks up the type of each constant, even if it is from an absent optional library.
+    /// </summary>
     private sealed class Tolerant(IAssemblyResolver assemblies) : MetadataResolver(assemblies)
     {
         public override TypeDefinition Resolve(TypeReference type) =>

@@ -82,7 +82,9 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
     private IEnumerable<Instruction> Announcements() => Hooks<PrecedesAttribute>().SelectMany(hook =>
         editor.Call(hook.Method).Prepend(Create(
             OpCodes.Ldstr,
-            _called.Name == ".ctor" ? $"new {_called.DeclaringType}" : $"{_called.DeclaringType}.{_called.Name}")));
+            _called.Name == ".ctor"
+                ? $"new {_called.DeclaringType}"
+                : $"{_called.DeclaringType}.{_called.Name}")));
 
     private List<Instruction> ArgumentFilters()
     {
@@ -101,8 +103,9 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
                     && ShimTable.Takes(filter.Parameters[0], type))
                 {
                     var local = Locals[parameter.Index];
-                    code.AddRange(
-                        [Create(OpCodes.Ldloc, local), .. Filter(filter, type), Create(OpCodes.Stloc, local)]);
+                    code.Add(Create(OpCodes.Ldloc, local));
+                    code.AddRange(Filter(filter, type));
+                    code.Add(Create(OpCodes.Stloc, local));
                 }
             }
         }
@@ -141,10 +144,13 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
                 Create(OpCodes.Box, local.VariableType), Create(OpCodes.Stelem_Ref),
             }),
             .. editor.Call(shim),
-            Result.MetadataType == MetadataType.Void ? Create(OpCodes.Pop) : Create(OpCodes.Unbox_Any, Result),
+            Result.MetadataType == MetadataType.Void
+                ? Create(OpCodes.Pop)
+                : Create(OpCodes.Unbox_Any, Result),
         ];
     }
 
     private static bool CanBox(TypeReference type) => !type.IsByReference && !type.IsPointer
-        && !(type.IsValueType && type.Resolve() is { } known && Signatures.Has(known, "IsByRefLikeAttribute"));
+        && !(type.IsValueType && type.Resolve() is { } known
+            && Signatures.Has(known, "IsByRefLikeAttribute"));
 }

@@ -10,7 +10,8 @@ internal sealed class CecilResolver(Func<string, string?> pathOf) : IAssemblyRes
 {
     private readonly Dictionary<string, AssemblyDefinition?> _open = [];
 
-    public AssemblyDefinition? Resolve(AssemblyNameReference name, ReaderParameters parameters) => Resolve(name);
+    public AssemblyDefinition? Resolve(AssemblyNameReference name, ReaderParameters parameters) =>
+        Resolve(name);
 
     public AssemblyDefinition? Resolve(AssemblyNameReference name)
     {

@@ -38,7 +38,9 @@ internal sealed class DelegateRewriter(ModuleDefinition module)
                 ? (MethodReference)call.Operand
                 : null;
         }
-        return shim is null && ShimTable.HooksOf(target) is [] ? null : AddCaller(target, isVirtual, editor.Site);
+        return shim is null && ShimTable.HooksOf(target) is []
+            ? null
+            : AddCaller(target, isVirtual, editor.Site);
     }
 
     private MethodDefinition AddCaller(MethodReference target, bool isVirtual, string site)

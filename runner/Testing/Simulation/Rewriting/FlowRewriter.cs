@@ -33,7 +33,8 @@ internal static class FlowRewriter
     {
         var method = editor.Method;
         var isAsync = method.Name == "MoveNext"
-            && method.DeclaringType.Interfaces.Any(static one => one.InterfaceType.Name == "IAsyncStateMachine");
+            && method.DeclaringType.Interfaces.Any(
+                static one => one.InterfaceType.Name == "IAsyncStateMachine");
 
         // The last handler of an async method gives the exception to its task.
         foreach (var handler in method.Body.ExceptionHandlers.SkipLast(isAsync ? 1 : 0))
@@ -41,12 +42,15 @@ internal static class FlowRewriter
             if (handler.HandlerType == ExceptionHandlerType.Filter || handler.CatchType?.Name
                 is nameof(Object) or nameof(Exception) or nameof(OperationCanceledException))
             {
-                editor.InsertBefore(handler.HandlerStart, editor.Call(typeof(Probes), nameof(Probes.OnCatch)));
+                editor.InsertBefore(
+                    handler.HandlerStart, editor.Call(typeof(Probes), nameof(Probes.OnCatch)));
             }
         }
     }
 
-    /// <summary>A finalizer runs at a moment that no seed decides. One that frees native memory stays.</summary>
+    /// <summary>
+    /// A finalizer runs at a moment that no seed decides. One that frees native memory stays.
+    /// </summary>
     public static void SkipFinalizer(MethodEditor editor)
     {
         if (editor.Method is { Name: "Finalize", IsVirtual: true, HasParameters: false } method
@@ -58,8 +62,11 @@ internal static class FlowRewriter
         }
     }
 
-    /// <summary>The compiler's test of a cached lambda is none: only a process's first run passes it.</summary>
+    /// <summary>
+    /// The compiler's test of a cached lambda is none: only a process's first run passes it.
+    /// </summary>
     private static bool IsDecision(Instruction branch) => branch.OpCode.FlowControl == FlowControl.Cond_Branch
         && (branch.Previous?.OpCode == OpCodes.Dup ? branch.Previous.Previous : branch.Previous) is var tested
-        && !(tested?.OpCode == OpCodes.Ldsfld && ((FieldReference)tested.Operand).DeclaringType.Name[0] == '<');
+        && !(tested?.OpCode == OpCodes.Ldsfld
+            && ((FieldReference)tested.Operand).DeclaringType.Name[0] == '<');
 }

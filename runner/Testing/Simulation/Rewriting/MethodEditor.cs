@@ -17,7 +17,8 @@ internal sealed class MethodEditor(MethodDefinition method)
     /// <summary>Names the method for messages and for its sequence of random numbers.</summary>
     public string Site
     {
-        get => field ??= $"{method.DeclaringType.FullName}.{method.Name} in {method.Module.Assembly.Name.Name}";
+        get =>
+            field ??= $"{method.DeclaringType.FullName}.{method.Name} in {method.Module.Assembly.Name.Name}";
         init;
     }
 
@@ -30,7 +31,9 @@ internal sealed class MethodEditor(MethodDefinition method)
         var target = method.Module.ImportReference(shim);
         var call = Instruction.Create(
             OpCodes.Call,
-            shim.HasGenericParameters ? Signatures.With(new GenericInstanceMethod(target), typeArguments) : target);
+            shim.HasGenericParameters
+                ? Signatures.With(new GenericInstanceMethod(target), typeArguments)
+                : target);
         return ShimTable.WantsSite(shim) ? [Instruction.Create(OpCodes.Ldstr, Site), call] : [call];
     }
 

@@ -17,17 +17,17 @@ internal static class RewriteScope
 
     /// <summary>
     /// Libraries of the runtime that use threads, clocks or static lists, and whose types its other libraries
-    /// do not expose. The two facades must forward to the copies.
+    /// do not expose. The facades must forward to the copies.
     /// </summary>
     private const string CopiedRuntime = "netstandard|mscorlib|System.Diagnostics.DiagnosticSource"
         + "|System.Threading.Channels|System.Threading.Tasks.Parallel|System.Threading.Tasks.Dataflow"
-        + "|System.Linq.Parallel";
+        + "|System.Linq.Parallel|System.Transactions*|System.Data|System.Data.*";
 
     /// <summary>These keep only caches and constants in static fields, or serve the test itself.</summary>
     private const string SharedStatics = "Microsoft.AspNetCore*|Microsoft.Net.*|Microsoft.Extensions.Options*"
         + "|Microsoft.Extensions.Configuration*|Microsoft.Extensions.DependencyInjection"
         + "|Microsoft.Extensions.File*|Microsoft.Extensions.Hosting*|Microsoft.Extensions.Logging*"
-        + "|Microsoft.Extensions.Primitives|System.Threading.*|SQLitePCLRaw.*|RocksDbSharp"
+        + "|Microsoft.Extensions.Primitives|System.Threading.*|System.Data.Common|SQLitePCLRaw.*|RocksDbSharp"
         + "|Castle.Core|Moq|NSubstitute|FakeItEasy|FluentAssertions|AwesomeAssertions|Shouldly";
 
     /// <summary>The exceptions among them: ASP.NET Core counts its requests in these types.</summary>
@@ -68,17 +68,18 @@ internal static class RewriteScope
             one.IsStatic && (one.RVA != 0 || one.FieldType.IsPointer || one.FieldType.IsFunctionPointer));
 
     /// <summary>A few shims suit only some callers.</summary>
-    public static bool Applies(MethodDefinition shim, MethodDefinition caller) => shim.DeclaringType.Name switch
-    {
-        nameof(DictionaryShims) => !SharesStatics(caller.Module.Assembly.Name.Name),
-        nameof(HashCodeShims) => !caller.Name.EndsWith(nameof(GetHashCode), StringComparison.Ordinal)
-            && caller.Body.Instructions.Any(static one => one.OpCode.Code is Code.Rem or Code.Rem_Un),
+    public static bool Applies(MethodDefinition shim, MethodDefinition caller) =>
+        shim.DeclaringType.Name switch
+        {
+            nameof(DictionaryShims) => !SharesStatics(caller.Module.Assembly.Name.Name),
+            nameof(HashCodeShims) => !caller.Name.EndsWith(nameof(GetHashCode), StringComparison.Ordinal)
+                && caller.Body.Instructions.Any(static one => one.OpCode.Code is Code.Rem or Code.Rem_Un),
 
-        // An iterator compares real threads to save an allocation.
-        _ => shim.Name != nameof(ThreadShims.get_CurrentManagedThreadId)
-            || !caller.DeclaringType.Fields.Any(static one => one.Name == "<>l__initialThreadId")
-            || caller.Name == "MoveNext",
-    };
+            // An iterator compares real threads to save an allocation.
+            _ => shim.Name != nameof(ThreadShims.get_CurrentManagedThreadId)
+                || !caller.DeclaringType.Fields.Any(static one => one.Name == "<>l__initialThreadId")
+                || caller.Name == "MoveNext",
+        };
 
     private static bool IsGenerated(TypeDefinition type) => ShimTable.Matches(Generated, type.FullName);
 }

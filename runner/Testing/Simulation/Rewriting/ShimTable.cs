@@ -85,7 +85,8 @@ internal static class ShimTable
         (MethodDefinition)Own.LookupToken(method.MetadataToken);
 
     private static string TypeName(MethodReference called) =>
-        (called.DeclaringType is GenericInstanceType closed ? closed.ElementType : called.DeclaringType).FullName;
+        (called.DeclaringType is GenericInstanceType closed ? closed.ElementType : called.DeclaringType)
+            .FullName;
 
     private static bool Fits(MethodDefinition shim, MethodReference called)
     {
@@ -102,7 +103,8 @@ internal static class ShimTable
     private static string Shape(TypeReference type) => type switch
     {
         GenericParameter => "T",
-        GenericInstanceType closed => $"{closed.Name}<{string.Join(',', closed.GenericArguments.Select(Shape))}>",
+        GenericInstanceType closed =>
+            $"{closed.Name}<{string.Join(',', closed.GenericArguments.Select(Shape))}>",
         IModifierType modified => Shape(modified.ElementType),
         TypeSpecification other => $"{Shape(other.ElementType)} {other.MetadataType}",
         _ => type.Name,

@@ -46,7 +46,8 @@ internal sealed class StaticsRewriter
     public bool DetachConstructor(TypeDefinition type)
     {
         var method = type.GetStaticConstructor();
-        if ((method is null && !type.Fields.Any(static one => one.IsStatic && !one.IsLiteral)) || !IsMoved(type))
+        if ((method is null && !type.Fields.Any(static one => one.IsStatic && !one.IsLiteral))
+            || !IsMoved(type))
         {
             return false;
         }
@@ -57,7 +58,8 @@ internal sealed class StaticsRewriter
             method.Body.Instructions.Add(Create(OpCodes.Ret));
             type.Methods.Add(method);
         }
-        (method.Name, method.IsRuntimeSpecialName, method.IsSpecialName) = (StaticFields.Initializer, false, true);
+        (method.Name, method.IsRuntimeSpecialName, method.IsSpecialName) =
+            (StaticFields.Initializer, false, true);
         return true;
     }
 
@@ -79,5 +81,7 @@ internal sealed class StaticsRewriter
     }
 
     private bool IsMoved(TypeDefinition type) =>
-        _isMoved.TryGetValue(type, out var isMoved) ? isMoved : _isMoved[type] = RewriteScope.HasOwnStatics(type);
+        _isMoved.TryGetValue(type, out var isMoved)
+            ? isMoved
+            : _isMoved[type] = RewriteScope.HasOwnStatics(type);
 }

@@ -20,7 +20,8 @@ internal sealed class TestObjects : IDisposable
         var parameters = constructor.GetParameters();
 
         // xunit 3 passes its output helper as a function.
-        var values = given?.Select(static one => one is Func<object> create ? create() : one).Zip(parameters, Fit)
+        var values =
+            given?.Select(static one => one is Func<object> create ? create() : one).Zip(parameters, Fit)
             ?? parameters.Select(one => Own(StandIn.For(one)));
         return Own(constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, [.. values], null))!;
     }

@@ -26,7 +26,9 @@ internal static class AssemblyShims
     /// <summary>What is really loaded depends on other tests and on earlier runs.</summary>
     [Replaces(typeof(AppDomain))]
     public static Assembly[] GetAssemblies(AppDomain self) =>
-        Current.Program is { } program ? [.. program.Context.AssembliesOf(program.Entry)] : self.GetAssemblies();
+        Current.Program is { } program
+            ? [.. program.Context.AssembliesOf(program.Entry)]
+            : self.GetAssemblies();
 
     [Replaces(typeof(AssemblyLoadContext))]
     public static IEnumerable<Assembly> get_Assemblies(AssemblyLoadContext self) =>
@@ -54,7 +56,9 @@ internal static class AssemblyShims
             default:
                 var wanted = arguments[0] as AssemblyName ?? new AssemblyName($"{arguments[0]}");
                 var isPlugIn = self is AssemblyLoadContext && context.Build.Find(wanted.Name!) is null;
-                return isPlugIn ? Probes.Proceed(method, self, arguments) : context.LoadFromAssemblyName(wanted);
+                return isPlugIn
+                    ? Probes.Proceed(method, self, arguments)
+                    : context.LoadFromAssemblyName(wanted);
         }
     }
 

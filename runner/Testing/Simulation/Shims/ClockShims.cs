@@ -16,7 +16,9 @@ internal static class ClockShims
     public static DateTime ToLocalTime(ref DateTime self) => ToUniversalTime(ref self);
 
     public static DateTime ToUniversalTime(ref DateTime self) =>
-        self.Kind == DateTimeKind.Local ? self.ToUniversalTime() : DateTime.SpecifyKind(self, DateTimeKind.Utc);
+        self.Kind == DateTimeKind.Local
+            ? self.ToUniversalTime()
+            : DateTime.SpecifyKind(self, DateTimeKind.Utc);
 
     [Replaces(typeof(TimeProvider))]
     public static TimeProvider get_System() => ProgramClock.Instance;

@@ -20,7 +20,8 @@ internal static class ComponentTimerShims
         {
             ObjectDisposedException.ThrowIf(IsDisposed(self), self);
             var interval = TimeSpan.FromMilliseconds(Math.Ceiling(self.Interval));
-            Running.GetValue(self, _ => ProgramClock.Instance.CreateTimer(_ => Fire(self), null, interval, interval));
+            Running.GetValue(
+                self, _ => ProgramClock.Instance.CreateTimer(_ => Fire(self), null, interval, interval));
         }
         else if (Running.Remove(self, out var twin))
         {
@@ -51,7 +52,8 @@ internal static class ComponentTimerShims
         }
         catch (Exception error) when (error is not RunOverException)
         {
-            ProgramProcess.Current.Host.Log($"System.Timers.Timer swallowed {error.GetType().Name}: {error.Message}");
+            ProgramProcess.Current.Host.Log(
+                $"System.Timers.Timer swallowed {error.GetType().Name}: {error.Message}");
         }
     }
 

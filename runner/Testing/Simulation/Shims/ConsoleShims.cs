@@ -41,7 +41,8 @@ internal static class ConsoleShims
 
     public static void Write(string format, ReadOnlySpan<object?> values) => Own.Out.Write(format, values);
 
-    public static void WriteLine(string format, ReadOnlySpan<object?> values) => Own.Out.WriteLine(format, values);
+    public static void WriteLine(string format, ReadOnlySpan<object?> values) =>
+        Own.Out.WriteLine(format, values);
 
     /// <summary>All other members. Colours, the cursor and the window have no effect.</summary>
     [Intercepts("System.Console::*")]

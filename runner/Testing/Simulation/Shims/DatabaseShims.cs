@@ -24,7 +24,8 @@ internal static class DatabaseShims
             : $"{Uri}{FileShims.ToWrite(parts[0])}?{string.Concat(parts[1..])}";
     }
 
-    [FiltersResult("SQLitePCL.sqlite3|SQLitePCL.sqlite3_stmt|SQLitePCL.sqlite3_blob|RocksDbSharp.RocksDb::.ctor")]
+    [FiltersResult(
+        "SQLitePCL.sqlite3|SQLitePCL.sqlite3_stmt|SQLitePCL.sqlite3_blob|RocksDbSharp.RocksDb::.ctor")]
     public static object Track(object resource)
     {
         ProgramProcess.Current.Files.CloseAtEnd((IDisposable)resource);

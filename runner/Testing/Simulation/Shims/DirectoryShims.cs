@@ -6,7 +6,9 @@ using System.Reflection;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The well-known folders of a machine, and listings in an order that no file system decides.</summary>
+/// <summary>
+/// The well-known folders of a machine, and listings in an order that no file system decides.
+/// </summary>
 [Replaces(typeof(Directory))]
 internal static class DirectoryShims
 {
@@ -56,7 +58,8 @@ internal static class DirectoryShims
     }
 
     /// <summary>Merges the real folder with its twin, under the path that the program has given.</summary>
-    [Intercepts("System.IO.Directory|System.IO.DirectoryInfo::Enumerate*|GetFiles|GetDirectories|GetFileSystem*")]
+    [Intercepts(
+        "System.IO.Directory|System.IO.DirectoryInfo::Enumerate*|GetFiles|GetDirectories|GetFileSystem*")]
     public static object? List(MethodBase method, object? self, object?[] arguments)
     {
         var given = (self as DirectoryInfo)?.FullName ?? (string)arguments[0]!;
@@ -74,7 +77,8 @@ internal static class DirectoryShims
             return paths;
         }
         var result = ((MethodInfo)method).ReturnType;
-        var infos = Array.CreateInstance(result.GetElementType() ?? result.GenericTypeArguments[0], paths.Length);
+        var infos =
+            Array.CreateInstance(result.GetElementType() ?? result.GenericTypeArguments[0], paths.Length);
         Array.ConvertAll(paths, InfoOf).CopyTo(infos, 0);
         return infos;
 

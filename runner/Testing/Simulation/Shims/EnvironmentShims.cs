@@ -48,7 +48,8 @@ internal static class EnvironmentShims
         return all;
     }
 
-    public static IDictionary GetEnvironmentVariables(EnvironmentVariableTarget target) => GetEnvironmentVariables();
+    public static IDictionary GetEnvironmentVariables(EnvironmentVariableTarget target) =>
+        GetEnvironmentVariables();
 
     public static void SetEnvironmentVariable(string name, string? value)
     {
@@ -89,8 +90,10 @@ internal static class EnvironmentShims
         {
             Refusals.Network($"Dns.{method.Name}(\"{name}\")", site);
         }
-        var entry = new IPHostEntry { HostName = GetHostName(), AddressList = [IPAddress.Loopback], Aliases = [] };
-        object[] forms = [entry, entry.AddressList, Task.FromResult(entry), Task.FromResult(entry.AddressList)];
+        var entry =
+            new IPHostEntry { HostName = GetHostName(), AddressList = [IPAddress.Loopback], Aliases = [] };
+        object[] forms =
+            [entry, entry.AddressList, Task.FromResult(entry), Task.FromResult(entry.AddressList)];
         return Array.Find(forms, ((MethodInfo)method).ReturnType.IsInstanceOfType);
     }
 

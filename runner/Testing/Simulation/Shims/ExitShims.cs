@@ -29,7 +29,8 @@ internal static class ExitShims
 
     public static void FailFast(string? message) => Die(Aborted, $"{message}");
 
-    public static void FailFast(string? message, Exception? error) => Die(Aborted, $"{message} {error?.Message}");
+    public static void FailFast(string? message, Exception? error) =>
+        Die(Aborted, $"{message} {error?.Message}");
 
     [Replaces(typeof(Process))]
     public static void Kill(Process self) => Die(Killed, "It killed itself.");
@@ -41,20 +42,25 @@ internal static class ExitShims
     public static PosixSignalRegistration Create(PosixSignal signal, Action<PosixSignalContext> handler)
     {
         Lifetime.Signals.Add((signal, handler));
-        return (PosixSignalRegistration)RuntimeHelpers.GetUninitializedObject(typeof(PosixSignalRegistration));
+        return (PosixSignalRegistration)RuntimeHelpers.GetUninitializedObject(
+            typeof(PosixSignalRegistration));
     }
 
     [Replaces(typeof(Console))]
-    public static void add_CancelKeyPress(ConsoleCancelEventHandler handler) => Lifetime.CancelKeyPress += handler;
+    public static void add_CancelKeyPress(ConsoleCancelEventHandler handler) =>
+        Lifetime.CancelKeyPress += handler;
 
     [Replaces(typeof(Console))]
-    public static void remove_CancelKeyPress(ConsoleCancelEventHandler handler) => Lifetime.CancelKeyPress -= handler;
+    public static void remove_CancelKeyPress(ConsoleCancelEventHandler handler) =>
+        Lifetime.CancelKeyPress -= handler;
 
     [Replaces(typeof(AppDomain))]
-    public static void add_ProcessExit(AppDomain self, EventHandler handler) => Lifetime.ProcessExit += handler;
+    public static void add_ProcessExit(AppDomain self, EventHandler handler) =>
+        Lifetime.ProcessExit += handler;
 
     [Replaces(typeof(AppDomain))]
-    public static void remove_ProcessExit(AppDomain self, EventHandler handler) => Lifetime.ProcessExit -= handler;
+    public static void remove_ProcessExit(AppDomain self, EventHandler handler) =>
+        Lifetime.ProcessExit -= handler;
 
     [Replaces(typeof(AssemblyLoadContext))]
     public static void add_Unloading(AssemblyLoadContext self, Action<AssemblyLoadContext> handler) =>
@@ -62,7 +68,8 @@ internal static class ExitShims
 
     /// <summary>These events would come from the real process, and would keep the run in memory.</summary>
     [Intercepts(
-        "System.AppDomain|System.Threading.Tasks.TaskScheduler|System.Runtime.Loader.AssemblyLoadContext::add_*",
+        "System.AppDomain|System.Threading.Tasks.TaskScheduler::add_*",
+        "System.Runtime.Loader.AssemblyLoadContext::add_*",
         "System.Net.NetworkInformation.NetworkChange::add_*",
         "System.Diagnostics.Tracing.EventListener::EnableEvents",
         "System.IO.FileSystemWatcher::set_EnableRaisingEvents")]

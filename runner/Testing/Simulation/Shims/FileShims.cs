@@ -21,6 +21,10 @@ internal static class FileShims
         "System.IO.File::Exists|Get*|OpenRead|OpenText|Read*|Copy",
         "System.IO.Directory|System.IO.Path::Exists|Get*Time*",
         "System.IO.StreamReader::.ctor")]
+    [FiltersArgument(
+        "uri|inputUri|filename|fileName|path|*FilePath",
+        "System.Xml.Linq.*|System.Xml.XmlDocument|System.Xml.XmlReader::Load|Create",
+        "System.Security.Cryptography.X509Certificates.*::.ctor|*File")]
     public static string? ToRead(string? path) => IsSimulated && IsValid(path) ? Files.ToRead(path) : path;
 
     [FiltersArgument(
@@ -39,10 +43,12 @@ internal static class FileShims
     public static string? ToWrite(string? path) => IsSimulated && IsValid(path) ? Files.ToWrite(path) : path;
 
     [FiltersArgument("path|fileName", $"{Infos}::.ctor")]
-    public static string? ToFull(string? path) => IsSimulated && IsValid(path) ? DirectoryShims.GetFullPath(path) : path;
+    public static string? ToFull(string? path) =>
+        IsSimulated && IsValid(path) ? DirectoryShims.GetFullPath(path) : path;
 
     /// <summary>An info keeps the path that the program knows. Each use goes to the machine's file.</summary>
-    [FiltersArgument("self", $"{Infos}::get_Exists|get_Length|get_Attributes|get_*Time*|OpenRead|OpenText|CopyTo")]
+    [FiltersArgument(
+        "self", $"{Infos}::get_Exists|get_Length|get_Attributes|get_*Time*|OpenRead|OpenText|CopyTo")]
     public static FileSystemInfo ToRead(FileSystemInfo info) => At(info, ToRead(info.FullName)!);
 
     [FiltersArgument("self", $"{Infos}::set_*|Append*|Create*|Delete|MoveTo|Open|OpenWrite|Replace")]

@@ -13,7 +13,8 @@ internal static class PoolShims
 
     public static bool QueueUserWorkItem(WaitCallback work) => QueueUserWorkItem(work, null);
 
-    public static bool QueueUserWorkItem(WaitCallback work, object? state) => Queue(InContext(() => work(state)));
+    public static bool QueueUserWorkItem(WaitCallback work, object? state) =>
+        Queue(InContext(() => work(state)));
 
     public static bool QueueUserWorkItem<T>(Action<T> work, T state, bool prefersLocal) =>
         Queue(InContext(() => work(state)));
@@ -23,7 +24,8 @@ internal static class PoolShims
     public static bool UnsafeQueueUserWorkItem<T>(Action<T> work, T state, bool prefersLocal) =>
         Queue(() => work(state));
 
-    public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool prefersLocal) => Queue(work.Execute);
+    public static bool UnsafeQueueUserWorkItem(IThreadPoolWorkItem work, bool prefersLocal) =>
+        Queue(work.Execute);
 
     public static bool SetMinThreads(int workers, int ports) => true;
 
@@ -33,13 +35,16 @@ internal static class PoolShims
     public static object? RegisterWait(MethodBase method, object? self, object?[] arguments)
     {
         var (handle, callback) = ((WaitHandle)arguments[0]!, (WaitOrTimerCallback)arguments[1]!);
-        var ms = arguments[3] is TimeSpan time ? (long)time.TotalMilliseconds : Convert.ToInt64(arguments[3], null);
-        var registration = (RegisteredWaitHandle)RuntimeHelpers.GetUninitializedObject(typeof(RegisteredWaitHandle));
+        var ms = arguments[3] is TimeSpan time
+            ? (int)time.TotalMilliseconds
+            : unchecked((int)Convert.ToInt64(arguments[3], null));
+        var registration =
+            (RegisteredWaitHandle)RuntimeHelpers.GetUninitializedObject(typeof(RegisteredWaitHandle));
         var ended = Registered.GetValue(registration, static _ => new ManualResetEvent(false));
         Queue(InContext(() =>
         {
             while (!handle.SafeWaitHandle.IsClosed
-                && WaitHandle.WaitAny([ended, handle], WaitShims.Exact(unchecked((int)ms))) is > 0 and var index)
+                && WaitHandle.WaitAny([ended, handle], WaitShims.Exact(ms)) is > 0 and var index)
             {
                 callback(arguments[2], index == WaitHandle.WaitTimeout);
                 _ = arguments[4] is true && ended.Set();

@@ -9,7 +9,17 @@ internal static class Probes
     // A single catch block may guard a callback from which no exception must escape. A loop comes back.
     private const int CatchesAfterRunMax = 4;
 
-    public static void OnBranch(int id) => Fiber.Current?.Process.Branches.Add(id);
+    public static void OnBranch(int id)
+    {
+        var fiber = Fiber.Current;
+        if (fiber is { HasHung: true })
+        {
+            // Adds the place to the report, and frees the processor.
+            fiber.Process.OnEscape(Fiber.Spins);
+            throw new RunOverException(fiber.Process.Stopping);
+        }
+        fiber?.Process.Branches.Add(id);
+    }
 
     public static void OnCatch()
     {

@@ -38,7 +38,8 @@ internal sealed class ProgramClock : TimeProvider
         ? (long)((Int128)CountReading(process) * Stopwatch.Frequency / TimeSpan.TicksPerSecond)
         : 0;
 
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+    public override ITimer CreateTimer(
+        TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         ProgramProcess.Current.Host.Time.CreateTimer(callback, state, dueTime, period);
 
     /// <summary>Returns the machine's monotonic time.</summary>

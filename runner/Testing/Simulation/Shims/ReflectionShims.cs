@@ -47,13 +47,15 @@ internal static class ReflectionShims
         }
 
         // The generated assembly may not name an internal method, but it may call its address.
-        var get = typeof(StaticFields).GetMethod(nameof(StaticFields.Get))!.MakeGenericMethod(field.FieldType);
+        var get =
+            typeof(StaticFields).GetMethod(nameof(StaticFields.Get))!.MakeGenericMethod(field.FieldType);
         self.Emit(OpCodes.Ldtoken, field.DeclaringType!);
         self.Emit(OpCodes.Ldc_I4, position);
         self.Emit(OpCodes.Ldc_I8, (long)get.MethodHandle.GetFunctionPointer());
         self.Emit(OpCodes.Conv_I);
         self.EmitCalli(
-            OpCodes.Calli, CallingConventions.Standard, field.FieldType, [typeof(RuntimeTypeHandle), typeof(int)], null);
+            OpCodes.Calli, CallingConventions.Standard, field.FieldType,
+            [typeof(RuntimeTypeHandle), typeof(int)], null);
     }
 
     [Replaces(typeof(RuntimeHelpers))]
@@ -62,6 +64,11 @@ internal static class ReflectionShims
         RuntimeHelpers.RunClassConstructor(type);
         StaticFields.Initialize(type);
     }
+
+    /// <summary>A library with new static fields emits its types again in each start.</summary>
+    [FiltersArgument("access", "System.Reflection.Emit.AssemblyBuilder::DefineDynamicAssembly")]
+    public static AssemblyBuilderAccess Collectible(AssemblyBuilderAccess access, string site) =>
+        RewriteScope.SharesStatics(site.Split(' ')[^1]) ? access : AssemblyBuilderAccess.RunAndCollect;
 
     /// <summary>Each start would compile the pattern again.</summary>
     [FiltersArgument("options", "System.Text.RegularExpressions.Regex::.ctor")]

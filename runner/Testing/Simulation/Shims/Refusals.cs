@@ -12,7 +12,8 @@ internal static class Refusals
         + "ProgramOptions.ConfigureServices, or switch it off in ProgramOptions.Settings.";
 
     [Precedes(
-        "System.Net.Sockets.Socket|System.Net.Sockets.Tcp*|System.Net.Sockets.UdpClient::.ctor|Create|ConnectAsync",
+        "System.Net.Sockets.Socket::.ctor|ConnectAsync",
+        "System.Net.Sockets.Tcp*|System.Net.Sockets.UdpClient::.ctor|Create",
         "System.Net.Dns::BeginGet*|BeginResolve|Resolve|GetHostBy*",
         "System.Net.WebSockets.ClientWebSocket|System.IO.Pipes.NamedPipeClientStream::Connect*",
         "System.IO.Pipes.NamedPipeServerStream::.ctor",
@@ -35,7 +36,8 @@ internal static class Refusals
         Refuse(member, site, "Use a task and a CancellationToken instead.");
 
     /// <summary>Reflection would build a real client.</summary>
-    [FiltersArgument("self", "System.Reflection.MethodBase|System.Reflection.MethodInfo::Invoke|CreateDelegate")]
+    [FiltersArgument(
+        "self", "System.Reflection.MethodBase|System.Reflection.MethodInfo::Invoke|CreateDelegate")]
     public static MethodBase Reflected(MethodBase method, string site)
     {
         if (method.Name == "Build" && method.DeclaringType?.Assembly == typeof(IClient).Assembly)

@@ -23,11 +23,14 @@ internal static class SecureRandomShims
     public static string GetString(ReadOnlySpan<char> choices, int length, string site) =>
         Of(site).GetString(choices, length);
 
-    public static string GetHexString(int length, bool isLower, string site) => Of(site).GetHexString(length, isLower);
+    public static string GetHexString(int length, bool isLower, string site) =>
+        Of(site).GetHexString(length, isLower);
 
-    public static void GetHexString(Span<char> text, bool isLower, string site) => Of(site).GetHexString(text, isLower);
+    public static void GetHexString(Span<char> text, bool isLower, string site) =>
+        Of(site).GetHexString(text, isLower);
 
-    public static T[] GetItems<T>(ReadOnlySpan<T> choices, int length, string site) => Of(site).GetItems(choices, length);
+    public static T[] GetItems<T>(ReadOnlySpan<T> choices, int length, string site) =>
+        Of(site).GetItems(choices, length);
 
     public static void GetItems<T>(ReadOnlySpan<T> choices, Span<T> items, string site) =>
         Of(site).GetItems(choices, items);

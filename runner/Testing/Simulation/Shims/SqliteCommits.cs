@@ -30,7 +30,8 @@ internal sealed partial class SqliteCommits
     [Intercepts("SQLitePCL.raw::sqlite3_step")]
     public static object? Step(MethodBase method, object? self, object?[] arguments)
     {
-        var (sqlite, statement) = (Libraries.GetValue(method.DeclaringType!, static raw => new(raw)), arguments[0]!);
+        var (sqlite, statement) =
+            (Libraries.GetValue(method.DeclaringType!, static raw => new(raw)), arguments[0]!);
         var commits = ByConnection.GetValue(sqlite.ConnectionOf(statement), static _ => new());
         if (ProgramProcess.Current.IsLive && sqlite.Busy(statement) == 0)
         {
@@ -86,7 +87,8 @@ internal sealed partial class SqliteCommits
         private static Func<object, T> Bind<T>(Type raw, string name)
         {
             var (method, handle) = (raw.GetMethod(name)!, Expression.Parameter(typeof(object)));
-            var call = Expression.Call(method, Expression.Convert(handle, method.GetParameters()[0].ParameterType));
+            var call =
+                Expression.Call(method, Expression.Convert(handle, method.GetParameters()[0].ParameterType));
             var result = typeof(T) == typeof(string) ? Expression.Call(call, "utf8_to_string", null) : call;
             return Expression.Lambda<Func<object, T>>(result, handle).Compile();
         }

@@ -38,5 +38,6 @@ internal static class StopwatchShims
 
     public static long get_ElapsedMilliseconds(Stopwatch self) => (long)get_Elapsed(self).TotalMilliseconds;
 
-    private static ref (long Sum, long? Since) StateOf(Stopwatch watch) => ref States.GetOrCreateValue(watch).Value;
+    private static ref (long Sum, long? Since) StateOf(Stopwatch watch) =>
+        ref States.GetOrCreateValue(watch).Value;
 }

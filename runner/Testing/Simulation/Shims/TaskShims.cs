@@ -17,7 +17,8 @@ internal static class TaskShims
 
     private static bool HasNoOwnContext => SynchronizationContext.Current is ServiceContext { Own: null };
 
-    public static TaskFactory get_Factory() => TaskScheduler.Current == TaskScheduler.Default ? Plain : Task.Factory;
+    public static TaskFactory get_Factory() =>
+        TaskScheduler.Current == TaskScheduler.Default ? Plain : Task.Factory;
 
     public static void Start(Task self) => self.Start(FiberTasks.get_Current());
 
@@ -47,7 +48,8 @@ internal static class TaskShims
 
     public static Task Delay(TimeSpan time) => Delay(time, CancellationToken.None);
 
-    public static Task Delay(TimeSpan time, CancellationToken token) => Task.Delay(time, ProgramClock.Instance, token);
+    public static Task Delay(TimeSpan time, CancellationToken token) =>
+        Task.Delay(time, ProgramClock.Instance, token);
 
     public static Task WaitAsync(Task self, TimeSpan time) => self.WaitAsync(time, ProgramClock.Instance);
 
@@ -55,13 +57,16 @@ internal static class TaskShims
         self.WaitAsync(time, ProgramClock.Instance, token);
 
     [Replaces(typeof(Task<>))]
-    public static Task<T> WaitAsync<T>(Task<T> self, TimeSpan time) => self.WaitAsync(time, ProgramClock.Instance);
+    public static Task<T> WaitAsync<T>(Task<T> self, TimeSpan time) =>
+        self.WaitAsync(time, ProgramClock.Instance);
 
     [Replaces(typeof(Task<>))]
     public static Task<T> WaitAsync<T>(Task<T> self, TimeSpan time, CancellationToken token) =>
         self.WaitAsync(time, ProgramClock.Instance, token);
 
-    /// <summary>The simulator's context stands for none. Leaving it would cost a trip through the pool.</summary>
+    /// <summary>
+    /// The simulator's context stands for none. Leaving it would cost a trip through the pool.
+    /// </summary>
     [FiltersArgument("continueOnCapturedContext", Awaitables)]
     public static bool KeepContext(bool keeps) => keeps || HasNoOwnContext;
 
@@ -80,9 +85,13 @@ internal static class TaskShims
 
     [Replaces(typeof(SynchronizationContext))]
     public static SynchronizationContext? get_Current() =>
-        SynchronizationContext.Current is ServiceContext context ? context.Own : SynchronizationContext.Current;
+        SynchronizationContext.Current is ServiceContext context
+            ? context.Own
+            : SynchronizationContext.Current;
 
-    /// <summary>The simulator's context stays around the program's, because it sees the blocking waits.</summary>
+    /// <summary>
+    /// The simulator's context stays around the program's, because it sees the blocking waits.
+    /// </summary>
     [FiltersArgument("syncContext", "System.Threading.SynchronizationContext::SetSynchronizationContext")]
     public static SynchronizationContext? Wrap(SynchronizationContext? own) => Fiber.Current switch
     {

@@ -17,16 +17,19 @@ internal static class ThreadLocalShims
     {
         if (!get_IsValueCreated(self))
         {
-            var field = typeof(ThreadLocal<T>).GetField("_valueFactory", BindingFlags.Instance | BindingFlags.NonPublic);
+            var field = typeof(ThreadLocal<T>)
+                .GetField("_valueFactory", BindingFlags.Instance | BindingFlags.NonPublic);
             set_Value(self, field!.GetValue(self) is Func<T> create ? create() : default!);
         }
         return ((StrongBox<T>)Threads.Current.Slot(self)!).Value!;
     }
 
-    public static void set_Value<T>(ThreadLocal<T> self, T value) => Threads.Current.Slot(self) = new StrongBox<T>(value);
+    public static void set_Value<T>(ThreadLocal<T> self, T value) =>
+        Threads.Current.Slot(self) = new StrongBox<T>(value);
 
     public static bool get_IsValueCreated<T>(ThreadLocal<T> self) => Threads.Current.Slot(self) is not null;
 
     public static IList<T> get_Values<T>(ThreadLocal<T> self) =>
-        [.. Threads.All.Select(one => one.Slot(self)).OfType<StrongBox<T>>().Select(static box => box.Value!)];
+        [.. Threads.All.Select(one => one.Slot(self)).OfType<StrongBox<T>>()
+            .Select(static box => box.Value!)];
 }

@@ -13,7 +13,8 @@ internal static class ThreadShims
 
     public static Thread New(ThreadStart body, int stackSize) => New(body);
 
-    public static Thread New(ParameterizedThreadStart body) => ProgramProcess.Current.Threads.Add(body).Handle;
+    public static Thread New(ParameterizedThreadStart body) =>
+        ProgramProcess.Current.Threads.Add(body).Handle;
 
     public static Thread New(ParameterizedThreadStart body, int stackSize) => New(body);
 
@@ -23,7 +24,8 @@ internal static class ThreadShims
 
     public static void UnsafeStart(Thread self) => UnsafeStart(self, null);
 
-    public static void UnsafeStart(Thread self, object? argument) => Start(self, argument, static work => work);
+    public static void UnsafeStart(Thread self, object? argument) =>
+        Start(self, argument, static work => work);
 
     public static void Sleep(int ms) => Sleep(TimeSpan.FromMilliseconds(ms));
 

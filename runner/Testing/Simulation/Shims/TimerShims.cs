@@ -52,14 +52,16 @@ internal static class TimerShims
 
     [Replaces(typeof(Timer))]
     [Replaces(typeof(ITimer))]
-    public static bool Change(ITimer self, TimeSpan due, TimeSpan period) => Twins.TryGetValue(self, out var twin)
-        ? !IsDisposed(self) && twin.Change(due, period)
-        : self.Change(due, period);
+    public static bool Change(ITimer self, TimeSpan due, TimeSpan period) =>
+        Twins.TryGetValue(self, out var twin)
+            ? !IsDisposed(self) && twin.Change(due, period)
+            : self.Change(due, period);
 
     [Replaces(typeof(PeriodicTimer))]
     public static PeriodicTimer New(TimeSpan period) => new(period, ProgramClock.Instance);
 
-    private static bool IsDisposed(ITimer real) => !real.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    private static bool IsDisposed(ITimer real) =>
+        !real.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
     private static TimeSpan Span(long ms) => TimeSpan.FromMilliseconds(ms == uint.MaxValue ? -1 : ms);
 }

@@ -51,6 +51,10 @@ internal static class WaitShims
         return gate;
     }
 
+    /// <summary>A name would be shared with all processes of the real machine.</summary>
+    [FiltersArgument("name", "System.Threading.Mutex|System.Threading.Semaphore|*.EventWaitHandle::.ctor")]
+    public static string? WithoutName(string? name) => null;
+
     public static Task<bool> WaitAsync(SemaphoreSlim self, int ms) => WaitAsync(self, ms, default);
 
     public static Task<bool> WaitAsync(SemaphoreSlim self, TimeSpan time) => WaitAsync(self, time, default);
@@ -97,7 +101,8 @@ internal static class WaitShims
     public static void SpinUntil(Func<bool> condition) => SpinUntil(condition, Timeout.Infinite);
 
     [Replaces(typeof(SpinWait))]
-    public static bool SpinUntil(Func<bool> condition, int ms) => SpinUntil(condition, TimeSpan.FromMilliseconds(ms));
+    public static bool SpinUntil(Func<bool> condition, int ms) =>
+        SpinUntil(condition, TimeSpan.FromMilliseconds(ms));
 
     [Replaces(typeof(SpinWait))]
     public static bool SpinUntil(Func<bool> condition, TimeSpan time)

@@ -20,7 +20,8 @@ internal static class CodePlace
     /// <summary>Names the method of .NET that other code has called, and that caller's assembly.</summary>
     public static string RuntimeCall(StackTrace trace)
     {
-        var methods = trace.GetFrames().Select(static frame => frame.GetMethod()).OfType<MethodBase>().ToList();
+        var methods =
+            trace.GetFrames().Select(static frame => frame.GetMethod()).OfType<MethodBase>().ToList();
         var caller = methods.FindIndex(static method => !IsLibrary(method.Module.Assembly));
         return caller < 1 ? "a library of .NET"
             : $"{methods[caller - 1].DeclaringType}.{methods[caller - 1].Name}, "

@@ -15,6 +15,9 @@ namespace Testbed.Testing.Simulation;
 [SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
 internal sealed class Fiber
 {
+    public const string Spins = "has run for a long real time without waiting. No other code runs meanwhile, "
+        + "so a loop that spins never ends. Wait for a task or a delay instead.";
+
     // A thread that spins before a wait looks asleep too, but not for so many polls in a row.
     private const int SleepPollsMin = 10;
 
@@ -62,6 +65,8 @@ internal sealed class Fiber
     /// <summary>How many exceptions the fiber has been given or has caught after the run.</summary>
     public int UnwindCount { get; set; }
 
+    public bool HasHung { get => Volatile.Read(ref field); private set; }
+
     public bool IsPooled => _poolName is not null;
 
     /// <summary>False once it has ended, and for a body that has not started and can be dropped.</summary>
@@ -83,7 +88,9 @@ internal sealed class Fiber
         }
     }
 
-    /// <summary>Runs code that uses real threads and locks, and whose result does not depend on them.</summary>
+    /// <summary>
+    /// Runs code that uses real threads and locks, and whose result does not depend on them.
+    /// </summary>
     public static T Outside<T>(Func<T> code)
     {
         if (Current is not { } fiber)
@@ -144,7 +151,8 @@ internal sealed class Fiber
 
     private string? AwaitTurnEnd()
     {
-        var (patience, spin, sleepPolls, scheduler) = (new Patience(), default(SpinWait), 0, Process.Scheduler);
+        var (patience, spin, sleepPolls, scheduler) =
+            (new Patience(), default(SpinWait), 0, Process.Scheduler);
         while (!_yielded.Wait(IsPooled ? 0 : Patience.PollMs) && !(IsPooled && HasEnded))
         {
             spin.SpinOnce(sleep1Threshold: 1_000);
@@ -162,8 +170,8 @@ internal sealed class Fiber
             }
             else if (patience.SpentMs > scheduler.HangMs)
             {
-                return $"ran for {scheduler.HangMs / 1_000} s of real time without waiting. No other code runs "
-                    + "meanwhile, so a loop that spins never ends. Wait for a task or a delay instead.";
+                HasHung = true;
+                return Spins;
             }
         }
         return null;

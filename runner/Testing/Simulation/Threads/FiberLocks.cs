@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 
 namespace Testbed.Testing.Simulation;
@@ -58,5 +59,6 @@ internal sealed class FiberLocks
         gate is Lock { IsHeldByCurrentThread: true } || Monitor.IsEntered(gate);
 
     private bool IsFree(Fiber fiber, object gate) => !_held.Exists(one => one.Lock == gate)
-        && (_wanted.Find(one => one.Lock == gate && one.Fiber.Process == fiber.Process).Fiber ?? fiber) == fiber;
+        && !_wanted.TakeWhile(one => one.Fiber != fiber)
+            .Any(one => one.Lock == gate && one.Fiber.Process == fiber.Process);
 }

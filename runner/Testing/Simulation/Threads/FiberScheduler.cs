@@ -55,7 +55,9 @@ internal sealed class FiberScheduler
     /// <summary>A turn hangs after this time, as <see cref="Patience"/> counts it.</summary>
     public int HangMs { get; set; } = 30_000;
 
-    /// <summary>How long fibers have slept in real time. Half of <see cref="HangMs"/> is a hang too.</summary>
+    /// <summary>
+    /// How long fibers have slept in real time. Half of <see cref="HangMs"/> is a hang too.
+    /// </summary>
     public long SleptMs { get; set; }
 
     /// <summary>The context of the test's thread, in which each fiber starts.</summary>

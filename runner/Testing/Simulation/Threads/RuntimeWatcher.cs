@@ -65,8 +65,8 @@ internal sealed class RuntimeWatcher : EventListener
                 when fiber is { Process.Program.Entry: not null }:
                 fiber.Process.OnEscape(
                     $"used a real {(eventData.EventName == "ThreadTransferSend" ? "timer" : "socket")} "
-                        + $"through {CodePlace.RuntimeCall(new StackTrace())}. Pass TimeProvider.System if that "
-                        + "method takes it, or replace its caller in ProgramOptions.ConfigureServices.");
+                        + $"through {CodePlace.RuntimeCall(new StackTrace())}. Pass TimeProvider.System "
+                        + "if that method takes it, or replace its caller in ConfigureServices.");
                 break;
             case "ThreadTransferSend":
                 fiber?.Process.OnEscape(

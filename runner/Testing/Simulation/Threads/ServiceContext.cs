@@ -11,7 +11,9 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class ServiceContext : SynchronizationContext
 {
-    /// <summary>Rewritten code passes this timeout, and leaves the real one in the fiber's deadline.</summary>
+    /// <summary>
+    /// Rewritten code passes this timeout, and leaves the real one in the fiber's deadline.
+    /// </summary>
     public const int UntilDeadlineMs = 2_000_000_000;
 
     // The runtime subtracts real time from some timeouts. Rounding up removes most of that influence.

@@ -297,7 +297,9 @@ internal sealed class ServiceProcess : IWork
 
     private Fiber TakeReady()
     {
-        var index = Scheduler.ShufflesTasks && _ready.Count > 1 ? Shard.Random("tasks").Below(_ready.Count) : 0;
+        var index = Scheduler.ShufflesTasks && _ready.Count > 1
+            ? Shard.Random("tasks").Below(_ready.Count)
+            : 0;
         index = _ready[index].IsTask ? index : _ready.FindIndex(static one => !one.IsTask);
         var fiber = _ready[index];
         _ready.RemoveAt(index);

@@ -25,7 +25,9 @@ internal sealed class TestWorkItem
     /// <summary>The thread pool resets a thread's name when a work item has ended.</summary>
     private bool HasEnded => _thread is { } thread && thread.Name != _threadName;
 
-    /// <summary>An item that is neither queued nor started was run by the thread that waited for it.</summary>
+    /// <summary>
+    /// An item that is neither queued nor started was run by the thread that waited for it.
+    /// </summary>
     private bool IsBlocked =>
         _thread?.ThreadState.HasFlag(ThreadState.WaitSleepJoin) ?? ThreadPool.PendingWorkItemCount == 0;
 
