@@ -114,6 +114,10 @@ internal sealed class RefusingConnection(IConnection inner, SimShard shard, Func
     /// <summary>Returns the frame that replaces a refused request; null for any other request.</summary>
     private byte[]? StandInFor(byte[] frame)
     {
+        if (BinaryPrimitives.ReadInt16BigEndian(frame.AsSpan(SizeFieldBytes)) < 0)
+        {
+            return null;    // simulated HTTP
+        }
         var reader = new WireReader(frame.AsMemory(SizeFieldBytes));
         var header = RequestFrame.ReadHeader(ref reader);
         var version = header.RequestApiVersion;

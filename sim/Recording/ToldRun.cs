@@ -4,7 +4,7 @@ using Testbed.Foundation;
 namespace Testbed.Sim.Recording;
 
 /// <summary>A run of a test in plain words, for `testbed sim replay` and `testbed sim show`.</summary>
-/// <param name="Names">The names of the test's machines, by node id.</param>
+/// <param name="Names">The names of the machines, by node id.</param>
 /// <param name="Lines">Everything that the services did, and all faults.</param>
 /// <param name="Turn">The number of the line at which a reader should begin.</param>
 internal sealed record ToldRun(SortedDictionary<int, string> Names, IReadOnlyList<ToldLine> Lines, int Turn);

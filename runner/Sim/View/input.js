@@ -90,7 +90,7 @@ function showTip(app, timeline, event, place) {
 }
 
 function pressKey(app, event) {
-    const isTyping = event.target.matches('input:not([type=checkbox])');
+    const isTyping = event.target.matches('select, input:not([type=checkbox])');
     if (event.key === 'Escape') {
         isTyping ? event.target.blur() : app.select(-1);
         return;

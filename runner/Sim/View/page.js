@@ -133,8 +133,8 @@ function fillHeader({ recording }) {
     const commit = run.version.split('+')[1]?.slice(0, 10) ?? run.version;
     const facts = [
         ['seed', run.seed], ...(violation ? [['at', `${seconds(violation.ticks)} s`], ['by', by]] : []),
-        ...(violation ? [['promise', violation.promise]] : []), ['commit', commit], ['trace hash', run.hash],
-        ...run.summary,
+        ...(violation ? [[run.story ? 'verdict' : 'promise', violation.promise]] : []),
+        ['commit', commit], ['trace hash', run.hash], ...run.summary,
     ];
     document.getElementById('facts').replaceChildren(...facts.map(([name, value]) =>
         element('span', {}, `${name} `, element('b', {}, value))));

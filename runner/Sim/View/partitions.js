@@ -15,7 +15,7 @@ function drawReplica(pen, app, row) {
     const name = recording.partitions[replica.partition];
     write(pen, shortened(pen, name, gutterWidth - 40), 12, y + 18, gutterWidth,
         isAccused ? palette.violation : palette.ink, boldFont);
-    write(pen, recording.nodeName(replica.node), gutterWidth - 24, y + 18, 24, palette.soft, plainFont);
+    write(pen, `n${recording.nodes[replica.node].id}`, gutterWidth - 24, y + 18, 24, palette.soft, plainFont);
 }
 
 function shortened(pen, text, room) {

@@ -2,7 +2,7 @@
 // did, or the way of one record. Each line leads to its event.
 
 const storyEvent = 'story-line';
-const momentTicks = ticksPerSecond / 20;
+const momentTicks = ticksPerSecond / 50;
 
 class Story {
     constructor(app, place) {

@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using Testbed.Sim.Plans;
 using Testbed.Sim.Recording;
 
 namespace Testbed.Testing.Simulation;
@@ -51,7 +50,6 @@ internal sealed class RunStory
     {
         var story = new RunStory(run);
         var names = run.World.Nodes.Select(static node => node.Id.Value)
-            .Where(static id => id >= ScenarioPlan.FirstMachine)
             .ToDictionary(static id => id, run.Journal.NameOf);
         var lines = run.Journal.Entries.Append(story.Lines[^1])
             .Select(entry => entry.Line with { IsInStory = story.Lines.Contains(entry) });
