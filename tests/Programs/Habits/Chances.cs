@@ -30,11 +30,12 @@ public static class Chances
 
     public static object Clocks() => (DateTime.Now.Ticks, Environment.TickCount64, Stopwatch.GetTimestamp());
 
-    public static object? ClockOfSqlite()
+    public static object? Sqlite()
     {
+        const string Query = "SELECT datetime('now', 'subsec') || random() || hex(randomblob(4))";
         using var connection = new SqliteConnection("Data Source=:memory:");
         connection.Open();
-        return new SqliteCommand("SELECT datetime('now', 'subsec')", connection).ExecuteScalar();
+        return new SqliteCommand(Query, connection).ExecuteScalar();
     }
 
     public static object OrderOfObjects() => string.Join(' ', new ConcurrentDictionary<object, int>(

@@ -5,7 +5,9 @@ using Confluent.Kafka.Admin;
 
 namespace Habits;
 
-/// <summary>Uses of Confluent.Kafka that work only if its builders and extension methods are replaced.</summary>
+/// <summary>
+/// Uses of Confluent.Kafka that work only if its builders and extension methods are replaced.
+/// </summary>
 public static class KafkaUses
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -26,9 +28,10 @@ public static class KafkaUses
         foreach (var value in new[] { "aborted", "committed" })
         {
             owner.BeginTransaction();
-            using (var dependent = new DependentProducerBuilder<Null, string>(Wrapper.Of(owner).Handle).Build())
-            {
-                dependent.ProduceAsync(First, new() { Value = value }).Wait();
+            using (var dependent =
+                new DependentProducerBuilder<Null, string>(Wrapper.Of(owner).Handle).Build())
+                {
+                    dependent.ProduceAsync(First, new() { Value = value }).Wait();
             }
             (value == "aborted" ? owner.AbortTransaction : (Action)owner.CommitTransaction)();
         }
@@ -40,11 +43,13 @@ public static class KafkaUses
         using var owner = new AdminClientBuilder([]).Build();
         using var admin = new DependentAdminClientBuilder(owner.Handle).Build();
         admin.CreateTopicsAsync([new() { Name = "t", NumPartitions = 2 }]).Wait();
-        var end = admin.ListOffsetsAsync([new() { TopicPartition = First, OffsetSpec = OffsetSpec.Latest() }]);
+        var end =
+            admin.ListOffsetsAsync([new() { TopicPartition = First, OffsetSpec = OffsetSpec.Latest() }]);
         return string.Join(
             ' ',
             end.Result.ResultInfos[0].TopicPartitionOffsetError.Offset,
-            admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(["t"])).Result.TopicDescriptions[0].Partitions.Count,
+            admin.DescribeTopicsAsync(TopicCollection.OfTopicNames(["t"]))
+                .Result.TopicDescriptions[0].Partitions.Count,
             admin.ElectLeadersAsync(ElectionType.Preferred).Result.TopicPartitions.Count,
             admin.DescribeClusterAsync().Result.ClusterId == Wrapper.Of(admin).ClusterId(Limit),
             admin.Handle.IsInvalid);
@@ -57,8 +62,10 @@ public static class KafkaUses
             SecurityProtocol = SecurityProtocol.SaslSsl, SaslMechanism = SaslMechanism.OAuthBearer,
         };
         var seen = ErrorCode.NoError;
-        using var producer = new ProducerBuilder<int, int>(config).SetErrorHandler((_, error) => seen = error).Build();
-        producer.OAuthBearerSetToken("token", DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), "me");
+        using var producer =
+            new ProducerBuilder<int, int>(config).SetErrorHandler((_, error) => seen = error).Build();
+        producer.OAuthBearerSetToken(
+            "token", DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(), "me");
         producer.OAuthBearerSetTokenFailure("expired");
         producer.Poll(Limit);
         return $"{seen}";
@@ -66,7 +73,8 @@ public static class KafkaUses
 
     private static string ReadFirst()
     {
-        using var consumer = new ConsumerBuilder<Ignore, string>(new ConsumerConfig { GroupId = "g" }).Build();
+        using var consumer =
+            new ConsumerBuilder<Ignore, string>(new ConsumerConfig { GroupId = "g" }).Build();
         consumer.Assign(new TopicPartitionOffset(First, 0));
         return $"{consumer.Consume(Limit).Message.Value} {consumer.PositionTopicPartitionOffset(First).Offset}";
     }

@@ -36,12 +36,10 @@ public static class Stores
     {
         var connection = new SqliteConnection("Data Source=habits.db");
         connection.Open();
-        var command = connection.CreateCommand();
-        command.CommandText = """
-            CREATE TABLE IF NOT EXISTS calls (x); INSERT INTO calls VALUES (1);
-            BEGIN; INSERT INTO calls VALUES (2); SELECT count(*) - 1 FROM calls
-            """;
-        return command.ExecuteScalar();
+        new SqliteCommand("CREATE TABLE IF NOT EXISTS calls (x); INSERT INTO calls VALUES (1)", connection)
+            .ExecuteNonQuery();
+        const string Unfinished = "INSERT INTO calls VALUES (2); SELECT count(*) - 1 FROM calls";
+        return new SqliteCommand(Unfinished, connection, connection.BeginTransaction()).ExecuteScalar();
     }
 
     private static int Append(string path)

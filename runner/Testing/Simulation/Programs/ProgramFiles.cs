@@ -22,8 +22,12 @@ internal sealed class ProgramFiles
     {
         (_process, _run) = (process, ProgramRun.Of(process.Host.Run));
         WorkingDirectory = Content = process.Program?.Content ?? process.Context.Build.Folder;
-        process.Host.Process.Ended += () => Enumerable.Reverse(_open).ToList().ForEach(one => one.Dispose());
+        process.Host.Process.Ended += CloseAll;
     }
+
+    /// <summary>True while this thread closes the files of a dead process.</summary>
+    [field: ThreadStatic]
+    public static bool IsClosing { get; private set; }
 
     /// <summary>The real folder in which the program was built.</summary>
     public string Content { get; }
@@ -84,4 +88,11 @@ internal sealed class ProgramFiles
     public string Twin(string full) => _process.Program is null || _run.Contains(full) ? full
         : IsBelow(full, Content) ? Folder + full[Content.Length..]
         : Path.Join(Folder, OtherPaths, full.Replace(":", "", StringComparison.Ordinal));
+
+    private void CloseAll()
+    {
+        IsClosing = true;
+        Enumerable.Reverse(_open).ToList().ForEach(static one => one.Dispose());
+        IsClosing = false;
+    }
 }

@@ -73,6 +73,11 @@ internal sealed class ProgramProcess
     /// <summary>The machine's time at the last reading of a clock, and the readings at that time.</summary>
     public (long Ticks, int Count) ClockReadings { get; set; }
 
+    /// <summary>The assemblies that the program has loaded itself.</summary>
+    public List<Assembly> LoadedByName => field ??= [];
+
+    public List<object> WeakTargets => field ??= [];
+
     public DateTimeOffset LastUtcNow { get; set; }
 
     public Assembly Load(string name) => Context.Load(name);

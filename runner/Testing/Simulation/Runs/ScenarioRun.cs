@@ -70,6 +70,9 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
 
     public IReadOnlyList<SimulatedService> Services => _services;
 
+    /// <summary>The time that this takes is part of the test's set-up, and starts no service.</summary>
+    public bool IsCreatingTopic { get; set; }
+
     public bool RunsPrograms { get; set; }
 
     /// <summary>The exception of the test or of a service that failed the run, if any.</summary>
@@ -157,7 +160,13 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
     {
         if (_testProcess is not null)
         {
-            World.At(World.Now, LaunchServices);
+            World.At(World.Now, () =>
+            {
+                if (!IsCreatingTopic)
+                {
+                    LaunchServices();
+                }
+            });
         }
     }
 

@@ -48,7 +48,9 @@ internal sealed class TestMachine
         async Task<T> Start() => await code(_host);
     }
 
-    public void CreateTopic(string name, int partitions, IReadOnlyDictionary<string, string>? configs) =>
+    public void CreateTopic(string name, int partitions, IReadOnlyDictionary<string, string>? configs)
+    {
+        _run.IsCreatingTopic = true;
         Call(async host =>
         {
             using var admin = host.AdminClient([]);
@@ -69,6 +71,9 @@ internal sealed class TestMachine
             }
             return true;
         });
+        _run.IsCreatingTopic = false;
+        _run.LaunchAtNextWait();
+    }
 
     public void Feed<TKey, TValue>(string topic, List<Message<TKey, TValue>> messages)
     {
@@ -90,8 +95,10 @@ internal sealed class TestMachine
     public List<ConsumeResult<TKey, TValue>> Read<TKey, TValue>(string topic) => Call(host =>
     {
         var records = new List<ConsumeResult<TKey, TValue>>();
-        var config =
-            new ConsumerConfig { GroupId = "test", EnableAutoCommit = false, EnablePartitionEof = true };
+        var config = new ConsumerConfig
+        {
+            GroupId = "test", EnableAutoCommit = false, EnablePartitionEof = true, FetchWaitMaxMs = 1,
+        };
         using var consumer = host.Consumer<TKey, TValue>(config);
         for (var index = 0; index < _run.PartitionCount(topic); index++)
         {

@@ -27,7 +27,7 @@ internal static class AssemblyShims
     [Replaces(typeof(AppDomain))]
     public static Assembly[] GetAssemblies(AppDomain self) =>
         Current.Program is { } program
-            ? [.. program.Context.AssembliesOf(program.Entry)]
+            ? [.. program.Context.AssembliesOf(program.Entry).Union(Current.LoadedByName)]
             : self.GetAssemblies();
 
     [Replaces(typeof(AssemblyLoadContext))]
@@ -39,6 +39,19 @@ internal static class AssemblyShims
         "System.AppDomain::Load",
         "System.Runtime.Loader.AssemblyLoadContext::LoadFrom*")]
     public static object? Load(MethodBase method, object? self, object?[] arguments)
+    {
+        var assembly = Find(method, self, arguments);
+        Current.LoadedByName.Add(assembly);
+        return assembly;
+    }
+
+    internal static string PlatformAssemblies() => string.Join(
+        Path.PathSeparator,
+        new[] { Current.Files.Content, Frameworks.Runtime, Frameworks.AspNetCore }
+            .SelectMany(static folder => Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal))
+            .DistinctBy(Path.GetFileName));
+
+    private static Assembly Find(MethodBase method, object? self, object?[] arguments)
     {
         var context = Current.Context;
         switch (arguments[0])
@@ -57,14 +70,8 @@ internal static class AssemblyShims
                 var wanted = arguments[0] as AssemblyName ?? new AssemblyName($"{arguments[0]}");
                 var isPlugIn = self is AssemblyLoadContext && context.Build.Find(wanted.Name!) is null;
                 return isPlugIn
-                    ? Probes.Proceed(method, self, arguments)
+                    ? (Assembly)Probes.Proceed(method, self, arguments)!
                     : context.LoadFromAssemblyName(wanted);
         }
     }
-
-    internal static string PlatformAssemblies() => string.Join(
-        Path.PathSeparator,
-        new[] { Current.Files.Content, Frameworks.Runtime, Frameworks.AspNetCore }
-            .SelectMany(static folder => Directory.GetFiles(folder, "*.dll").Order(StringComparer.Ordinal))
-            .DistinctBy(Path.GetFileName));
 }

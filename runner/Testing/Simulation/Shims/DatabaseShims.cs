@@ -31,4 +31,14 @@ internal static class DatabaseShims
         ProgramProcess.Current.Files.CloseAtEnd((IDisposable)resource);
         return resource;
     }
+
+    /// <summary>The rollback after a crash must not call the dead program.</summary>
+    [FiltersArgument("self", "SQLitePCL.delegate_rollback::Invoke")]
+    public static Delegate UnlessDead(Delegate hook) => ProgramFiles.IsClosing
+        ? new Action<object>(Ignore).Method.CreateDelegate(hook.GetType())
+        : hook;
+
+    private static void Ignore(object state)
+    {
+    }
 }

@@ -118,8 +118,15 @@ internal static class EnvironmentShims
         // Each start would compile its services' constructors again, in the background.
         "Microsoft.Extensions.DependencyInjection.DisableDynamicEngine" => true,
         "TRUSTED_PLATFORM_ASSEMBLIES" => AssemblyShims.PlatformAssemblies(),
+        "APP_CONTEXT_DEPS_FILES" => null,    // the program's file is found beside its assembly
         _ => AppContext.GetData(name),
     };
+
+    [Replaces(typeof(AppDomain))]
+    public static object? GetData(AppDomain self, string name) => GetData(name);
+
+    [Replaces(typeof(AppDomain))]
+    public static void SetData(AppDomain self, string name, object? value) => SetData(name, value);
 
     /// <summary>The culture flows to all that the caller starts, and not to other tests.</summary>
     [Replaces(typeof(CultureInfo))]

@@ -71,7 +71,7 @@ internal static class ExitShims
         "System.AppDomain|System.Threading.Tasks.TaskScheduler::add_*",
         "System.Runtime.Loader.AssemblyLoadContext::add_*",
         "System.Net.NetworkInformation.NetworkChange::add_*",
-        "System.Diagnostics.Tracing.EventListener::EnableEvents",
+        "System.Diagnostics.Tracing.EventListener::EnableEvents|DisableEvents",
         "System.IO.FileSystemWatcher::set_EnableRaisingEvents")]
     public static object? NeverRaise(MethodBase method, object? self, object?[] arguments) => null;
 

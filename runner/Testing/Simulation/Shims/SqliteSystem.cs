@@ -56,9 +56,12 @@ internal static class SqliteSystem
         Marshal.WriteIntPtr(system, NameAt, Marshal.StringToHGlobalAnsi(Name));
         Marshal.WriteIntPtr(system, SleepAt, Marshal.GetFunctionPointerForDelegate(Sleep));
         Marshal.WriteIntPtr(system, ClockAt, Marshal.GetFunctionPointerForDelegate(Clock));
-        var register = NativeLibrary.GetExport(library, "sqlite3_vfs_register");
-        return Marshal.GetDelegateForFunctionPointer<WithNumber>(register)(system, 0) == 0;
+        SqliteRandom.Install(library);
+        return Export<WithNumber>(library, "sqlite3_vfs_register")(system, 0) == 0;
     }
+
+    public static T Export<T>(nint library, string name) =>
+        Marshal.GetDelegateForFunctionPointer<T>(NativeLibrary.GetExport(library, name));
 
     [FiltersArgument("vfs", "SQLitePCL.raw::sqlite3_open_v2")]
     public static string? Choose(string? given) => given is null

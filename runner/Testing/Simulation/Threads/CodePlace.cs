@@ -2,6 +2,7 @@ using System;
 using System.Diagnostics;
 using System.Linq;
 using System.Reflection;
+using System.Runtime.Loader;
 using System.Threading.Tasks;
 
 namespace Testbed.Testing.Simulation;
@@ -9,13 +10,18 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Reads stack traces of services.</summary>
 internal static class CodePlace
 {
-    private const int FramesMax = 8;
+    private const int FramesMax = 4;
 
-    /// <summary>Returns lines that name the innermost frames of the user's own code; may be empty.</summary>
+    /// <summary>
+    /// Returns lines with the innermost frame outside .NET, and with those of the user's own code; may be
+    /// empty.
+    /// </summary>
     public static string Of(StackTrace trace) => string.Concat(trace.GetFrames()
         .Where(static frame => frame.GetMethod()?.DeclaringType is { } type && !IsLibrary(type.Assembly))
-        .Take(FramesMax)
-        .Select(static frame => $"\n{new StackTrace(frame).ToString().TrimEnd()}"));
+        .Where(static (frame, index) => index == 0 || !IsPackage(frame.GetMethod()!.Module.Assembly))
+        .Select(static frame => $"\n{new StackTrace(frame).ToString().TrimEnd()}")
+        .DistinctBy(static line => line.Split('(')[0])    // an async method has two frames
+        .Take(FramesMax));
 
     /// <summary>Names the method of .NET that other code has called, and that caller's assembly.</summary>
     public static string RuntimeCall(StackTrace trace)
@@ -32,6 +38,10 @@ internal static class CodePlace
     public static bool IsInTask(StackTrace trace) => trace.GetFrames().Any(static frame =>
         frame.GetMethod() is { Name: "ExecuteWithThreadLocal" or "MoveNext", DeclaringType: { } type }
         && type.Assembly == typeof(Task).Assembly);
+
+    private static bool IsPackage(Assembly assembly) =>
+        AssemblyLoadContext.GetLoadContext(assembly) is ProgramContext context
+        && !context.Build.IsProject(assembly.GetName().Name!);
 
     private static bool IsLibrary(Assembly assembly) => assembly == typeof(CodePlace).Assembly
         || assembly.GetName().Name!.StartsWith("System.", StringComparison.Ordinal);

@@ -1,0 +1,28 @@
+using System;
+using System.Diagnostics.Tracing;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A program's objects live as long as its run, whenever the garbage collector comes.</summary>
+internal static class MemoryShims
+{
+    [FiltersArgument("target|value", "System.WeakReference*::.ctor|SetTarget|set_Target")]
+    public static object? Keep(object? target)
+    {
+        if (target is not null && ProgramProcess.Current is { IsLive: true } process)
+        {
+            process.WeakTargets.Add(target);
+        }
+        return target;
+    }
+
+    /// <summary>The runtime would keep the listener forever, and call it on any thread.</summary>
+    [FiltersResult("System.Diagnostics.Tracing.EventListener::.ctor")]
+    public static EventListener Unlist(EventListener listener)
+    {
+        // Calls the base method, because the program's constructor has not run yet.
+        var dispose = typeof(EventListener).GetMethod(nameof(listener.Dispose))!.MethodHandle;
+        ((Action)Activator.CreateInstance(typeof(Action), listener, dispose.GetFunctionPointer())!)();
+        return listener;
+    }
+}
