@@ -2,7 +2,6 @@ using System;
 using System.Linq;
 using Analytics;
 using Confluent.Kafka;
-using Streamiz.Kafka.Net.Errors;
 using Testbed.Testing.Simulation;
 using Xunit;
 
@@ -45,7 +44,7 @@ public sealed class AnalyticsTests
 
     private static void RunJob(SimulatedCluster cluster, string job)
     {
-        cluster.RunProgram<WordCount>(job, new() { Arguments = [job] }).RestartsAfter<StreamsException>();
+        cluster.RunProgram<WordCount>(job, new() { Arguments = [job] }).RestartsAfter<ProgramExitException>();
         cluster.RunUntilQuiet();
     }
 

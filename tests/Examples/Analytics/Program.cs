@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using Analytics;
 using Confluent.Kafka;
 using Streamiz.Kafka.Net;
-using Streamiz.Kafka.Net.Errors;
 using Streamiz.Kafka.Net.SerDes;
 
 IStreamJob? job = args switch
@@ -27,6 +26,22 @@ var config = new StreamConfig<StringSerDes, StringSerDes>
     Guarantee = ProcessingGuarantee.EXACTLY_ONCE,
     ReplicationFactor = -1,
     StateDir = "state",
+    PollMs = 1_000,
+
+    // Streamiz keeps the records of a batch across a rebalance, and then reads them again.
+    MaxPollRecords = 1,
+
+    // Streamiz restores a store only up to the first open transaction. That of a dead process must therefore
+    // end before its session does, which lasts 45 s.
+    TransactionTimeoutMs = 10_000,
+
+    // After an error, Streamiz's orderly shutdown would commit the output of a half-processed record.
+    InnerExceptionHandler = error =>
+    {
+        Console.Error.WriteLine(error);
+        Environment.Exit(1);
+        return ExceptionHandlerResponse.FAIL;
+    },
 };
 var builder = new StreamBuilder();
 job.Define(builder);
@@ -42,7 +57,7 @@ stream.StateChanged += (_, state) =>
 {
     if (state.Equals(KafkaStream.State.ERROR))
     {
-        ended.TrySetException(new StreamsException("All stream threads have failed."));
+        Environment.Exit(1);
     }
 };
 await stream.StartAsync();
