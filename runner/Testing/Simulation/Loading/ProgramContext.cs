@@ -27,11 +27,12 @@ internal sealed class ProgramContext : AssemblyLoadContext
         new();
 
     private readonly ProgramContext? _tests;
+    private readonly CompilerContext _compiler;
     private readonly ConcurrentDictionary<string, Lazy<Assembly?>> _loaded = new();
 
     private ProgramContext(string mainPath, ProgramContext? tests)
         : base($"Testbed {Path.GetFileName(mainPath)}") =>
-            (Build, _tests) = (new BuildFolder(mainPath), tests);
+            (Build, _tests, _compiler) = (new BuildFolder(mainPath), tests, new CompilerContext(this));
 
     public BuildFolder Build { get; }
 
@@ -118,8 +119,9 @@ internal sealed class ProgramContext : AssemblyLoadContext
         {
             return file is null ? null : _tests!.Load(name);
         }
-        return LoadFromAssemblyPath(
-            RewriteScope.IsLeftAlone(name) ? file.Path : RewriteCache.PathOf(file, Build));
+        return RewriteScope.IsLeftAlone(name)
+            ? _compiler.LoadFromAssemblyPath(file.Path)
+            : LoadFromAssemblyPath(RewriteCache.PathOf(file, Build));
     }
 
     private bool UsesOuter(string name) =>
@@ -134,6 +136,13 @@ internal sealed class ProgramContext : AssemblyLoadContext
             || ((Build.Find(name) ?? _tests.Build.Find(name)) is var file
                 && file?.Hash == _tests.Build.Find(name)?.Hash
                 && (file?.References ?? []).All(other => IsSameInTests(other, seen))));
+
+    /// <summary>The compiler runs outside the simulation, so it needs the real Parallel.</summary>
+    private sealed class CompilerContext(ProgramContext program) : AssemblyLoadContext
+    {
+        protected override Assembly? Load(AssemblyName assemblyName) =>
+            RewriteScope.IsCopiedRuntime(assemblyName.Name!) ? null : program.Load(assemblyName);
+    }
 
     /// <summary>Generated assemblies may have equal names, which one context would refuse.</summary>
     private sealed class GeneratedContext(ProgramContext program) : AssemblyLoadContext

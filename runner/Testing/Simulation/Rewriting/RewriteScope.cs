@@ -42,7 +42,9 @@ internal static class RewriteScope
     public static string PackageName { get; } = typeof(RewriteScope).Assembly.GetName().Name!;
 
     public static bool IsShared(string assembly) => ShimTable.Matches(Shared, assembly)
-        || (Frameworks.IsInRuntime(assembly) && !ShimTable.Matches(CopiedRuntime, assembly));
+        || (Frameworks.IsInRuntime(assembly) && !IsCopiedRuntime(assembly));
+
+    public static bool IsCopiedRuntime(string assembly) => ShimTable.Matches(CopiedRuntime, assembly);
 
     /// <summary>The compiler is large, and runs outside the simulation; see CompilerShims.</summary>
     public static bool IsLeftAlone(string assembly) => ShimTable.Matches("Microsoft.CodeAnalysis*", assembly);

@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics.Tracing;
+using System.Threading;
 
 namespace Testbed.Testing.Simulation;
 
@@ -15,6 +16,10 @@ internal static class MemoryShims
         }
         return target;
     }
+
+    /// <summary>This token lasts as long as the real process, and would keep each killed host.</summary>
+    [FiltersResult("Microsoft.Extensions.Logging.EventSource.LoggingEventSource::GetFilterChangeToken")]
+    public static object NeverChanges(object token) => token.GetType().New(CancellationToken.None);
 
     /// <summary>The runtime would keep the listener forever, and call it on any thread.</summary>
     [FiltersResult("System.Diagnostics.Tracing.EventListener::.ctor")]
