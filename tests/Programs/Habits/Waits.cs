@@ -138,6 +138,26 @@ public static class Waits
         SynchronizationContext.SetSynchronizationContext(null);
     }
 
+    public static Task OwnScheduler()
+    {
+        var oneAtATime = new TaskFactory(new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler);
+        return Task.WhenAll(oneAtATime.StartNew(Work).Unwrap(), oneAtATime.StartNew(Work).Unwrap());
+
+        static async Task Work()
+        {
+            await Task.Delay(Ms / 2);
+            Thread.Sleep(Ms / 4);
+        }
+    }
+
+    public static async Task Yielding()
+    {
+        for (var delay = Task.Delay(Ms); !delay.IsCompleted;)
+        {
+            await Task.Yield();
+        }
+    }
+
     private static void Sleep() => Thread.Sleep(Ms);
 
     private sealed class Pump(BlockingCollection<Action> work) : SynchronizationContext

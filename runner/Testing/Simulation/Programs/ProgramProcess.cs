@@ -78,7 +78,8 @@ internal sealed class ProgramProcess
 
     public List<object> WeakTargets => field ??= [];
 
-    public DateTimeOffset LastUtcNow { get; set; }
+    /// <summary>Each reading adds a tick. The lead never shrinks, so no wait looks too short.</summary>
+    public long ClockLeadTicks { get; set; }
 
     public Assembly Load(string name) => Context.Load(name);
 

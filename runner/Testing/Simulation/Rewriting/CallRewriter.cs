@@ -83,8 +83,8 @@ internal sealed class CallRewriter(MethodEditor editor, Instruction call)
         editor.Call(hook.Method).Prepend(Create(
             OpCodes.Ldstr,
             _called.Name == ".ctor"
-                ? $"new {_called.DeclaringType}"
-                : $"{_called.DeclaringType}.{_called.Name}")));
+                ? $"new {_called.DeclaringType.GetElementType()}"
+                : $"{_called.DeclaringType.GetElementType()}.{_called.Name}")));
 
     private List<Instruction> ArgumentFilters()
     {

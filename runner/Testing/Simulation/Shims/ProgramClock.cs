@@ -12,6 +12,7 @@ internal sealed class ProgramClock : TimeProvider
     // So many readings without a wait are a loop that watches the clock.
     private const int SpinReadings = 100_000;
     private const int SpinMs = 100;
+    private const int DistinctReadingsMax = 10_000;    // between two waits
 
     public static ProgramClock Instance { get; } = new();
 
@@ -26,11 +27,8 @@ internal sealed class ProgramClock : TimeProvider
             return DateTimeOffset.UnixEpoch;
         }
         CountReading(process);
-        var now = process.Host.Time.GetUtcNow();
-        var ahead = (process.LastUtcNow - now).Ticks;
-        return process.LastUtcNow = ahead is >= 0 and < TimeSpan.TicksPerMillisecond
-            ? now.AddTicks(Math.Min(ahead + TimeSpan.TicksPerMicrosecond, TimeSpan.TicksPerMillisecond - 1))
-            : now;
+        process.ClockLeadTicks += process.ClockReadings.Count < DistinctReadingsMax ? 1 : 0;
+        return process.Host.Time.GetUtcNow().AddTicks(process.ClockLeadTicks);
     }
 
     /// <summary>In the units of Stopwatch.Frequency, which is a field and stays as it is.</summary>

@@ -9,13 +9,10 @@ namespace Testbed.Testing.Simulation;
 internal static class TaskShims
 {
     private const string Tasks = "System.Threading.Tasks.*";
-    private const string Awaitables = $"{Tasks}|System.Runtime.CompilerServices.Configured*::ConfigureAwait";
 
     private static readonly TaskFactory Plain = new(FiberTasks.get_Default());
     private static readonly TaskFactory Detached =
         new(default, TaskCreationOptions.DenyChildAttach, default, FiberTasks.get_Default());
-
-    private static bool HasNoOwnContext => SynchronizationContext.Current is ServiceContext { Own: null };
 
     public static TaskFactory get_Factory() =>
         TaskScheduler.Current == TaskScheduler.Default ? Plain : Task.Factory;
@@ -64,16 +61,6 @@ internal static class TaskShims
     public static Task<T> WaitAsync<T>(Task<T> self, TimeSpan time, CancellationToken token) =>
         self.WaitAsync(time, ProgramClock.Instance, token);
 
-    /// <summary>
-    /// The simulator's context stands for none. Leaving it would cost a trip through the pool.
-    /// </summary>
-    [FiltersArgument("continueOnCapturedContext", Awaitables)]
-    public static bool KeepContext(bool keeps) => keeps || HasNoOwnContext;
-
-    [FiltersArgument("options", Awaitables)]
-    public static ConfigureAwaitOptions KeepContext(ConfigureAwaitOptions options) =>
-        HasNoOwnContext ? options | ConfigureAwaitOptions.ContinueOnCapturedContext : options;
-
     /// <summary>Each fiber has a thread anyway, and the runtime's scheduler would start a real one.</summary>
     [FiltersArgument("creationOptions", $"{Tasks}::.ctor|StartNew")]
     public static TaskCreationOptions WithoutThread(TaskCreationOptions options) =>
@@ -82,20 +69,4 @@ internal static class TaskShims
     [FiltersArgument("continuationOptions", $"{Tasks}::.ctor|Continue*")]
     public static TaskContinuationOptions WithoutThread(TaskContinuationOptions options) =>
         options & ~TaskContinuationOptions.LongRunning;
-
-    [Replaces(typeof(SynchronizationContext))]
-    public static SynchronizationContext? get_Current() =>
-        SynchronizationContext.Current is ServiceContext context
-            ? context.Own
-            : SynchronizationContext.Current;
-
-    /// <summary>
-    /// The simulator's context stays around the program's, because it sees the blocking waits.
-    /// </summary>
-    [FiltersArgument("syncContext", "System.Threading.SynchronizationContext::SetSynchronizationContext")]
-    public static SynchronizationContext? Wrap(SynchronizationContext? own) => Fiber.Current switch
-    {
-        null => own,
-        var fiber => own is null ? fiber.Process.Context : new ServiceContext(fiber.Process, own),
-    };
 }

@@ -71,7 +71,7 @@ internal static class WaitShims
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(token);
         CancellationShims.WithTimer(timeout).CancelAfter(time);
         var wait = self.WaitAsync(timeout.Token);
-        await wait.ConfigureAwait(TaskShims.KeepContext(ConfigureAwaitOptions.SuppressThrowing));
+        await wait.ConfigureAwait(ContextShims.KeepContext(ConfigureAwaitOptions.SuppressThrowing));
         if (wait.IsCanceled)
         {
             token.ThrowIfCancellationRequested();

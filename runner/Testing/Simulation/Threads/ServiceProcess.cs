@@ -23,6 +23,11 @@ internal sealed class ServiceProcess : IWork
     private const int FibersPerInstantMax = 200_000;
     private const int ThrowsAtEndMax = 100;
 
+    // A program may yield in a loop. After so many fibers in a row, each few further ones take time.
+    private const int FibersUntilBusy = 5_000;
+    private const int BusyFibers = 20;
+    private const int BusyMs = 20;
+
     private const string OwnThread =
         "runs code on a thread of its own, at the same time as other code. Use Task.Run instead of "
         + "new Thread or TaskCreationOptions.LongRunning, and host.Stopping to end the service.";
@@ -36,6 +41,8 @@ internal sealed class ServiceProcess : IWork
     private readonly Action<Exception> _onException;
     private bool _isPosted;
     private bool _givesWay;
+    private bool _isBusy;
+    private TimerId _busyTimer;
     private int _throwsAtEnd;
 
     /// <param name="name">The service's name, for messages.</param>
@@ -274,7 +281,14 @@ internal sealed class ServiceProcess : IWork
                 continue;
             }
             Scheduler.CheckWaiting();
+            if (Program?.Entry is not null && count >= (_isBusy ? BusyFibers : FibersUntilBusy))
+            {
+                Shard.Cancel(_busyTimer);
+                (_isBusy, _busyTimer) = (true, Shard.SetTimer(Shard.Now.PlusMs(BusyMs), this, TimeoutToken));
+                break;
+            }
         }
+        _isBusy &= _ready.Count > 0;
         (_isPosted, var resumes, _givesWay) = (wasPosted, _givesWay && IsAlive, false);
         if (resumes)
         {
