@@ -21,7 +21,18 @@ internal static class FlowRewriter
             .Append(body.Instructions[0])
             .Distinct()
             .ToList();
-        body.Instructions.Where(IsDecision).ToList().ForEach(branch => editor.InsertAfter(branch, Probe()));
+        foreach (var branch in body.Instructions.Where(IsDecision).ToList())
+        {
+            var (stays, taken) = (Probe(), Probe());
+            editor.InsertAfter(branch, stays);
+            if (branch.Operand is Instruction target)
+            {
+                // Other paths lead to the target too, so the jump gets a detour.
+                branch.Operand = taken[0];
+                editor.InsertAfter(
+                    branch, [Create(OpCodes.Br, stays[0]), .. taken, Create(OpCodes.Br, target)]);
+            }
+        }
         entries.ForEach(entry => editor.InsertBefore(entry, Probe()));
 
         Instruction[] Probe() =>

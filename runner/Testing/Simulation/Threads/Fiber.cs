@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
-using System.Diagnostics.CodeAnalysis;
 using System.Threading;
 using Testbed.Foundation;
 
@@ -12,7 +11,6 @@ namespace Testbed.Testing.Simulation;
 /// pool item. A fiber runs only between <see cref="Run"/> and its next <see cref="Yield"/> or its end. The
 /// simulator's thread waits meanwhile, so only one thread of a run is active.
 /// </summary>
-[SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
 internal sealed class Fiber
 {
     public const string Spins = "has run for a long real time without waiting. No other code runs meanwhile, "
@@ -20,14 +18,15 @@ internal sealed class Fiber
 
     // A thread that spins before a wait looks asleep too, but not for so many polls in a row.
     private const int SleepPollsMin = 10;
+    private const int QuickTries = 8;
 
     [ThreadStatic]
     private static Fiber? _current;
 
     private static long _pooledCount;
 
-    private readonly SemaphoreSlim _turn = new(0);
-    private readonly SemaphoreSlim _yielded = new(0);
+    private readonly Baton _turn = new();
+    private readonly Baton _yielded = new();
     private readonly string? _poolName;    // the name of the pool thread while it runs this fiber
     private Action? _body;                 // null once started, and for a thread pool item
     private volatile Thread? _thread;
@@ -126,7 +125,7 @@ internal sealed class Fiber
         }
         else
         {
-            _turn.Release();
+            _turn.Pass();
         }
         var problem = AwaitTurnEnd();
         if (IsPooled && HasEnded)
@@ -142,7 +141,7 @@ internal sealed class Fiber
     public void Yield()
     {
         IsInRealWait = true;
-        _yielded.Release();
+        _yielded.Pass();
         WaitForTurn();
     }
 
@@ -151,11 +150,12 @@ internal sealed class Fiber
 
     private string? AwaitTurnEnd()
     {
-        var (patience, spin, sleepPolls, scheduler) =
-            (new Patience(), default(SpinWait), 0, Process.Scheduler);
-        while (!_yielded.Wait(IsPooled ? 0 : Patience.PollMs) && !(IsPooled && HasEnded))
+        var (patience, tries, sleepPolls, scheduler) = (new Patience(), 0, 0, Process.Scheduler);
+
+        // Nothing signals the end of a pool item.
+        while (!_yielded.Take(IsPooled ? Math.Sign(++tries / QuickTries) : Patience.PollMs)
+            && !(IsPooled && HasEnded))
         {
-            spin.SpinOnce(sleep1Threshold: 1_000);
             var isAsleep = IsAsleep;
             if (Debugger.IsAttached || !patience.Poll(isIdle: false))
             {
@@ -180,7 +180,7 @@ internal sealed class Fiber
     private void WaitForTurn()
     {
         IsInRealWait = true;
-        _turn.Wait();
+        _turn.Take();
         IsInRealWait = false;
     }
 
@@ -197,7 +197,7 @@ internal sealed class Fiber
             _current = null;    // an idle thread must not keep the run in memory
             SynchronizationContext.SetSynchronizationContext(null);
             _hasEnded = true;
-            _yielded.Release();
+            _yielded.Pass();
         }
     }
 }

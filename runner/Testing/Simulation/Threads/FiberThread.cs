@@ -1,17 +1,15 @@
 using System;
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using System.Threading;
 
 namespace Testbed.Testing.Simulation;
 
 /// <summary>A reusable thread for fibers, because starting a thread costs more than most fibers do.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "Its fields never create a wait handle or a timer.")]
 internal sealed class FiberThread
 {
     private static readonly ConcurrentStack<FiberThread> Idle = new();
 
-    private readonly SemaphoreSlim _hasJob = new(0);
+    private readonly Baton _hasJob = new();
     private Action? _job;
 
     public static void Run(Action job)
@@ -22,7 +20,7 @@ internal sealed class FiberThread
             new Thread(thread.Loop) { IsBackground = true, Name = "testbed fiber" }.UnsafeStart();
         }
         thread._job = job;
-        thread._hasJob.Release();
+        thread._hasJob.Pass();
     }
 
     private void Loop()
@@ -31,7 +29,7 @@ internal sealed class FiberThread
         {
             try
             {
-                _hasJob.Wait();
+                _hasJob.Take();
             }
             catch (ThreadInterruptedException)
             {

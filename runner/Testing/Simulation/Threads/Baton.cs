@@ -1,0 +1,43 @@
+using System.Threading;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>
+/// Passes the turn from one thread to another. SemaphoreSlim would yield the processor while it spins, which
+/// costs a whole time slice for each turn on a busy machine.
+/// </summary>
+internal sealed class Baton
+{
+    private const int Spins = 40;
+    private const int SpinLength = 10;
+
+    private readonly object _gate = new();
+    private volatile bool _isPassed;
+
+    public void Pass()
+    {
+        lock (_gate)
+        {
+            _isPassed = true;
+            Monitor.Pulse(_gate);
+        }
+    }
+
+    /// <summary>Returns false after the timeout. Only one thread may wait.</summary>
+    public bool Take(int timeoutMs = Timeout.Infinite)
+    {
+        for (var count = 0; count < Spins && !_isPassed; count++)
+        {
+            Thread.SpinWait(SpinLength);
+        }
+        lock (_gate)
+        {
+            if (!_isPassed && timeoutMs != 0)
+            {
+                Monitor.Wait(_gate, timeoutMs);
+            }
+            (var isTaken, _isPassed) = (_isPassed, false);
+            return isTaken;
+        }
+    }
+}
