@@ -8,7 +8,9 @@ namespace Testbed.Sim.Faults;
 /// A service of a test meets a fault just before or after one of its calls. The fault has no atMs.
 /// </summary>
 /// <param name="Node">The service's machine; 1000 for the HTTP calls of the test itself.</param>
-/// <param name="Effect">kill, hang, freeze, rebalance, cut-off, lose-response, delay or refuse.</param>
+/// <param name="Effect">
+/// kill, hang, freeze, rebalance, cut-off, lose-response, delay, refuse or clock-ahead.
+/// </param>
 /// <param name="IsAfter">Whether the fault comes after the call instead of before it.</param>
 /// <param name="Call">
 /// consume, next-consume, produce, store-offset, commit, send-offsets, commit-transaction, abort-transaction,
@@ -16,7 +18,7 @@ namespace Testbed.Sim.Faults;
 /// </param>
 /// <param name="Target">The topic, HTTP route or database of the call.</param>
 /// <param name="Nth">Which of the calls with this kind and target, counted from 1 over all restarts.</param>
-/// <param name="ForMs">How long the fault lasts.</param>
+/// <param name="ForMs">How long the fault lasts, or how far the wall clock jumps.</param>
 internal sealed record AtCall(
     int Node, CallEffect Effect, bool IsAfter, ServiceCallKind Call, string Target, int Nth, long ForMs)
     : Fault
@@ -82,6 +84,7 @@ internal enum CallEffect
 
     /// <summary>A broker answers with an error that the producer retries.</summary>
     Refuse,
+    ClockAhead,
 }
 
 /// <summary>The calls of a service at which a fault can be aimed.</summary>

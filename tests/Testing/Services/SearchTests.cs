@@ -48,6 +48,26 @@ public sealed class SearchTests
             Assert.Equal(1, charges);
         }));
 
+    [Theory]
+    [InlineData("sale", 1)]
+    [InlineData("refund", 0)]
+    public void One_call_in_500_is_hit_if_its_branch_or_its_data_is_rare(string word, int branch) =>
+        LambdaSearch.Fails(new() { MaxTest = 12, ShrinkRunsMax = 0 }, cluster =>
+        {
+            var (next, rareCount) = (0, 0);
+            cluster.Run("till", host =>
+            {
+                for (; next < 500; next++)
+                {
+                    var isRare = next == 333;
+                    host.Process.Branches.UnionWith([isRare ? branch : 0, 10 + (next % 7), 20 + (next % 11)]);
+                    FakeCall.Run("store", isRare ? word : "sale", () => rareCount += isRare ? 1 : 0);
+                }
+            });
+            cluster.RunUntilQuiet();
+            Assert.InRange(rareCount, 0, 1);
+        });
+
     [Fact]
     public void The_order_of_ready_tasks_varies() => Assert.Contains(
         "0 faults, tasks in random order",

@@ -40,7 +40,9 @@ internal sealed class CallEffects : IMessageWatcher
             node.Id,
             new FaultBegan(fault.Id, kind, [new("node", $"{fault.Node}"), new("forMs", $"{fault.ForMs}")]));
         _run.Journal.OnAimed(fault, call);
-        After(fault.ForMs, () => World.Trace.Remark(node.Id, new FaultEnded(fault.Id)));
+        After(
+            fault.Effect == CallEffect.ClockAhead ? 0 : fault.ForMs,
+            () => World.Trace.Remark(node.Id, new FaultEnded(fault.Id)));
         switch (fault.Effect)
         {
             case CallEffect.Kill:
@@ -62,6 +64,9 @@ internal sealed class CallEffects : IMessageWatcher
                 break;
             case CallEffect.Refuse:
                 World.Network.Refusals.Add(fault.Node, 0, World.Now.PlusMs(RequestWaitMs), static () => { });
+                break;
+            case CallEffect.ClockAhead:
+                node.WallOffsetMs += fault.ForMs;
                 break;
             case CallEffect.Delay:
                 call.DelayMs = fault.ForMs;

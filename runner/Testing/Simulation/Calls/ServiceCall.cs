@@ -30,6 +30,9 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
 
     public CallSituation Situation { get; set; }
 
+    /// <summary>The branches that a program's own code has taken since its previous call.</summary>
+    public int[] Branches { get; set; } = [];
+
     /// <summary>The place of the last record that the call commits; null for other calls.</summary>
     public string? Place { get; init; }
 
@@ -60,23 +63,19 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
 /// Hashes that group similar calls, over all runs and instances. They guide the search, and are never saved.
 /// </summary>
 /// <param name="Target">Covers the kind and the target.</param>
-/// <param name="Site">Also covers the branches that led to the call.</param>
+/// <param name="Site">Also covers the variant, and a wait or overlap before the call.</param>
 /// <param name="Pair">Covers the targets of this call and of the previous one.</param>
 /// <param name="Sequence">Covers the sites of those two calls, and the target of the one before.</param>
 internal readonly record struct CallSituation(long Target, long Site, long Pair, long Sequence)
 {
-    public static long Mix(long first, long second) => unchecked(
+    private static long Mix(long first, long second) => unchecked(
         (long)StableHash.Finish(StableHash.Add(StableHash.Add(StableHash.Seed, first), second)));
 
     /// <summary>Returns the situation of the call that follows this one.</summary>
-    public CallSituation Then(ServiceCall call, long path)
+    public CallSituation Then(ServiceCall call, int pace)
     {
         var target = Mix((long)call.Kind, unchecked((long)StableHash.Of(call.Target)));
-        var site = Mix(Mix(target, call.Variant), path);
-
-        // The first call of a process is rare, but not for a reason that deserves faults.
-        return this == default
-            ? new(target, target, target, target)
-            : new(target, site, Mix(Target, target), Mix(Mix(Site, Pair), site));
+        var site = Mix(Mix(target, call.Variant), pace);
+        return new(target, site, Mix(Target, target), Mix(Mix(Site, Pair), site));
     }
 }

@@ -46,9 +46,11 @@ internal sealed class ServiceCalls(ServiceHost host)
         // A wait or an overlap between two calls reveals a branch even in code that is not rewritten.
         var hasWaited = call.Kind is not (ServiceCallKind.Consume or ServiceCallKind.HttpServe)
             && call.BeganAt.MsSince(_previousAt) > 0;
-        var path = unchecked((long)host.Process.TakePath()) ^ (hasWaited ? 1 : 0) ^ (_unended is null ? 0 : 2);
+        var pace = (hasWaited ? 1 : 0) + (_unended is null ? 0 : 2);
         _unended = call.Kind == ServiceCallKind.NextConsume ? null : call;
-        call.Situation = _previous = _previous.Then(call, path);
+        call.Situation = _previous = _previous.Then(call, pace);
+        call.Branches = [.. host.Process.Branches];
+        host.Process.Branches.Clear();
         call.Cause = Reads.CauseOf(call);
         host.Run.Aimed.Before(call);
         _previousAt = host.Run.World.Now;

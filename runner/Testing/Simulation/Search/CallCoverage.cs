@@ -8,19 +8,25 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>
 /// Remembers over all runs of a test which calls were seen and which faults were tried at them. A fault at a
-/// call is interesting if a trait of the call is rare and has seldom met that fault. The traits are the four
-/// hashes of <see cref="CallSituation"/>.
+/// call is interesting if one trait of the call is rare and has seldom met that fault.
 /// </summary>
 internal sealed class CallCoverage(ClusterFaults allowed)
 {
-    private const int SightingsMax = 1_000;    // bounds the memory; further situations share one trait
-    private const double DisturbedShare = 0.3;    // traits seen only after faults are mostly their echo
+    private const int TraitsMax = 1_000;    // of each kind; bounds the memory
+    private const int RecentRuns = 3;
 
-    private static readonly double[] LevelWeights = [1, 1, 1, 0.3];
-    private static readonly CallSide[] Sides = Enum.GetValues<CallSide>();
+    /// <summary>For the hashes of <see cref="CallSituation"/>. Mere timing also varies the later ones.</summary>
+    private static readonly double[] SituationWeights = [1, 0.6, 0.6, 0.15];
 
-    private readonly Dictionary<(int Level, long Hash), Trait> _traits = [];
-    private readonly OrderedDictionary<CallSituation, Sighting> _sightings = [];
+    /// <summary>For the first, second and third call after a branch.</summary>
+    private static readonly double[] BranchWeights = [1, 0.4, 0.2];
+
+    private readonly OrderedDictionary<long, CallTrait>[] _traits =
+        [.. SituationWeights.Concat(BranchWeights).Select(static _ => new OrderedDictionary<long, CallTrait>())];
+
+    private readonly Dictionary<int, TraitFrequency> _branches = [];
+    private readonly OrderedDictionary<long, CallShapes> _shapes = [];    // by target
+    private List<List<CallSighting>> _recent = [];    // the calls of the last runs, the newest run first
     private int _runCount;
 
     public ClusterFaults Allowed => allowed;
@@ -28,146 +34,103 @@ internal sealed class CallCoverage(ClusterFaults allowed)
     /// <summary>The session timeout of a group that has several instances; null if there is none.</summary>
     public long? SharedSessionMs { get; private set; }
 
-    /// <summary>Counts a new run. Returns the sum of the interests that an average run has offered.</summary>
+    /// <summary>Counts a new run. Returns the sum of the interests that a recent run would offer now.</summary>
     public double BeginRun()
     {
-        var total = _sightings.Values.Sum(one => one.Count * CallPoint.Effects.Sum(effect =>
-            InterestOf(one, one.Point, CallSide.Before, effect)
-            + InterestOf(one, one.Point, CallSide.After, effect)));
-        return total / Math.Max(_runCount++, 1);
+        var totals = _recent.ConvertAll(calls => calls.Sum(seen => CallPoint.Effects.Sum(effect =>
+            InterestOf(seen, CallSide.Before, effect) + InterestOf(seen, CallSide.After, effect))));
+        _recent = [[], .. _recent.Take(RecentRuns - 1)];
+        _runCount++;
+        return totals.DefaultIfEmpty().Average();
     }
 
-    /// <summary>Counts a call, and keeps the way to it that needs the fewest faults.</summary>
-    public void See(ServiceCall call, CallPoint point, CallPoint? previous, ScenarioCase way)
+    /// <summary>Counts a call.</summary>
+    /// <param name="call">The call.</param>
+    /// <param name="previous">The call before it in the same process, if any.</param>
+    /// <param name="way">The run, with the aimed faults that have begun.</param>
+    public CallSighting See(ServiceCall call, CallSighting? previous, ScenarioCase way)
     {
         var faults = call.Host.Run.Journal.Tally.Faults;
-        var situation = Kept(call.Situation);
-        if (!_sightings.TryGetValue(situation, out var seen))
-        {
-            _sightings[situation] = seen = new Sighting(TraitsOf(situation)) { Point = point, Way = way };
-        }
-        if (seen.Count++ == 0 || faults <= seen.Faults)
-        {
-            (seen.Point, seen.Previous, seen.Way, seen.Faults) = (point, previous, way, faults);
-        }
-        foreach (var trait in seen.Traits)
-        {
-            (trait.Count, trait.IsUndisturbed) = (trait.Count + 1, trait.IsUndisturbed || faults == 0);
-        }
-        SharedSessionMs = point.SharesGroup ? point.SessionMs : SharedSessionMs;
+        var (target, site, pair, sequence) = call.Situation;
+
+        // The start of a process makes its first call rare, which is no reason for faults.
+        long[] hashes = previous is null ? [target] : [target, site, pair, sequence];
+        int?[] branches = previous is null
+            ? []
+            : [Rarest(call.Branches, faults == 0), .. previous.Branches.Take(BranchWeights.Length - 1)];
+        var situation = hashes.Select((hash, kind) => Find(kind, hash, SituationWeights[kind], null))
+            .Append(ShapeOf(call))
+            .OfType<CallTrait>()
+            .ToList();
+        situation.ForEach(trait => trait.Frequency.Add(faults == 0));
+        var code = branches.Select((branch, distance) => branch is { } id
+            ? Find(SituationWeights.Length + distance, id, BranchWeights[distance], _branches[id])
+            : null);
+        var seen = new CallSighting(
+            new CallPoint(call), previous?.Point, way, faults, [.. situation, .. code.OfType<CallTrait>()], branches);
+        Array.ForEach(seen.Traits, trait => trait.Example = trait.Example?.Faults < faults ? trait.Example : seen);
+        SharedSessionMs = seen.Point.SharesGroup ? seen.Point.SessionMs : SharedSessionMs;
+        _recent[0].Add(seen);
+        return seen;
     }
 
-    /// <summary>Rates a fault at a call that <see cref="See"/> has counted.</summary>
-    public double InterestOf(CallSituation situation, CallPoint point, CallSide side, CallEffect effect) =>
-        _sightings.TryGetValue(Kept(situation), out var seen) ? InterestOf(seen, point, side, effect) : 0;
-
-    public void OnTried(CallSituation situation, CallSide side, CallEffect effect) =>
-        Array.ForEach(_sightings[Kept(situation)].Traits, trait => trait.Tries[IndexOf(side, effect)]++);
+    public double InterestOf(CallSighting seen, CallSide side, CallEffect effect)
+    {
+        var point = side != CallSide.AfterPrevious ? seen.Point : effect == CallEffect.Kill ? seen.Previous : null;
+        var (weight, best) = (point?.WeightOf(effect, side != CallSide.Before, allowed) ?? 0, 0.0);
+        foreach (var trait in weight > 0 ? seen.Traits : [])
+        {
+            best = Math.Max(best, trait.InterestOf(side, effect, point!.WearOf(effect), _runCount));
+        }
+        return weight * best;
+    }
 
     /// <summary>
     /// Returns an earlier run up to its most interesting call, with a new fault there; null if there is none.
     /// </summary>
     public ScenarioCase? Revisit(Prng random)
     {
+        var traits = _traits.SelectMany(static kind => kind.Values)
+            .Concat(_shapes.Values.SelectMany(static shapes => shapes.Traits));
         var options =
-            from pair in _sightings
-            where pair.Value.Way.Aimed.Count < RareCallAimer.FaultsMax
-            from side in Sides
-            let point = side == CallSide.AfterPrevious ? pair.Value.Previous : pair.Value.Point
-            where point is not null
+            from seen in traits.Select(static one => one.Example!)
+            where seen.Way.Aimed.Count < RareCallAimer.FaultsMax
+            from side in Enum.GetValues<CallSide>()
             from effect in CallPoint.Effects
-            let interest = InterestOf(pair.Value, point, side, effect)
-            select (Situation: pair.Key, pair.Value.Way, point, side, effect, interest);
-        if (options.DefaultIfEmpty().MaxBy(static one => one.interest) is not { interest: > 0 } best)
+            select (Seen: seen, Side: side, Effect: effect, Interest: InterestOf(seen, side, effect));
+        if (options.DefaultIfEmpty().MaxBy(static one => one.Interest) is not { Interest: > 0 } best)
         {
             return null;
         }
-        OnTried(best.Situation, best.side, best.effect);
-        var fault = best.point.Draw(best.effect, best.side != CallSide.Before, random);
-        return best.Way with { Aimed = [.. best.Way.Aimed, fault] };
+        return best.Seen.Way with { Aimed = [.. best.Seen.Way.Aimed, best.Seen.Try(best.Side, best.Effect, random)] };
     }
 
-    private static int IndexOf(CallSide side, CallEffect effect) => ((int)effect * Sides.Length) + (int)side;
-
-    /// <summary>Once the table is full, a new situation counts only by its target, and later not by that.</summary>
-    private CallSituation Kept(CallSituation situation)
+    /// <summary>Counts the branches, and returns the one that was seen least; null if there is none.</summary>
+    private int? Rarest(int[] branches, bool isUndisturbed)
     {
-        var coarse = new CallSituation(situation.Target, situation.Target, situation.Target, situation.Target);
-        return _sightings.Count < SightingsMax || _sightings.ContainsKey(situation) ? situation
-            : _sightings.Count < 2 * SightingsMax || _sightings.ContainsKey(coarse) ? coarse
-            : default;
-    }
-
-    /// <summary>Uses only operations that give equal results on all processors.</summary>
-    private double InterestOf(Sighting seen, CallPoint point, CallSide side, CallEffect effect)
-    {
-        var (weight, sum) = (point.WeightOf(effect, side != CallSide.Before, allowed), 0.0);
-        for (var index = 0; weight > 0 && index < seen.Traits.Length; index++)
+        foreach (var id in branches)
         {
-            var trait = seen.Traits[index];
-            var perRun = Math.Max((double)trait.Count / Math.Max(_runCount, 1), 1);
-            var wear = 1 + (4 * trait.Tries[IndexOf(side, effect)] / weight);
-
-            // A target with many variants, as threads cause them, must not draw all the faults.
-            var share = LevelWeights[trait.Level] / Math.Sqrt(seen.Traits[0].Variants[trait.Level]);
-            share *= trait.IsUndisturbed || trait.Level == 0 ? 1 : DisturbedShare;
-            sum += share / (wear * wear * perRun * Math.Sqrt(Math.Sqrt(perRun)));
+            (_branches[id] = _branches.GetValueOrDefault(id) ?? new TraitFrequency()).Add(isUndisturbed);
         }
-        return weight * sum;
+        return branches.Length == 0 ? null : branches.MinBy(id => (_branches[id].Count, id));
     }
 
-    private Trait[] TraitsOf(CallSituation situation)
+    private CallTrait? ShapeOf(ServiceCall call)
     {
-        long[] hashes = [situation.Target, situation.Site, situation.Pair, situation.Sequence];
-        return [.. hashes.Distinct().Select((hash, level) =>
+        if (!_shapes.TryGetValue(call.Situation.Target, out var shapes) && _shapes.Count < TraitsMax)
         {
-            if (!_traits.TryGetValue((level, hash), out var trait))
-            {
-                _traits[(level, hash)] = trait = new Trait(level);
-                _traits[(0, situation.Target)].Variants[level]++;
-            }
-            return trait;
-        })];
+            _shapes[call.Situation.Target] = shapes = new CallShapes();
+        }
+        return shapes?.Find(call);
     }
 
-    private sealed class Trait(int level)
+    /// <summary>Adds the trait if it is new. Returns null if there is no room for it.</summary>
+    private CallTrait? Find(int kind, long key, double weight, TraitFrequency? shared)
     {
-        public int Level => level;
-
-        public long Count { get; set; }
-
-        /// <summary>True if the trait was seen before the first fault of a run.</summary>
-        public bool IsUndisturbed { get; set; }
-
-        public int[] Tries { get; } = new int[CallPoint.Effects.Count * Sides.Length];
-
-        /// <summary>For a target: the number of its traits at each level.</summary>
-        public int[] Variants { get; } = new int[LevelWeights.Length];
+        if (!_traits[kind].TryGetValue(key, out var trait) && _traits[kind].Count < TraitsMax)
+        {
+            _traits[kind][key] = trait = new CallTrait(weight, shared ?? new TraitFrequency());
+        }
+        return trait;
     }
-
-    /// <summary>The calls of one situation, and how to reach one of them again.</summary>
-    private sealed class Sighting(Trait[] traits)
-    {
-        public Trait[] Traits => traits;
-
-        public long Count { get; set; }
-
-        public required CallPoint Point { get; set; }
-
-        public CallPoint? Previous { get; set; }
-
-        public required ScenarioCase Way { get; set; }
-
-        public long Faults { get; set; }
-    }
-}
-
-/// <summary>The place of a fault, seen from an interesting call.</summary>
-internal enum CallSide
-{
-    Before,
-    After,
-
-    /// <summary>Before the code that led to the call. Only a repetition of the run can aim there.</summary>
-    AfterPrevious,
 }

@@ -42,25 +42,32 @@ internal sealed class CallPoint
     /// <summary>Whether another instance can take over the service's partitions.</summary>
     public bool SharesGroup { get; }
 
-    /// <summary>Returns how often a fault should be tried here, relative to others; 0 for never.</summary>
+    /// <summary>Returns how soon a fault should be tried here, relative to others; 0 for never.</summary>
     public double WeightOf(CallEffect effect, bool isAfter, ClusterFaults allowed)
     {
         var isSending = !isAfter && _kind is not (ServiceCallKind.NextConsume or ServiceCallKind.StoreOffset);
         var (group, weight) = effect switch
         {
-            CallEffect.Kill => (ClusterFaults.Services, 4),
-            CallEffect.Hang => (ClusterFaults.Services, 2),
-            CallEffect.Freeze => (ClusterFaults.Services, SharesGroup ? 6 : 1),
-            CallEffect.Rebalance => (ClusterFaults.Services, !_hasGroup ? 0 : SharesGroup ? 2 : 1.5),
-            CallEffect.CutOff => (ClusterFaults.Network, SharesGroup || isSending ? 2 : 0),
-            CallEffect.LoseResponse => (ClusterFaults.Network, _mayLoseResponse ? 4 : 0),
-            CallEffect.Delay => (ClusterFaults.Network, 2),
-            _ => (ClusterFaults.Brokers, 2),
+            CallEffect.Kill => (ClusterFaults.Services, 8),
+            CallEffect.Hang => (ClusterFaults.Services, 3),
+            CallEffect.Freeze => (ClusterFaults.Services, SharesGroup ? 2 : 1),
+            CallEffect.Rebalance => (ClusterFaults.Services, _hasGroup ? 2 : 0),
+            CallEffect.CutOff => (ClusterFaults.Network, isSending ? 2 : SharesGroup ? 1 : 0),
+            CallEffect.LoseResponse => (ClusterFaults.Network, _mayLoseResponse ? 6 : 0),
+            CallEffect.Delay => (ClusterFaults.Network, 3),
+            CallEffect.Refuse => (ClusterFaults.Brokers, 2),
+            _ => (ClusterFaults.Clocks, _kind is ServiceCallKind.Consume or ServiceCallKind.HttpServe ? 1 : 0),
         };
         return allowed.HasFlag(group) && AtCall.Fits(effect, isAfter, _kind, _node == AtCall.TestNode)
             ? weight
             : 0;
     }
+
+    /// <summary>
+    /// Returns how fast tries lower the interest in a fault. The outcome of a takeover depends on the other
+    /// instance and on the inputs, so it deserves more tries than a kill.
+    /// </summary>
+    public double WearOf(CallEffect effect) => effect == CallEffect.Freeze && SharesGroup ? 0.2 : 1.5;
 
     public AtCall Draw(CallEffect effect, bool isAfter, Prng random) =>
         new(_node, effect, isAfter, _kind, _target, _nth, Math.Min(LengthMs(effect, random), _lengthMsMax));
@@ -74,6 +81,7 @@ internal sealed class CallPoint
             CallEffect.Hang => AutoCommitMs + random.Between(500, 6_000),
             CallEffect.Rebalance => (2 * _heartbeatMs) + random.Between(500, 4_000),
             CallEffect.Refuse => 0,
+            CallEffect.ClockAhead => random.Between(1_000, 120_000),
             CallEffect.LoseResponse when _kind is ServiceCallKind.Http or ServiceCallKind.Fake => 0,
             CallEffect.LoseResponse when random.Chance(1, 3) => 100,
             _ => random.Chance(SharesGroup ? 7 : 4, 8) ? pastSession : random.Between(1_000, 12_000),

@@ -19,7 +19,8 @@ internal sealed class RareCallAimer : IAimer
     private const int Resolution = 1_000_000;
     private const int FlakyOneIn = 8;
 
-    private readonly Dictionary<ServiceHost, CallPoint> _previous = [];
+    private readonly Dictionary<ServiceHost, CallSighting> _previous = [];
+    private readonly Dictionary<ServiceCall, CallSighting> _seen = [];
     private readonly CallCoverage _coverage;
     private readonly Prng _random;
     private readonly double _scale;
@@ -40,24 +41,23 @@ internal sealed class RareCallAimer : IAimer
 
     public void Observe(ServiceCall call)
     {
-        var (point, hits) = (new CallPoint(call), call.Host.Run.Aimed.Hits);
+        var hits = call.Host.Run.Aimed.Hits;
         if (_way.Aimed.Count != hits.Count)
         {
             _way = _way with { Aimed = hits.ConvertAll(static hit => hit.Fault) };
         }
-        _coverage.See(call, point, _previous.GetValueOrDefault(call.Host), _way);
-        _previous[call.Host] = point;
+        _previous[call.Host] = _seen[call] = _coverage.See(call, _previous.GetValueOrDefault(call.Host), _way);
     }
 
     public AtCall? Choose(ServiceCall call, bool isAfter)
     {
-        if (call.Host.Run.Aimed.Hits.Count >= FaultsMax)
+        if (call.Host.Run.Aimed.Hits.Count >= FaultsMax || !_seen.TryGetValue(call, out var seen))
         {
             return null;
         }
-        var (point, side) = (new CallPoint(call), isAfter ? CallSide.After : CallSide.Before);
+        var (point, side) = (seen.Point, isAfter ? CallSide.After : CallSide.Before);
         var chances = CallPoint.Effects
-            .Select(effect => _scale * _coverage.InterestOf(call.Situation, point, side, effect))
+            .Select(effect => _scale * _coverage.InterestOf(seen, side, effect))
             .ToList();
         var drawn = Math.Max(chances.Sum() / ChanceMax, 1) * _random.Below(Resolution) / Resolution;
         foreach (var (effect, chance) in CallPoint.Effects.Zip(chances))
@@ -65,8 +65,7 @@ internal sealed class RareCallAimer : IAimer
             drawn -= chance;
             if (drawn < 0)
             {
-                _coverage.OnTried(call.Situation, side, effect);
-                return point.Draw(effect, isAfter, _random);
+                return seen.Try(side, effect, _random);
             }
         }
         var flaw = _random.Chance(1, 2) ? CallEffect.Delay : CallEffect.LoseResponse;

@@ -20,6 +20,7 @@ internal static class FaultWords
             CallEffect.Freeze => $"{name} froze for {time} {side} it {call}",
             CallEffect.Rebalance => $"another member joined the group for {time}, {side} {name} {call}",
             CallEffect.CutOff => $"{name} lost its network for {time} {side} it {call}",
+            CallEffect.ClockAhead => $"the clock of {name} jumped {time} ahead {side} it {call}",
             CallEffect.Delay => $"the network added a delay of {time} when {name} {call}",
             CallEffect.Refuse => $"a broker refused one request with a retriable error when {name} {call}",
             _ when fault.ForMs == 0 => $"the response was lost when {name} {call}",

@@ -67,7 +67,7 @@ internal sealed class ServiceProcess : IWork
     /// <summary>What rewritten code finds in this process.</summary>
     public ProgramProcess? Program { get; set; }
 
-    /// <summary>The branches that a program's own code has taken since <see cref="TakePath"/>.</summary>
+    /// <summary>The branches that a program's own code has taken since its last call.</summary>
     public HashSet<int> Branches { get; } = [];
 
     public string Name { get; }
@@ -100,15 +100,6 @@ internal sealed class ServiceProcess : IWork
 
     /// <summary>Queues a task of the service. A null body stands for an item in the thread pool.</summary>
     public Fiber SpawnTask(Action? body) => Queue(new Fiber(this, body) { IsTask = true });
-
-    /// <summary>Returns a hash of the branches taken since the last call; 0 if there are none.</summary>
-    public ulong TakePath()
-    {
-        var path = Branches.Aggregate(
-            0UL, static (all, one) => all ^ StableHash.Finish(StableHash.Add(StableHash.Seed, one)));
-        Branches.Clear();
-        return path;
-    }
 
     /// <summary>Called on a fiber. Returns when the machine runs again, and never after a crash.</summary>
     public void GiveWay()

@@ -1,0 +1,78 @@
+using System;
+using Testbed.Foundation;
+using Testbed.Sim.Faults;
+
+namespace Testbed.Testing.Simulation;
+
+/// <summary>A property that calls can share, such as their topic or a branch that led to them.</summary>
+/// <param name="weight">How much a trait of this kind says about the code around a call, up to 1.</param>
+/// <param name="frequency">How often the trait was seen.</param>
+internal sealed class CallTrait(double weight, TraitFrequency frequency)
+{
+    private const int SideCount = 3;
+    private const double DisturbedShare = 0.25;    // a trait seen only after faults is mostly their echo
+
+    private readonly int[] _tries = new int[CallPoint.Effects.Count * SideCount];
+
+    public double Weight { get; set; } = weight;
+
+    public TraitFrequency Frequency => frequency;
+
+    /// <summary>The call with this trait that came after the fewest faults.</summary>
+    public CallSighting? Example { get; set; }
+
+    public void OnTried(CallSide side, CallEffect effect) => _tries[IndexOf(side, effect)]++;
+
+    /// <summary>
+    /// Rates a fault at one call with this trait. All calls of a common trait together rate a little lower
+    /// than the one call of a rare trait. Uses only operations with equal results on all processors.
+    /// </summary>
+    public double InterestOf(CallSide side, CallEffect effect, double wearPerTry, int runCount)
+    {
+        var perRun = Math.Max((double)frequency.Count / runCount, 1);
+        var wear = 1 + (wearPerTry * _tries[IndexOf(side, effect)]);
+        return Weight * (frequency.IsUndisturbed ? 1 : DisturbedShare)
+            / (wear * wear * perRun * Math.Sqrt(Math.Sqrt(perRun)));
+    }
+
+    private static int IndexOf(CallSide side, CallEffect effect) => ((int)effect * SideCount) + (int)side;
+}
+
+/// <summary>Counts the calls with a trait over all runs.</summary>
+internal sealed class TraitFrequency
+{
+    public long Count { get; private set; }
+
+    /// <summary>True if the trait was seen before the first fault of a run.</summary>
+    public bool IsUndisturbed { get; private set; }
+
+    public void Add(bool isUndisturbed) => (Count, IsUndisturbed) = (Count + 1, IsUndisturbed || isUndisturbed);
+}
+
+/// <summary>One call of a run, and how to reach it again.</summary>
+/// <param name="Point">The call.</param>
+/// <param name="Previous">The call before it in the same process, if any.</param>
+/// <param name="Way">The run, with the aimed faults that came before the call.</param>
+/// <param name="Faults">The number of all faults before the call.</param>
+/// <param name="Traits">The traits of the call.</param>
+/// <param name="Branches">The rarest branch before this call, and before each of the last calls.</param>
+internal sealed record CallSighting(
+    CallPoint Point, CallPoint? Previous, ScenarioCase Way, long Faults, CallTrait[] Traits, int?[] Branches)
+{
+    /// <summary>Draws a fault, and counts it as tried.</summary>
+    public AtCall Try(CallSide side, CallEffect effect, Prng random)
+    {
+        Array.ForEach(Traits, trait => trait.OnTried(side, effect));
+        return (side == CallSide.AfterPrevious ? Previous! : Point).Draw(effect, side != CallSide.Before, random);
+    }
+}
+
+/// <summary>The place of a fault, seen from an interesting call.</summary>
+internal enum CallSide
+{
+    Before,
+    After,
+
+    /// <summary>Before the code that led to the call. Only a repetition of the run can aim there.</summary>
+    AfterPrevious,
+}
