@@ -124,7 +124,8 @@ function fillHeader({ recording }) {
     const { run, violation } = recording;
     const by = violation && (run.story?.names[violation.node]
         ?? (violation.node >= 0 ? `node ${violation.node}` : run.story ? 'the test' : 'the world'));
-    const [broken, held] = run.story ? ['Test failed', 'Test passed'] : ['Broken promise', 'Every promise held'];
+    const [broken, held] =
+        run.story ? ['Test failed', 'Test passed'] : ['Broken promise', 'Every promise held'];
     document.getElementById('verdict').textContent = violation ? broken : held;
     document.getElementById('to-violation').textContent = broken;
     document.getElementById('verdict').className = violation ? 'broken' : 'held';

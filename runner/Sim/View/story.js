@@ -20,7 +20,8 @@ class Story {
         this.choice = element('select', { 'aria-label': 'Lines', change: () => this.list(this.choice.value) },
             element('option', { value: 'story' }, 'The story in short'),
             element('option', { value: 'all' }, 'All calls and faults'),
-            [...records].map(([value, content]) => element('option', { value }, `Follow ${value}: ${content}`)));
+            [...records].map(([value, content]) =>
+                element('option', { value }, `Follow ${value}: ${content}`)));
         this.rows = element('ul');
         place.append(element('header', {}, element('h2', {}, 'What happened'), this.choice), this.rows);
         place.hidden = false;

@@ -92,7 +92,8 @@ public sealed class AimedFaultTests
     [InlineData("kill,1000,before,http,in,1,1", "not possible before its call")]
     [InlineData("refuse,101,after,produce,in,1,1", "not possible after its call")]
     public void An_impossible_fault_is_refused(string fault, string words) => Assert.Contains(
-        words, Record.Exception(() => LambdaSearch.Passes(LambdaSearch.With(fault), static _ => { }))?.Message);
+        words,
+        Record.Exception(() => LambdaSearch.Passes(LambdaSearch.With(fault), static _ => { }))?.Message);
 
     /// <summary>The hashes are those of the plan files that the first release wrote.</summary>
     [Theory]

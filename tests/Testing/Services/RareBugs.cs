@@ -59,7 +59,8 @@ internal sealed class RareBugs(bool hasBug = true)
             else
             {
                 FakeCall.Run(
-                    "database", $"settled order {order}", () => payments.AddRange(paid.Add(order) ? [order] : []));
+                    "database", $"settled order {order}",
+                    () => payments.AddRange(paid.Add(order) ? [order] : []));
             }
             commit();
             return Task.CompletedTask;

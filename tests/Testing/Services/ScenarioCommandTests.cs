@@ -60,7 +60,8 @@ public sealed class ScenarioCommandTests : IDisposable
         await Testbed(1, "explore", plan, "--assembly", Tests, "--runs", "1");
         await Testbed(0, "sim", "shrink", plan, "--assembly", Tests, "-o", "small.json", "--runs-max", "15");
         await Testbed(0, "sim", "show", "small.json", "--assembly", Tests);
-        var packed = (await File.ReadAllTextAsync(In("small.html"))).Split("id=\"recording\">")[1].Split('<')[0];
+        var packed =
+            (await File.ReadAllTextAsync(In("small.html"))).Split("id=\"recording\">")[1].Split('<')[0];
         using var page =
             new GZipStream(new MemoryStream(Convert.FromBase64String(packed)), CompressionMode.Decompress);
         var story = (await JsonNode.ParseAsync(page))!["story"]!;

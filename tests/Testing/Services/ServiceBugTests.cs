@@ -46,8 +46,8 @@ public sealed class ServiceBugTests(ITestOutputHelper output)
     {
         var settings = new ScenarioSettings { MaxTest = 30, Faults = faults, ShrinkRunsMax = 0 };
         var runs = Enumerable.Range(1, 10)
-            .Select(search => Scenario(name, hasBug: true, settings with { FirstSeed = 1_000 * (ulong)search }))
-            .Select(static scenario => Record.Exception(scenario.Check)?.Message.Split("\nRun ")[1].Split(' ')[0])
+            .Select(one => Scenario(name, hasBug: true, settings with { FirstSeed = 1_000 * (ulong)one }))
+            .Select(static one => Record.Exception(one.Check)?.Message.Split("\nRun ")[1].Split(' ')[0])
             .ToList();
         output.WriteLine($"{name} was found in the runs {string.Join(' ', runs.Select(run => run ?? "-"))}");
         Assert.InRange(runs.Count(static run => run is not null), 9, 10);

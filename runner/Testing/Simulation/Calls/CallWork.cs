@@ -14,6 +14,7 @@ internal sealed class CallWork(ScenarioRun run)
 {
     private const int RepeatsMax = 3;    // further equal calls are polling
     private const long ShortCallMs = 1_000;
+    private const long StartMs = 30_000;    // a working program that has no consumer by then may need none
 
     private readonly List<ServiceCall> _open = [];
     private readonly Dictionary<(int Node, string Words, string Result), int> _repeats = [];
@@ -65,9 +66,13 @@ internal sealed class CallWork(ScenarioRun run)
         }
     }
 
-    private bool IsStarting(ServiceHost host) =>
-        run.World.Now.MsSince(host.Calls.StartedAt) < QuietCheck.DoubtMs
-        && (host.Calls.PollerCount < _pollers.GetValueOrDefault(host.Name)
+    private bool IsStarting(ServiceHost host)
+    {
+        var (calls, isProgram) = (host.Calls, host.Process.Program?.Entry is not null);
+        var isLikely = calls.PollerCount < _pollers.GetValueOrDefault(host.Name)
             || !_readTopics.IsSupersetOf(_inputTopics)
-            || (host.Process.Program?.Entry is not null && !host.Calls.HasCalled));
+            || (isProgram && !calls.HasCalled);
+        var limitMs = isLikely ? QuietCheck.DoubtMs : isProgram && calls.PollerCount == 0 ? StartMs : 0;
+        return run.World.Now.MsSince(calls.StartedAt) < limitMs;
+    }
 }

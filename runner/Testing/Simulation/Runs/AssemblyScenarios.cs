@@ -17,7 +17,7 @@ internal sealed class AssemblyScenarios(Assembly assembly) : IScenarioSource
 {
     public IPlanRun Prepare(Plan plan, IEventChoice? choice) => Find(plan).Prepare(plan, choice);
 
-    /// <summary>Fewer inputs mean fewer calls, so each step is also tried with earlier aimed faults.</summary>
+    /// <summary>Fewer inputs mean fewer calls, so each step is also tried with earlier faults.</summary>
     public IEnumerable<Plan> SimplerInputs(Plan plan)
     {
         var (inputs, scenario) = (Find(plan).Inputs, plan.Scenario!);

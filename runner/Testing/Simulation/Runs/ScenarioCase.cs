@@ -36,8 +36,8 @@ internal sealed record ScenarioCase(ulong Seed, int Machines, string Inputs)
     {
         try
         {
-            if (text.Trim().Split(':')
-                is not [var seed, var machines, ("o" or "t") and var order, var faults, var inputs, .. var rest])
+            if (text.Trim().Split(':') is not
+                [var seed, var machines, ("o" or "t") and var order, var faults, var inputs, .. var rest])
             {
                 throw new FormatException();
             }

@@ -76,7 +76,8 @@ internal sealed class ScenarioInputs
         var values = Generate(seed, recipe);
         return values.SelectMany((value, index) =>
         {
-            var cuts = Cuts(value).SelectMany(static (count, step) => step == 0 ? [0] : new[] { step, -count });
+            var cuts = Cuts(value)
+                .SelectMany(static (count, step) => step == 0 ? [0] : new[] { step, -count });
             var repeats = RepeatsIn(value);
             var steps = Simpler(index, values).Index().Where(one => RepeatsIn(one.Item) <= repeats);
             return cuts.Union(steps.Select(static one => one.Index))

@@ -40,7 +40,8 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         (_test, _machineCount) = (test, plan.Scenario!.Machines);
         HealsAt = new Instant(0).PlusMs(plan.DurationMs);
         _shufflesTasks = plan.Scenario.ShufflesTasks;
-        (Aimed, Journal, Work) = (new AimedFaults(this, plan), new RunJournal(this, plan), new CallWork(this));
+        (Aimed, Journal, Work) =
+            (new AimedFaults(this, plan), new RunJournal(this, plan), new CallWork(this));
         World.Trace.AddOracle(Journal);
     }
 
@@ -117,7 +118,7 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
         return World.Report();
     }
 
-    /// <summary>Returns the run's only object of a type. A disposable one is disposed after the run.</summary>
+    /// <summary>Returns the run's only object of a type. It is disposed after the run.</summary>
     public T Part<T>(Func<T> create)
         where T : class
     {
@@ -142,8 +143,8 @@ internal sealed class ScenarioRun : IPlanRun, ITellingRun
             var limit = Instant.Max(_testWakesAt, HealsAt).PlusMs(2 * PatienceMs);
             if (World.Now >= limit)
             {
-                var words = $"the test has awaited tasks for {2 * PatienceMs / 60_000} minutes after the last "
-                    + "fault. If it should wait that long, use RunFor";
+                var words = $"the test has awaited tasks for {2 * PatienceMs / 60_000} minutes after the "
+                    + "last fault. If it should wait that long, use RunFor";
                 World.Fail(new BrokenPromise(ScenarioPromises.Finishes, words), NodeId.None);
             }
             World.RunWhile(() => !isDone, Instant.Min(limit, _until));

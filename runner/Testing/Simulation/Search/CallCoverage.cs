@@ -15,14 +15,17 @@ internal sealed class CallCoverage(ClusterFaults allowed)
     private const int TraitsMax = 1_000;    // of each kind; bounds the memory
     private const int RecentRuns = 3;
 
-    /// <summary>For the hashes of <see cref="CallSituation"/>. Mere timing also varies the later ones.</summary>
+    /// <summary>For the hashes of <see cref="CallSituation"/>. Mere timing varies the later ones.</summary>
     private static readonly double[] SituationWeights = [1, 0.6, 0.6, 0.15];
 
     /// <summary>For the first, second and third call after a branch.</summary>
     private static readonly double[] BranchWeights = [1, 0.4, 0.2];
 
     private readonly OrderedDictionary<long, CallTrait>[] _traits =
-        [.. SituationWeights.Concat(BranchWeights).Select(static _ => new OrderedDictionary<long, CallTrait>())];
+    [
+        .. SituationWeights.Concat(BranchWeights)
+            .Select(static _ => new OrderedDictionary<long, CallTrait>()),
+    ];
 
     private readonly Dictionary<int, TraitFrequency> _branches = [];
     private readonly OrderedDictionary<long, CallShapes> _shapes = [];    // by target
@@ -34,7 +37,7 @@ internal sealed class CallCoverage(ClusterFaults allowed)
     /// <summary>The session timeout of a group that has several instances; null if there is none.</summary>
     public long? SharedSessionMs { get; private set; }
 
-    /// <summary>Counts a new run. Returns the sum of the interests that a recent run would offer now.</summary>
+    /// <summary>Counts a new run. Returns the total interest that a recent run would offer now.</summary>
     public double BeginRun()
     {
         var totals = _recent.ConvertAll(calls => calls.Sum(seen => CallPoint.Effects.Sum(effect =>
@@ -66,9 +69,9 @@ internal sealed class CallCoverage(ClusterFaults allowed)
         var code = branches.Select((branch, distance) => branch is { } id
             ? Find(SituationWeights.Length + distance, id, BranchWeights[distance], _branches[id])
             : null);
-        var seen = new CallSighting(
-            new CallPoint(call), previous?.Point, way, faults, [.. situation, .. code.OfType<CallTrait>()], branches);
-        Array.ForEach(seen.Traits, trait => trait.Example = trait.Example?.Faults < faults ? trait.Example : seen);
+        CallTrait[] traits = [.. situation, .. code.OfType<CallTrait>()];
+        var seen = new CallSighting(new CallPoint(call), previous?.Point, way, faults, traits, branches);
+        Array.ForEach(traits, trait => trait.Example = trait.Example?.Faults < faults ? trait.Example : seen);
         SharedSessionMs = seen.Point.SharesGroup ? seen.Point.SessionMs : SharedSessionMs;
         _recent[0].Add(seen);
         return seen;
@@ -76,7 +79,8 @@ internal sealed class CallCoverage(ClusterFaults allowed)
 
     public double InterestOf(CallSighting seen, CallSide side, CallEffect effect)
     {
-        var point = side != CallSide.AfterPrevious ? seen.Point : effect == CallEffect.Kill ? seen.Previous : null;
+        var point = side != CallSide.AfterPrevious ? seen.Point
+            : effect == CallEffect.Kill ? seen.Previous : null;
         var (weight, best) = (point?.WeightOf(effect, side != CallSide.Before, allowed) ?? 0, 0.0);
         foreach (var trait in weight > 0 ? seen.Traits : [])
         {
@@ -102,10 +106,11 @@ internal sealed class CallCoverage(ClusterFaults allowed)
         {
             return null;
         }
-        return best.Seen.Way with { Aimed = [.. best.Seen.Way.Aimed, best.Seen.Try(best.Side, best.Effect, random)] };
+        var way = best.Seen.Way;
+        return way with { Aimed = [.. way.Aimed, best.Seen.Try(best.Side, best.Effect, random)] };
     }
 
-    /// <summary>Counts the branches, and returns the one that was seen least; null if there is none.</summary>
+    /// <summary>Counts the branches, and returns the rarest; null if there is none.</summary>
     private int? Rarest(int[] branches, bool isUndisturbed)
     {
         foreach (var id in branches)

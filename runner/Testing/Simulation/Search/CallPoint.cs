@@ -27,7 +27,8 @@ internal sealed class CallPoint
         var group = call.Host.Calls.Consumers.Find(static one => one.HasJoined)?.Group;
         (_node, _kind, _target, _nth) = (call.Node, call.Kind, call.Target, call.Nth);
         (_mayLoseResponse, _hasGroup) = (call.MayLoseResponse, group is not null);
-        (SessionMs, _heartbeatMs) = (group?.SessionTimeoutMs ?? DefaultSessionMs, group?.HeartbeatIntervalMs ?? 0);
+        SessionMs = group?.SessionTimeoutMs ?? DefaultSessionMs;
+        _heartbeatMs = group?.HeartbeatIntervalMs ?? 0;
         SharesGroup = run.Services.Any(other => other.Host is { } host && host != call.Host
             && host.Calls.Consumers.Exists(one => one.Group.GroupId == group?.GroupId));
         _lengthMsMax = run.Aimed.IsAwaited
@@ -46,6 +47,7 @@ internal sealed class CallPoint
     public double WeightOf(CallEffect effect, bool isAfter, ClusterFaults allowed)
     {
         var isSending = !isAfter && _kind is not (ServiceCallKind.NextConsume or ServiceCallKind.StoreOffset);
+        var isInput = _kind is ServiceCallKind.Consume or ServiceCallKind.HttpServe;
         var (group, weight) = effect switch
         {
             CallEffect.Kill => (ClusterFaults.Services, 8),
@@ -56,7 +58,7 @@ internal sealed class CallPoint
             CallEffect.LoseResponse => (ClusterFaults.Network, _mayLoseResponse ? 6 : 0),
             CallEffect.Delay => (ClusterFaults.Network, 3),
             CallEffect.Refuse => (ClusterFaults.Brokers, 2),
-            _ => (ClusterFaults.Clocks, _kind is ServiceCallKind.Consume or ServiceCallKind.HttpServe ? 1 : 0),
+            _ => (ClusterFaults.Clocks, isInput ? 1 : 0),
         };
         return allowed.HasFlag(group) && AtCall.Fits(effect, isAfter, _kind, _node == AtCall.TestNode)
             ? weight
@@ -64,10 +66,15 @@ internal sealed class CallPoint
     }
 
     /// <summary>
-    /// Returns how fast tries lower the interest in a fault. The outcome of a takeover depends on the other
-    /// instance and on the inputs, so it deserves more tries than a kill.
+    /// Returns how fast tries lower the interest in a fault. The outcome of a takeover or a retry depends on
+    /// what else goes on, so they deserve more tries than a kill.
     /// </summary>
-    public double WearOf(CallEffect effect) => effect == CallEffect.Freeze && SharesGroup ? 0.2 : 1.5;
+    public double WearOf(CallEffect effect) => effect switch
+    {
+        CallEffect.Freeze when SharesGroup => 0.2,
+        CallEffect.Refuse or CallEffect.Rebalance => 0.7,
+        _ => 1.5,
+    };
 
     public AtCall Draw(CallEffect effect, bool isAfter, Prng random) =>
         new(_node, effect, isAfter, _kind, _target, _nth, Math.Min(LengthMs(effect, random), _lengthMsMax));

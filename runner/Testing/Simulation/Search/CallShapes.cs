@@ -26,8 +26,10 @@ internal sealed class CallShapes
         }
 
         // Binary data is shown in hexadecimal, whose letters are digits too.
-        var words = $"{call.Words} {call.Cause?.Content}".Split(' ').Where(static one => one is not ['0', 'x', ..]);
+        var words = $"{call.Words} {call.Cause?.Content}".Split(' ')
+            .Where(static one => one is not ['0', 'x', ..]);
         var shape = string.Concat(words.SelectMany(static word => word.Where(char.IsLetter)));
-        return _traits[shape] = _traits.GetValueOrDefault(shape) ?? new CallTrait(Weight, new TraitFrequency());
+        return _traits[shape] =
+            _traits.GetValueOrDefault(shape) ?? new CallTrait(Weight, new TraitFrequency());
     }
 }

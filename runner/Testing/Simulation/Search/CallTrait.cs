@@ -46,7 +46,8 @@ internal sealed class TraitFrequency
     /// <summary>True if the trait was seen before the first fault of a run.</summary>
     public bool IsUndisturbed { get; private set; }
 
-    public void Add(bool isUndisturbed) => (Count, IsUndisturbed) = (Count + 1, IsUndisturbed || isUndisturbed);
+    public void Add(bool isUndisturbed) =>
+        (Count, IsUndisturbed) = (Count + 1, IsUndisturbed || isUndisturbed);
 }
 
 /// <summary>One call of a run, and how to reach it again.</summary>
@@ -63,7 +64,8 @@ internal sealed record CallSighting(
     public AtCall Try(CallSide side, CallEffect effect, Prng random)
     {
         Array.ForEach(Traits, trait => trait.OnTried(side, effect));
-        return (side == CallSide.AfterPrevious ? Previous! : Point).Draw(effect, side != CallSide.Before, random);
+        return (side == CallSide.AfterPrevious ? Previous! : Point)
+            .Draw(effect, side != CallSide.Before, random);
     }
 }
 

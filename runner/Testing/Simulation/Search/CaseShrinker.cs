@@ -17,7 +17,8 @@ internal sealed class CaseShrinker(ClusterScenario scenario, Trial failed)
     {
         Case = failed.Case with
         {
-            Faults = [.. failed.Plan.Faults.Where(static one => one is not AtCall).Select(static one => one.Id)],
+            Faults =
+                [.. failed.Plan.Faults.Where(static one => one is not AtCall).Select(static one => one.Id)],
             MayReorder = failed.Plan.Order is not null,
         },
     };

@@ -46,7 +46,8 @@ internal sealed class RareCallAimer : IAimer
         {
             _way = _way with { Aimed = hits.ConvertAll(static hit => hit.Fault) };
         }
-        _previous[call.Host] = _seen[call] = _coverage.See(call, _previous.GetValueOrDefault(call.Host), _way);
+        _previous[call.Host] = _seen[call] =
+            _coverage.See(call, _previous.GetValueOrDefault(call.Host), _way);
     }
 
     public AtCall? Choose(ServiceCall call, bool isAfter)

@@ -17,7 +17,8 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
         var (one, plan, run) = failed;
         var path = Path.GetFullPath(Path.Combine("failures", $"{scenario.Name}-{one.Seed}.json"));
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        File.WriteAllText(path, PlanText.Write(plan with { Outcome = PlanOutcome.Of(run.World, "the test") }));
+        File.WriteAllText(
+            path, PlanText.Write(plan with { Outcome = PlanOutcome.Of(run.World, "the test") }));
         string[] facts =
         [
             CallWords.Count(plan.Nodes.Count, "broker"),
@@ -25,15 +26,16 @@ internal sealed class FailureReport(ClusterScenario scenario, Trial failed)
             .. one.ShufflesTasks ? ["tasks in random order"] : Enumerable.Empty<string>(),
         ];
         var promise = run.World.Violation!.Promise;
-        var text = new StringBuilder(
-            $"{promise.Words}\n\n{headline} Seed {plan.Seed}, {CallWords.List(facts)}. Verdict: {promise.Id}.\n");
+        var text = new StringBuilder($"{promise.Words}\n\n{headline} "
+            + $"Seed {plan.Seed}, {CallWords.List(facts)}. Verdict: {promise.Id}.\n");
         Section(text, "What happened", new RunStory(run).Lines.Select(static line => $"{line}"));
         Section(text, "Inputs", scenario.Inputs.Describe(one.Seed, one.Inputs));
         Section(text, "Last log lines", run.Lines);
         Section(text, "Warning", warnings);
         Section(text, "Repeat it", [$"[ClusterProperty({KeptSettings()}Replay = \"{one}\")]"]);
         Section(
-            text, "See its timeline", [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);
+            text, "See its timeline",
+            [$"testbed sim show \"{path}\" --assembly \"{scenario.AssemblyPath}\""]);
         return text.ToString();
     }
 

@@ -35,7 +35,8 @@ internal sealed class RunStory
             .Select(static one => one.Key)
             .ToHashSet();
         var ending = run.World.Violation is null ? "the run ended" : "the test failed";
-        ending += _unread.Count > 0 ? $"; no service had read {CallWords.List(_unread.Distinct())} again" : "";
+        ending +=
+            _unread.Count > 0 ? $"; no service had read {CallWords.List(_unread.Distinct())} again" : "";
         Lines = [.. _all.Where(told.Contains), new JournalEntry(run.World.Now, -1, EntryKind.End, ending)];
         Turn = turns.FirstOrDefault() ?? Lines[Math.Max(Lines.Count - 2, 0)];
     }
