@@ -97,6 +97,7 @@ internal sealed class RuntimeWatcher : EventListener
             }
         };
         CatchPoolExceptions();
+        CoverageTrackers.StartAll();
 
         // The pool notices a new listener only when it next runs work.
         var watcher = new RuntimeWatcher();
