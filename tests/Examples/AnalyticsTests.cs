@@ -10,7 +10,10 @@ namespace Testbed.Tests.Examples;
 /// <summary>Stream processing with Streamiz, exactly once.</summary>
 public sealed class AnalyticsTests
 {
-    [ClusterProperty(MaxTest = 4, EndSize = 20)]
+    // Streamiz times its commits by the wall clock. After a jump back, it commits nothing for that long.
+    private const ClusterFaults Faults = ClusterFaults.All & ~ClusterFaults.Clocks;
+
+    [ClusterProperty(MaxTest = 4, EndSize = 20, Faults = Faults)]
     public void Each_word_is_counted_once(SimulatedCluster cluster, Distinct<int> ids)
     {
         var lines = ids.Select(id => $"line-{id} of page-{id % 3}").ToList();
@@ -25,7 +28,7 @@ public sealed class AnalyticsTests
         Assert.Equal(lines.SelectMany(line => line.Split(' ')).CountBy(word => word).ToDictionary(), counts);
     }
 
-    [ClusterProperty(MaxTest = 4, EndSize = 20)]
+    [ClusterProperty(MaxTest = 4, EndSize = 20, Faults = Faults)]
     public void A_purchase_is_joined_once_with_a_recent_click(SimulatedCluster cluster, Distinct<int> users)
     {
         var start = cluster.UtcNow;
