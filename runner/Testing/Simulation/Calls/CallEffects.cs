@@ -72,7 +72,7 @@ internal sealed class CallEffects : IMessageWatcher
                 call.DelayMs = fault.ForMs;
                 break;
             case CallEffect.LoseResponse when RequestOf(call.Kind) is { } api:
-                _losses.Add(new Loss(fault, api, World.Now.PlusMs(RequestWaitMs)));
+                _losses.Add(new Loss(fault, call, api, World.Now.PlusMs(RequestWaitMs)));
                 break;
             default:
                 call.LosesResponse = true;
@@ -93,6 +93,7 @@ internal sealed class CallEffects : IMessageWatcher
             else if (loss.Request == message.RequestNumber)
             {
                 var (broker, client, forMs) = (message.From, message.To, loss.Fault.ForMs);
+                loss.Call.NeedsRetry = true;
                 world.Network.HoldSending(world.Now.PlusMs(forMs + RequestWaitMs));
                 After(forMs, () => world.Network.ResetConnections(client, broker));
                 CutOff(client.Value, forMs);
@@ -151,7 +152,7 @@ internal sealed class CallEffects : IMessageWatcher
         World.At(World.Now.PlusMs(ms), step);
     }
 
-    private sealed record Loss(AtCall Fault, ApiKey Api, Instant Until)
+    private sealed record Loss(AtCall Fault, ServiceCall Call, ApiKey Api, Instant Until)
     {
         /// <summary>The number of the request's message, once it is sent.</summary>
         public long? Request { get; set; }

@@ -51,6 +51,9 @@ internal sealed class ServiceCall(ServiceHost host, ServiceCallKind kind, string
     /// <summary>True if the call must take effect, and then fail without a response.</summary>
     public bool LosesResponse { get; set; }
 
+    /// <summary>True once the network has lost a broker's response to the call.</summary>
+    public bool NeedsRetry { get; set; }
+
     /// <summary>The time by which an HTTP call must be delayed.</summary>
     public long DelayMs { get; set; }
 

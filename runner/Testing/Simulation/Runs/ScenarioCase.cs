@@ -52,7 +52,7 @@ internal sealed record ScenarioCase(ulong Seed, int Machines, string Inputs)
         catch (Exception error) when (error is FormatException or OverflowException)
         {
             throw new ArgumentException(
-                $"Replay = \"{text}\" is not a text that a failure has printed.", nameof(text));
+                $"Replay = \"{text}\" is not a text that a failure has printed.", nameof(text), error);
         }
     }
 

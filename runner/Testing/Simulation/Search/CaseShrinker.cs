@@ -11,6 +11,8 @@ namespace Testbed.Testing.Simulation;
 /// </summary>
 internal sealed class CaseShrinker(ClusterScenario scenario, Trial failed)
 {
+    private const long ShortMs = 100;
+
     private readonly HashSet<string> _tried = [];
     private readonly string? _key = failed.Key;
     private Trial _smallest = failed with
@@ -47,6 +49,9 @@ internal sealed class CaseShrinker(ClusterScenario scenario, Trial failed)
                 || (one.Aimed.Count > 0 && (Try(one, Match.SameRecord) || Try(one, Match.SameSituation)))))
             {
             }
+            while (MilderFaults().Any(one => Try(one, Match.SameNumber)))
+            {
+            }
             var match = Enum.GetValues<Match>().First(
                 one => one == Match.SameNumber || (Case.Aimed.Count > 0 && Try(Case, one)));
             while (scenario.Inputs.Simpler(Case.Seed, Case.Inputs).TakeWhile(_ => MayTry)
@@ -74,6 +79,14 @@ internal sealed class CaseShrinker(ClusterScenario scenario, Trial failed)
         ];
         return all.Where(other => $"{other}" != $"{one}");
     }
+
+    /// <summary>A short fault has fewer side effects to tell, and a kill is simpler than a hang.</summary>
+    private IEnumerable<ScenarioCase> MilderFaults() =>
+        from fault in Case.Aimed
+        where fault is { ForMs: > ShortMs, Effect: not CallEffect.Kill }
+        let effect = fault.Effect == CallEffect.Hang ? CallEffect.Kill : fault.Effect
+        let milder = fault with { Effect = effect, ForMs = ShortMs }
+        select Case with { Aimed = [.. Case.Aimed.Select(one => one == fault ? milder : one)] };
 
     private bool Try(ScenarioCase one, Match match)
     {

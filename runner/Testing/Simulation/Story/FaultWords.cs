@@ -24,7 +24,7 @@ internal static class FaultWords
             CallEffect.Delay => $"the network added a delay of {time} when {name} {call}",
             CallEffect.Refuse => $"a broker refused one request with a retriable error when {name} {call}",
             _ when fault.ForMs == 0 => $"the response was lost when {name} {call}",
-            _ => $"{name} {call} and the broker got it, but an outage of {time} lost the response",
+            _ => $"the response was lost in an outage of {time} when {name} {call}",
         };
     }
 

@@ -62,9 +62,9 @@ internal sealed class RunJournal(ScenarioRun run, Plan plan) : IOracle
     public void OnEnded(ServiceCall call, string result)
     {
         var tookMs = Now.MsSince(call.BeganAt);
-        call.Entry?.Result = tookMs < NearMs
-            ? result
-            : $"{(result is "" ? "done" : result)} after {CallWords.Time(tookMs)}";
+        var how = (call.NeedsRetry ? " on its client's retry" : "")
+            + (tookMs < NearMs ? "" : $", after {CallWords.Time(tookMs)}");
+        call.Entry?.Result = (result is "" && how is not "" ? "done" : result) + how;
     }
 
     /// <summary>Returns true if the group has read the record before.</summary>
