@@ -40,6 +40,15 @@ public sealed class HabitTests
         Assert.Equal(["1"], HabitRun.Output(HabitRun.Of(habit)));
     }
 
+    [Fact]
+    public void The_search_sees_each_commit_of_SQLite_begin_and_end()
+    {
+        var run = HabitRun.Run(
+            HabitRun.Of("Stores.Sqlite"), static (cluster, _) => cluster.RunFor(TimeSpan.FromSeconds(1)));
+        var commit = Assert.Single(run.Journal.Entries, static one => one.Text.Contains("committed"));
+        Assert.Equal("app committed to its database (insert into calls)", commit.Text);
+    }
+
     [ClusterProperty(MaxTest = 1)]
     public void Each_instance_has_a_folder_that_the_test_can_fill_and_read(SimulatedCluster cluster)
     {

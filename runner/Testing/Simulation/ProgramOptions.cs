@@ -17,7 +17,7 @@ public sealed record ProgramOptions
     public ProgramOptions(string path, params string[] arguments) =>
         (Path, Arguments) = (path, [.. arguments]);
 
-    /// <summary>The program's .dll. A relative path starts at the test's working directory.</summary>
+    /// <summary>The program's .dll. A relative path starts at the folder of the built tests.</summary>
     public string? Path { get; init; }
 
     public IList<string> Arguments { get; init; } = [];

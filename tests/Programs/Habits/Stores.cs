@@ -36,8 +36,8 @@ public static class Stores
     {
         var connection = new SqliteConnection("Data Source=habits.db");
         connection.Open();
-        new SqliteCommand("CREATE TABLE IF NOT EXISTS calls (x); INSERT INTO calls VALUES (1)", connection)
-            .ExecuteNonQuery();
+        new SqliteCommand("CREATE TABLE IF NOT EXISTS calls (x)", connection).ExecuteNonQuery();
+        new SqliteCommand("INSERT INTO calls VALUES (1) RETURNING x", connection).ExecuteScalar();
         const string Unfinished = "INSERT INTO calls VALUES (2); SELECT count(*) - 1 FROM calls";
         return new SqliteCommand(Unfinished, connection, connection.BeginTransaction()).ExecuteScalar();
     }

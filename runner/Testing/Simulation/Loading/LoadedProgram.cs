@@ -16,7 +16,7 @@ internal sealed record LoadedProgram(ProgramContext Context, Assembly Entry, str
 
     public static LoadedProgram At(string path, ProgramContext tests)
     {
-        var full = Path.GetFullPath(path);
+        var full = Path.GetFullPath(path, tests.Build.Folder);
         var file = AssemblyFile.At(full) ?? throw new ArgumentException(
             File.Exists(full)
                 ? $"{full} is no .NET assembly. Give the program's .dll from an ordinary build."

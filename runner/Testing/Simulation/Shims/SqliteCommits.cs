@@ -12,14 +12,15 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Reports the commits of one SQLite connection, so that faults can aim at them.</summary>
 internal sealed partial class SqliteCommits
 {
+    private const int Ok = 0;
     private const int Row = 100;
     private const int Done = 101;
 
     private static readonly ConditionalWeakTable<Type, Library> Libraries = [];
     private static readonly ConditionalWeakTable<object, SqliteCommits> ByConnection = [];
+    private static readonly ConditionalWeakTable<object, ServiceCall> Committing = [];    // by statement
 
     private readonly List<string> _writes = [];    // of the open transaction, such as "insert into orders"
-    private (object Statement, ServiceCall Call)? _committing;
 
     [GeneratedRegex(
         """\b(insert( or \w+)? into|replace into|update|delete from) \S+?(?=[ (;]|$)""",
@@ -30,18 +31,25 @@ internal sealed partial class SqliteCommits
     [Intercepts("SQLitePCL.raw::sqlite3_step")]
     public static object? Step(MethodBase method, object? self, object?[] arguments)
     {
-        var (sqlite, statement) =
-            (Libraries.GetValue(method.DeclaringType!, static raw => new(raw)), arguments[0]!);
-        var commits = ByConnection.GetValue(sqlite.ConnectionOf(statement), static _ => new());
+        var sqlite = Libraries.GetValue(method.DeclaringType!, static raw => new(raw));
+        var statement = arguments[0]!;
         if (ProgramProcess.Current.IsLive && sqlite.Busy(statement) == 0)
         {
-            commits.OnFirstStep(sqlite, statement);
+            ByConnection.GetOrCreateValue(sqlite.ConnectionOf(statement)).OnFirstStep(sqlite, statement);
         }
-        var result = sqlite.Step(statement);
-        if (result != Row && commits._committing is var (committing, call) && committing == statement)
+        return AfterCall(statement, sqlite.Step(statement));
+    }
+
+    /// <summary>A write with RETURNING commits here if the program has not read all its rows.</summary>
+    [Intercepts("SQLitePCL.raw::sqlite3_reset|sqlite3_finalize")]
+    public static object? Finish(MethodBase method, object? self, object?[] arguments) =>
+        AfterCall(arguments[0]!, (int)Probes.Proceed(method, self, arguments)!);
+
+    private static int AfterCall(object statement, int result)
+    {
+        if (result != Row && Committing.Remove(statement, out var call))
         {
-            commits._committing = null;
-            call.End(result == Done ? "" : $"failed with SQLite error {result}");
+            call.End(result is Ok or Done ? "" : $"failed with SQLite error {result}");
         }
         return result;
     }
@@ -64,7 +72,7 @@ internal sealed partial class SqliteCommits
         if (_writes.Count > 0 && (isAlone || words is ["commit" or "end", ..]))
         {
             var target = string.Join(", ", _writes.Distinct());
-            _committing = (statement, ProgramProcess.Current.Host.Calls.Begin(
+            Committing.AddOrUpdate(statement, ProgramProcess.Current.Host.Calls.Begin(
                 ServiceCallKind.DatabaseCommit, target, $"committed to its database ({target})"));
         }
     }
