@@ -22,6 +22,7 @@ public sealed class BillingTests
             ConfigureServices = services => services.AddSingleton<IInvoiceStore>(store),
         });
 
+        cluster.CreateTopic("invoices");
         cluster.Produce("orders", ids.Select(id => new Order(id, Count: 2)));
         cluster.RunUntilQuiet();
 

@@ -15,6 +15,7 @@ public sealed class ShippingTests
     {
         cluster.RunProgram<Shipment>("shipping");
 
+        cluster.CreateTopic("shipments");
         cluster.Produce("payments", ids.Select(id => new OrderPaid(id, Count: 25)));
         cluster.RunUntilQuiet();
 

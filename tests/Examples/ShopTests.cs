@@ -14,6 +14,7 @@ public sealed class ShopTests
     public async Task Each_accepted_order_is_stored_and_published(SimulatedCluster cluster, Distinct<int> ids)
     {
         var orders = ids.Select(id => new Order(id, Count: 2)).ToList();
+        cluster.CreateTopic("orders");
         using var client = cluster.RunProgram<Program>("shop").CreateClient(new() { Retries = true });
 
         await cluster.SpreadAsync(orders, async order =>
