@@ -52,6 +52,7 @@ internal static class TestSettings
             all[name] = own.ContainsKey(name) || name is "log.dir" or "broker.id"
                 ? throw new TestClusterException($"The test cluster sets {name} itself; remove the setting.")
                 : !BrokerSettingTable.Table.TryGet(name, out _)
+                    && name is not ("super.users" or "allow.everyone.if.no.acl.found")
                     ? throw new TestClusterException($"{name} is not a broker setting; check its spelling.")
                     : value;
         }
