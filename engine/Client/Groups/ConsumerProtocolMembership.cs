@@ -36,6 +36,11 @@ internal sealed class ConsumerProtocolMembership(
 
     public override bool KeepsPartitions => true;
 
+    /// <summary>Gives the member an id unless it has one. With this protocol the client chooses it.</summary>
+    public void ChooseId() => Member = Member.Id.Length > 0
+        ? Member
+        : Member with { Id = Shard.Random("client.member").NextUuid().ToString() };
+
     public override IReadOnlyList<TopicPartition>? TakeAssignment()
     {
         _taken = _named;
@@ -74,8 +79,8 @@ internal sealed class ConsumerProtocolMembership(
             return;
         }
         BeginRound();
-        var id = Member.Id.Length > 0 ? Member.Id : Shard.Random("client.member").NextUuid().ToString();
-        Member = Member with { Id = id, Generation = JoinEpoch };
+        ChooseId();
+        Member = Member with { Generation = JoinEpoch };
         (_target, _needsFull, _heartbeat.Owned) = (null, true, AssignedPartitions.None);
         _ = Beat(Round);
     }

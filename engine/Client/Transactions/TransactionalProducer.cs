@@ -60,6 +60,9 @@ public sealed class TransactionalProducer
     /// <summary>True if the current or latest transaction uses transaction version 2.</summary>
     public bool UsesVersion2 { get; private set; }
 
+    /// <summary>Why the open transaction cannot commit; Ok if it can, or if none is open.</summary>
+    internal TransactionalResult Failure => _transaction?.Failure ?? TransactionalResult.Ok;
+
     /// <inheritdoc cref="Producer.HasRoom"/>
     public bool HasRoom => _producer.HasRoom;
 

@@ -28,10 +28,10 @@ public static class KafkaUses
         foreach (var value in new[] { "aborted", "committed" })
         {
             owner.BeginTransaction();
-            using (var dependent =
-                new DependentProducerBuilder<Null, string>(Wrapper.Of(owner).Handle).Build())
-                {
-                    dependent.ProduceAsync(First, new() { Value = value }).Wait();
+            using (var dependent = new DependentProducerBuilder<Null, string>(
+                Wrapper.Of(owner).Handle).Build())
+            {
+                dependent.ProduceAsync(First, new() { Value = value }).Wait();
             }
             (value == "aborted" ? owner.AbortTransaction : (Action)owner.CommitTransaction)();
         }
@@ -76,7 +76,8 @@ public static class KafkaUses
         using var consumer =
             new ConsumerBuilder<Ignore, string>(new ConsumerConfig { GroupId = "g" }).Build();
         consumer.Assign(new TopicPartitionOffset(First, 0));
-        return $"{consumer.Consume(Limit).Message.Value} {consumer.PositionTopicPartitionOffset(First).Offset}";
+        var value = consumer.Consume(Limit).Message.Value;
+        return $"{value} {consumer.PositionTopicPartitionOffset(First).Offset}";
     }
 
     private sealed class Shouting() : ProducerBuilder<Null, string>([]), ISerializer<string>

@@ -9,7 +9,7 @@ namespace Testbed.Tests.Testing.Dialogues;
 /// <summary>Runs a dialogue against a new cluster with one broker, which is real or simulated.</summary>
 internal static class DialogueRuns
 {
-    private static readonly SemaphoreSlim RealPlaces = new(24);    // real dialogues mostly wait
+    private static readonly SemaphoreSlim RealPlaces = new(48);    // real dialogues mostly wait
     private static readonly SemaphoreSlim SimulatedPlaces = new(1);
 
     private static readonly (string Name, int Partitions)[] Topics = [("t", 1), ("m", 3), ("other", 1)];
@@ -22,24 +22,29 @@ internal static class DialogueRuns
         ["group.consumer.heartbeat.interval.ms"] = "100",
         ["group.consumer.assignment.interval.ms"] = "0",
         ["transaction.abort.timed.out.transaction.cleanup.interval.ms"] = "500",
+        ["broker.heartbeat.interval.ms"] = "1000",
+        ["broker.session.timeout.ms"] = "60000",
+        ["authorizer.class.name"] = "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+        ["super.users"] = "User:ANONYMOUS",
     };
 
-    public static Task<List<string>> Simulated(Func<Talk, List<string>> dialogue) => InTurn(SimulatedPlaces, () =>
-    {
-        List<string> lines = [];
-        OneRun.Passes(
-            cluster =>
-            {
-                Array.ForEach(Topics, topic => cluster.CreateTopic(topic.Name, topic.Partitions));
-                lines = cluster.Call(host =>
+    public static Task<List<string>> Simulated(Func<Talk, List<string>> dialogue) =>
+        InTurn(SimulatedPlaces, () =>
+        {
+            List<string> lines = [];
+            OneRun.Passes(
+                cluster =>
                 {
-                    using var talk = new Talk(host, "simulated");
-                    return dialogue(talk);
-                });
-            },
-            Settings);
-        return lines;
-    });
+                    Array.ForEach(Topics, topic => cluster.CreateTopic(topic.Name, topic.Partitions));
+                    lines = cluster.Call(host =>
+                    {
+                        using var talk = new Talk(host, "simulated");
+                        return dialogue(talk);
+                    });
+                },
+                Settings);
+            return lines;
+        });
 
     public static Task<List<string>> Real(Func<Talk, List<string>> dialogue) => InTurn(RealPlaces, () =>
     {

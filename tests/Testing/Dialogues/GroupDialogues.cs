@@ -196,7 +196,7 @@ internal static class GroupDialogues
         {
             var c = t.Consumer<string, string>(b => b.SetPartitionsAssignedHandler((_, _) => Broken.Throw()));
             c.Subscribe("t");
-            t.Try(() => c.Consume(Short * 10));
+            t.Try(() => c.Consume());
         },
         ["a poll that comes too late"] = t =>
         {
@@ -230,7 +230,7 @@ internal static class GroupDialogues
             t.Fill(1);
             var c = t.Consumer<string, string>(b => b.SetPartitionsAssignedHandler((_, _) => Broken.Throw()));
             c.Subscribe("t");
-            t.Read(c);
+            t.Try(() => c.Consume());
             t.ReadNothing(c);
         },
         ["a handler that takes one partition"] = t =>

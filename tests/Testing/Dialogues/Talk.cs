@@ -1,7 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
 using Testbed.Testing.Simulation;
@@ -36,6 +35,9 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
     public TimeProvider Time => host?.Time ?? TimeProvider.System;
 
     public IAdminClient Admin => field ??= NewAdmin();
+
+    /// <summary>The client whose calls may hang.</summary>
+    public IClient? Busy { get; set; }
 
     public string Bootstrap => bootstrap;
 
@@ -187,16 +189,27 @@ internal sealed class Talk(ServiceHost? host, string bootstrap) : IDisposable
     public void Release(IDisposable client)
     {
         _clients.Remove(client);
-        if (host is not null)
-        {
-            client.Dispose();
-            return;
-        }
 
         // The admin client of Confluent.Kafka throws if it is disposed twice.
-        var disposing = new Thread(() => Record.Exception(client.Dispose)) { IsBackground = true };
-        disposing.Start();
-        disposing.Join(TimeSpan.FromSeconds(10));
+        Within(TimeSpan.FromSeconds(5), () => Record.Exception(client.Dispose));
+    }
+
+    /// <summary>Gives up on a call of the real library after a time. The call must not throw.</summary>
+    public object? Within(TimeSpan limit, Func<object?> call)
+    {
+        if (host is not null)
+        {
+            return call();
+        }
+        var running = Task.Factory.StartNew(call, TaskCreationOptions.LongRunning);
+        if (running.Wait(limit))
+        {
+            return running.Result;
+        }
+
+        // Disposing a client during one of its calls would end the process.
+        _clients.Remove(Busy!);
+        return "hangs";
     }
 
     private static object? ResultOf(Task task) =>

@@ -64,7 +64,9 @@ internal sealed class ClientLink
         return Shard.Now.PlusMs(ms);
     }
 
-    /// <summary>Blocks the fiber. Returns false at the deadline, and if another thread disposes the client.</summary>
+    /// <summary>
+    /// Blocks the fiber. Returns false at the deadline, and if another thread disposes the client.
+    /// </summary>
     public bool WaitUntil(Func<bool> condition, Instant deadline)
     {
         var leftMs = deadline == Instant.Never ? -1 : deadline > Shard.Now ? Cluster.LeftMs(deadline) : 0;
@@ -87,7 +89,8 @@ internal sealed class ClientLink
         0 => Testbed.Node.Controller.TopicNames.Problem(partition.Topic) is null
             ? ErrorCode.UnknownTopicOrPart
             : ErrorCode.TopicException,
-        var count when partition.Partition < 0 || partition.Partition >= count => ErrorCode.Local_UnknownPartition,
+        var count when partition.Partition < 0 || partition.Partition >= count =>
+            ErrorCode.Local_UnknownPartition,
         _ => null,
     };
 

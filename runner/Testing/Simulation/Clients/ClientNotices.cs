@@ -71,7 +71,8 @@ internal sealed class ClientNotices(ClientLink link)
         }
         _reportedAt[broker] = link.Shard.Now;
         var words = $"{broker}: Connect to {broker} failed";
-        if (_onLog is not null && link.Settings.Number("log_level", (int)SyslogLevel.Info) >= (int)SyslogLevel.Error)
+        if (_onLog is not null
+            && link.Settings.Number("log_level", (int)SyslogLevel.Info) >= (int)SyslogLevel.Error)
         {
             link.Process.Spawn(() => Catch(() => _onLog(new(link.Name, SyslogLevel.Error, "FAIL", words))));
         }

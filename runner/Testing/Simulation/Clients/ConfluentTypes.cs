@@ -25,10 +25,13 @@ internal static class ConfluentTypes
         [.. partitions.Select(static one => one.ToConfluent())];
 
     /// <summary>Builds one entry of a request for each topic.</summary>
-    public static List<T> ByTopic<T>(this List<EnginePartition> partitions, Func<string, List<int>, T> entry) =>
+    public static List<T> ByTopic<T>(
+        this List<EnginePartition> partitions, Func<string, List<int>, T> entry) =>
     [
-        .. partitions.Order().GroupBy(
-            static one => one.Topic, static one => one.Partition, (topic, indexes) => entry(topic, [.. indexes])),
+        .. partitions.GroupBy(
+            static one => one.Topic,
+            static one => one.Partition,
+            (topic, indexes) => entry(topic, [.. indexes])),
     ];
 
     /// <summary>Gives each offset of a commit its own error.</summary>
@@ -37,8 +40,9 @@ internal static class ConfluentTypes
         {
             var error = result.Refused.Count > 0
                 ? result.Refused.FirstOrDefault(refused => refused.Key == one.TopicPartition.ToEngine()).Value
-                : result.Error;
-            return new TopicPartitionOffsetError(one.TopicPartition, one.Offset, error.ToConfluent(), one.LeaderEpoch ?? -1);
+                : one.Offset.Value < 0 ? EngineError.None : result.Error;
+            return new TopicPartitionOffsetError(
+                one.TopicPartition, one.Offset, error.ToConfluent(), one.LeaderEpoch ?? -1);
         });
 
     public static TopicPartition ToConfluent(this EnginePartition partition) =>

@@ -1,11 +1,14 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Text;
 using Confluent.Kafka;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Creates errors that carry their text, because Confluent.Kafka would ask its native library.</summary>
+/// <summary>
+/// Creates errors that carry their text, because Confluent.Kafka would ask its native library.
+/// </summary>
 internal static class Errors
 {
     public static Error None { get; } = Of(ErrorCode.NoError);
@@ -17,6 +20,15 @@ internal static class Errors
 
     public static KafkaException Invalid(string reason) => Exception(ErrorCode.Local_InvalidArg, reason);
 
+    /// <summary>librdkafka passes the text of a consumer's error as the value of a record.</summary>
+    public static ConsumeException OfConsume(Error error, TopicPartitionOffset at) => new(
+        new()
+        {
+            TopicPartitionOffset = at,
+            Message = new() { Value = Encoding.UTF8.GetBytes(error.Reason), Headers = [] },
+        },
+        error);
+
     /// <summary>Returns the reports of a call, or throws them if one of them has an error.</summary>
     public static List<T> OrThrow<T>(
         this IEnumerable<T> reports, Func<T, Error> errorOf, Func<List<T>, KafkaException> failure)
@@ -25,7 +37,9 @@ internal static class Errors
         return all.Exists(one => errorOf(one).IsError) ? throw failure(all) : all;
     }
 
-    /// <summary>Has librdkafka's words for the most common codes, because some programs compare them.</summary>
+    /// <summary>
+    /// Has librdkafka's words for the most common codes, because some programs compare them.
+    /// </summary>
     private static string TextOf(ErrorCode code) => code switch
     {
         ErrorCode.NoError => "Success",

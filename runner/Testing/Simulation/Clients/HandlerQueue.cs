@@ -6,7 +6,8 @@ namespace Testbed.Testing.Simulation;
 /// <summary>The calls of a client's handlers that are due. They run on fibers, in order.</summary>
 internal sealed class HandlerQueue(ServiceProcess process)
 {
-    private readonly Queue<Action> _calls = new();
+    private readonly PriorityQueue<Action, (bool IsOrdinary, long Number)> _calls = new();
+    private long _postedCount;
     private bool _isServing;
     private bool _isClosed;
 
@@ -18,13 +19,14 @@ internal sealed class HandlerQueue(ServiceProcess process)
     /// <summary>The number of calls that have returned.</summary>
     public int ServedCount { get; private set; }
 
-    public void Post(Action call)
+    /// <summary>Queues a call. An urgent call overtakes the ordinary ones.</summary>
+    public void Post(Action call, bool isUrgent = false)
     {
         if (_isClosed)
         {
             return;
         }
-        _calls.Enqueue(call);
+        _calls.Enqueue(call, (!isUrgent, _postedCount++));
         process.Wake();
         if (!NeedsPolls && !_isServing)
         {
@@ -46,7 +48,7 @@ internal sealed class HandlerQueue(ServiceProcess process)
 
     public bool TryServeOne()
     {
-        if (!_calls.TryDequeue(out var call))
+        if (!_calls.TryDequeue(out var call, out _))
         {
             return false;
         }

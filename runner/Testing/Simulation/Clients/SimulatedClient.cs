@@ -25,10 +25,11 @@ internal abstract class SimulatedClient(ClientLink link, SimulatedClient? owner)
     public virtual ProducerSession? Producing => null;
 
     /// <summary>Returns null for a handle that no simulated client has created.</summary>
-    public static SimulatedClient? Find(Handle handle) => Owners.TryGetValue(handle, out var found) ? found : null;
+    public static SimulatedClient? Find(Handle handle) =>
+        Owners.TryGetValue(handle, out var found) ? found : null;
 
     public static SimulatedClient OwnerOf(Handle handle) => Find(handle) ?? throw new ArgumentException(
-        "The handle belongs to no simulated client. A wrapper must return the Handle of the client that it wraps.",
+        "The handle belongs to no simulated client. A wrapper must return the Handle of its inner client.",
         nameof(handle));
 
     /// <summary>Only counts the addresses, because a simulated client knows its cluster.</summary>

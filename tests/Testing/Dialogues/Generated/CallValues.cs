@@ -18,7 +18,9 @@ internal static class CallValues
     public static Gen<object?> Topics { get; } = Mostly(["t", "t", "m"], "new", "bad name");
 
     private static Gen<TopicPartition> Partitions { get; } = Mostly(
-            [Talk.T0, Talk.T0, Talk.T0, Talk.M[0], Talk.M[1]], new TopicPartition("t", 7), new TopicPartition("new", 0))
+            [Talk.T0, Talk.T0, Talk.T0, Talk.M[0], Talk.M[1]],
+            new TopicPartition("t", 7),
+            new TopicPartition("new", 0))
         .Select(static one => (TopicPartition)one!);
 
     private static ScriptStep Pause { get; } = new("a pause", static scene => scene.Pause);
@@ -31,7 +33,8 @@ internal static class CallValues
     /// <param name="owner">The name of the method or class.</param>
     /// <param name="name">The name of the parameter or property.</param>
     public static Gen<object?> Of(Type type, string owner, string name) =>
-        Collection(type, owner, name) ?? AdminValues.Of(type, owner, name) ?? Known(type, owner, name) ?? Filled(type);
+        Collection(type, owner, name) ?? AdminValues.Of(type, owner, name) ?? Own(type, owner, name)
+            ?? Filled(type);
 
     /// <summary>Creates an object, and generates each property that can be set.</summary>
     public static Gen<object?> Filled(Type type)
@@ -39,10 +42,10 @@ internal static class CallValues
         var properties = type.GetProperties().Where(static one => one.SetMethod?.IsPublic == true).ToList();
         return properties.Count == 0
             ? throw new NotSupportedException($"Add a generator for {type}.")
-            : Gen.CollectToArray(properties, one => Of(one.PropertyType, type.Name, one.Name)).Select(values =>
+            : Gen.CollectToArray(properties, one => Of(one.PropertyType, type.Name, one.Name)).Select(all =>
             {
                 var made = Activator.CreateInstance(type);
-                properties.Zip(values).ToList().ForEach(one => one.First.SetValue(made, one.Second));
+                properties.Zip(all).ToList().ForEach(one => one.First.SetValue(made, one.Second));
                 return made;
             });
     }
@@ -64,15 +67,17 @@ internal static class CallValues
             });
     }
 
-    private static Gen<object?>? Known(Type type, string owner, string name) => (type.Name, owner, name) switch
+    private static Gen<object?>? Own(Type type, string owner, string name) => (type.Name, owner, name) switch
     {
-        (_, _, "brokers") => Mostly([new ScriptStep("the broker", static scene => scene.Talk.Bootstrap)], "", null),
+        (_, _, "brokers") =>
+            Mostly([new ScriptStep("the broker", static scene => scene.Talk.Bootstrap)], "", null),
         (_, _, "username" or "password" or "tokenValue" or "error") => Mostly(["word"], "", null),
         (_, _, "principalName") => Gen.Constant<object?>("me"),
         (_, _, "lifetimeMs") => Mostly([4_000_000_000_000], 0L),
         (_, _, "extensions") => Mostly([null], new Dictionary<string, string> { ["a"] = "b" }),
         (_, _, "millisecondsTimeout") =>
-            Gen.Constant<object?>(new ScriptStep("a pause", static scene => (int)scene.Pause.TotalMilliseconds)),
+            Gen.Constant<object?>(
+                new ScriptStep("a pause", static scene => (int)scene.Pause.TotalMilliseconds)),
         (_, _, "deliveryHandler") => Mostly(
             [new ScriptStep("a handler", static scene => scene.OnDelivery(throws: false))],
             new ScriptStep("a handler that throws", static scene => scene.OnDelivery(throws: true)),
@@ -83,18 +88,21 @@ internal static class CallValues
         (_, _, "groupMetadata") =>
             Mostly([new ScriptStep("a group", static scene => scene.Observer.ConsumerGroupMetadata)], [null]),
         (_, "Subscribe", _) => Mostly(["t", "t", "m", "m", "^[tm]$"], "new", "", "^t[", "^z", null),
-        (_, _, "topic" or "topics" or "Topic") => Topics,
+        ("String", _, "topic" or "topics" or "Topic") => Topics,
         ("String", _, "Key") => Mostly(["a", "b", "c"], "", null),
-        ("String", _, "Value") => Mostly(["x", "y"], "", null, Scene.Poison, new string('v', 980), new string('v', 3_000)),
+        ("String", _, "Value") =>
+            Mostly(["x", "y"], "", null, Scene.Poison, new string('v', 980), new string('v', 3_000)),
         ("TimeSpan", "Consume" or "Poll", _) => Mostly([Pause], Pause, TimeSpan.MaxValue),
         ("TimeSpan", _, _) => Mostly([Talk.Long], Timeout.InfiniteTimeSpan, TimeSpan.MaxValue),
         ("CancellationToken", "Consume", _) =>
             Mostly([new ScriptStep("a token", static scene => scene.TokenForPause())], Cancelled()),
-        ("CancellationToken", _, _) => Mostly([new ScriptStep("no token", static _ => CancellationToken.None)], Cancelled()),
+        ("CancellationToken", _, _) =>
+            Mostly([new ScriptStep("no token", static _ => CancellationToken.None)], Cancelled()),
         ("Boolean", _, _) => Mostly([false, false, true], true),
-        ("Headers", _, _) => Mostly([null, new Headers { { "h", [1] } }], new Headers { { "", null }, { "", [] } }),
-        ("Timestamp", _, _) =>
-            Mostly([Timestamp.Default, Talk.Stamp(1), Talk.Stamp(9)], new Timestamp(5, TimestampType.LogAppendTime)),
+        ("Headers", _, _) =>
+            Mostly([null, new Headers { { "h", [1] } }], new Headers { { "", null }, { "", [] } }),
+        ("Timestamp", _, _) => Mostly(
+            [Timestamp.Default, Talk.Stamp(1), Talk.Stamp(9)], new Timestamp(5, TimestampType.LogAppendTime)),
         ("TopicPartition", _, _) => Partitions.Select(static object? (one) => one),
         ("TopicPartitionOffset", _, _) =>
             from partition in Partitions
@@ -108,5 +116,6 @@ internal static class CallValues
         _ => null,
     };
 
-    private static ScriptStep Cancelled() => new("a cancelled token", static _ => new CancellationToken(true));
+    private static ScriptStep Cancelled() =>
+        new("a cancelled token", static _ => new CancellationToken(true));
 }

@@ -39,7 +39,8 @@ internal static class ClientMembers
             one => CallValues.Of(one.ParameterType, member.Name, one.Name!))
         .Where(arguments => IsComparable(member.Name, arguments))
         .Select(arguments => new ScriptStep(
-            $"{member.Name}({string.Join(", ", arguments.Select(Dump.Of))})", scene => scene.Call(member, arguments))
+            $"{member.Name}({string.Join(", ", arguments.Select(Dump.Of))})",
+            scene => scene.Call(member, arguments))
         {
             Member = member,
             Arguments = arguments,

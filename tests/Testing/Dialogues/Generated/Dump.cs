@@ -1,5 +1,6 @@
 using System;
 using System.Collections;
+using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
 using Confluent.Kafka;
@@ -21,10 +22,11 @@ internal static class Dump
 
     public static string Of(object? value) => value switch
     {
-        string { Length: > 100 } text => $"{text.Length} letters",
+        string { Length: > 100 } text when text.All(char.IsLetter) => $"{text.Length} letters",
         string text => $"'{text}'",
         null or byte[] or Error or IHeader or OperationCanceledException => Shown.Of(value),
-        KafkaException error => $"{error.GetType().Name}{Members(error)}{error.InnerException?.GetType().Name}",
+        KafkaException error =>
+            $"{error.GetType().Name}{Members(error)}{error.InnerException?.GetType().Name}",
         Exception error => error.GetType().Name,
         Timestamp time => $"{time.Type} {Of(time.UnixTimestampMs)}",
         long and > GivenTimestampMax => "now",
@@ -32,11 +34,17 @@ internal static class Dump
         TopicPartitionOffset one => $"{Of(one.TopicPartition)}@{one.Offset.Value}e{one.LeaderEpoch}",
         TopicPartitionOffsetError one => $"{Of(one.TopicPartitionOffset)} {Of(one.Error)}",
         TopicPartitionError one => $"{Of(one.TopicPartition)} {Of(one.Error)}",
-        ConsumeResult<string, string> one => $"{Of(one.TopicPartitionOffset)} {one.IsPartitionEOF} {Of(one.Message)}",
-        ConsumeResult<byte[], byte[]> one => $"{Of(one.TopicPartition)} {Of(one.Message?.Value)}",
-        DeliveryResult<string, string> one => $"{Of(one.TopicPartitionOffset)} {one.Status} {Of(one.Message)}",
+        ConsumeResult<string, string> { IsPartitionEOF: true } end =>
+            $"{Of(end.TopicPartition)}@{end.Offset} end",
+        ConsumeResult<string, string> one => $"{Of(one.TopicPartitionOffset)} {Of(one.Message)}",
+        ConsumeResult<byte[], byte[]> one => $"{Of(one.TopicPartition)} {one.Message?.Value is null}",
+        DeliveryResult<string, string> one =>
+            $"{Of(one.TopicPartitionOffset)} {one.Status} {Of(one.Message)}",
         Message<string, string> one => $"{Of(one.Key)}:{Of(one.Value)} {Of(one.Timestamp)} {Of(one.Headers)}",
+        MemberAssignment one => Of(one.TopicPartitions?.Order()),
         IConsumerGroupMetadata or Handle => "opaque",
+        IEnumerable<GroupInfo> or IEnumerable<ConsumerGroupListing> or IEnumerable<TopicMetadata>
+            or IEnumerable<AclBinding> => string.Join(", ", ((IEnumerable<object>)value).Select(Of).Order()),
         IEnumerable items => $"[{string.Join(", ", items.Cast<object?>().Where(IsCompared).Select(Of))}]",
         IFormattable or bool or Offset or Partition or ScriptStep => $"{value}",
         _ => Members(value),
@@ -44,7 +52,7 @@ internal static class Dump
 
     /// <summary>Leaves out the settings in which the two clusters differ.</summary>
     private static bool IsCompared(object? item) =>
-        item is not System.Collections.Generic.KeyValuePair<string, ConfigEntryResult> entry
+        item is not KeyValuePair<string, ConfigEntryResult> entry
         || AdminValues.SettingNames.Contains(entry.Key);
 
     private static string Members(object value)

@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using System.Threading;
 using System.Threading.Tasks;
 using Confluent.Kafka;
@@ -10,7 +11,9 @@ using Testbed.Testing.Simulation;
 
 namespace Testbed.Tests.Testing.Dialogues;
 
-/// <summary>One run of a script with one of the libraries: the client under test and the clients around it.</summary>
+/// <summary>
+/// One run of a script with one of the libraries: the client under test and the clients around it.
+/// </summary>
 internal sealed class Scene
 {
     /// <summary>The serializers of the client under test throw for this value.</summary>
@@ -44,27 +47,34 @@ internal sealed class Scene
     public ConsumeResult<string, string> LastResult { get; private set; } =
         new() { TopicPartitionOffset = Talk.At(0), Message = new() };
 
+    /// <summary>True if a rebalance has failed in a way that librdkafka does not recover from.</summary>
+    public bool IsStuck { get; private set; }
+
     public IConsumer<string, string> Observer => field ??= Talk.Consumer(Talk.Uncommitted);
 
     private IProducer<string, string> Writer => field ??= Talk.Producer();
 
     private bool HasClient => _script.Client != typeof(IClient);
 
-    public static bool IsIncremental(string setting) => setting.EndsWith("sticky") || setting.EndsWith("=consumer");
+    public static bool IsIncremental(string setting) =>
+        setting.EndsWith("sticky") || setting.EndsWith("=consumer");
 
     /// <summary>Returns the result of a step, and what the handlers saw until the end of the pause.</summary>
     public string Play(ScriptStep step)
     {
-        var result = Dump.Of(Outcome(() => step.Run(this)));
+        Talk.Busy = _client;
+        var result =
+            Dump.Of(Talk.Within(TimeSpan.FromSeconds(15) + (8 * Pause), () => Outcome(() => step.Run(this))));
         Settle();
-        while (_notes.TryDequeue(out var note))
+        while (!IsStuck && _notes.TryDequeue(out var note))
         {
             result += $"; {note}";
         }
         return result;
     }
 
-    public void Note(string handler, params object?[] values) => _notes.Enqueue($"{handler} {Dump.Of(values)}");
+    public void Note(string handler, params object?[] values) =>
+        _notes.Enqueue($"{handler} {Dump.Of(values)}");
 
     public object? Call(MethodInfo member, object?[] arguments)
     {
@@ -73,6 +83,10 @@ internal sealed class Scene
         {
             "Consume" => Consumed(result),
             "Close" or "Dispose" => new[] { result, Replace() },
+            "OffsetsForTimes" => Regex.Replace(Dump.Of(result), @"(?<=\d)e[-\d]*", ""),    // without epochs
+
+            // A broker has either code for a topic that it is creating.
+            "GetMetadata" => Dump.Of(result).Replace("LeaderNotAvailable", "UnknownTopicOrPart"),
             "get_Name" => $"{result}".Split('-')[0],
             "get_MemberId" or "ClusterId" when result is string id => id.Length > 0,
             _ => result,
@@ -97,6 +111,7 @@ internal sealed class Scene
     {
         var producer = Talk.Begun();
         producer.ProduceAsync(Talk.T0, new() { Value = "aborted", Timestamp = Talk.Stamp(6) }).Wait();
+        Settle();
         producer.AbortTransaction();
     }
 
@@ -106,7 +121,9 @@ internal sealed class Scene
         return Talk.Lines;
     }
 
-    /// <summary>Only the eager assignors share partitions out in one way, by the order of the client ids.</summary>
+    /// <summary>
+    /// Only the eager assignors share partitions out in one way, by the order of the client ids.
+    /// </summary>
     public void ToggleRival()
     {
         if (_rival is not null)
@@ -115,8 +132,10 @@ internal sealed class Scene
             _rival = null;
             return;
         }
-        var protocol = _script.Settings.Where(IsIncremental).Select(static one => one.Replace("@rival", "group.protocol"));
-        _rival = Talk.Consumer([Talk.Manual, "client.id=a", .. SceneClients.Completed([.. protocol])]);
+        var protocol = _script.Settings.Where(IsIncremental).Select(
+            static one => one.Replace("@rival", "group.protocol"));
+        _rival = Talk.Consumer(
+            SceneClients.Completed([.. protocol, Talk.Manual, "client.id=a", "fetch.wait.max.ms=30000"]));
         _rival.Subscribe(protocol.Any() && _client is not IAdminClient ? ["other"] : ["t", "m"]);
     }
 
@@ -151,7 +170,11 @@ internal sealed class Scene
             ? ClientMembers.OverStrings(typeof(ClientExtensionShims).GetMethod(member.Name)!)
             : member;
         var result = target.Invoke(
-            _client, BindingFlags.DoNotWrapExceptions, null, member.IsStatic ? [_client, .. values] : values, null);
+            _client,
+            BindingFlags.DoNotWrapExceptions,
+            null,
+            member.IsStatic ? [_client, .. values] : values,
+            null);
         if (result is not Task task)
         {
             return result;
@@ -164,7 +187,9 @@ internal sealed class Scene
             : new object?[] { task.Status, task.Exception?.InnerException };
     }
 
-    /// <summary>Records of several partitions come in any order, so this reads them all and sorts them.</summary>
+    /// <summary>
+    /// Records of several partitions come in any order, so this reads them all and sorts them.
+    /// </summary>
     private object? Consumed(object? first)
     {
         const int ResultsMax = 30;
@@ -175,8 +200,11 @@ internal sealed class Scene
             all.Add(Outcome(() => consumer.Consume(Pause)));
         }
         all = [.. all.OrderBy(Dump.Of, StringComparer.Ordinal)];
+        IsStuck = all.Exists(static one =>
+            one is Exception and not (ConsumeException or OperationCanceledException or OverflowException))
+            && _script.Settings.Any(static one => IsIncremental(one) || one.StartsWith("@assigned"));
         LastResult = all.OfType<ConsumeResult<string, string>>().LastOrDefault() ?? LastResult;
-        return all;
+        return IsStuck ? all.OfType<Exception>().Select(static one => one.GetType().Name).Distinct() : all;
     }
 
     /// <summary>Makes one call to the closed client, and continues with a new one.</summary>

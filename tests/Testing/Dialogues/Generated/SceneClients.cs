@@ -10,13 +10,20 @@ namespace Testbed.Tests.Testing.Dialogues;
 internal sealed class SceneClients(Scene scene, Script script) : ISerializer<string>, IDeserializer<string>
 {
     /// <summary>No timer of a client may expire, because the length of a script's pauses varies.</summary>
-    private static readonly string[] Timeless = ["auto.commit.interval.ms=0", "transaction.timeout.ms=600000"];
+    private static readonly string[] Timeless =
+    [
+        "auto.commit.interval.ms=0",
+        "transaction.timeout.ms=600000",
+        "topic.metadata.propagation.max.ms=1800000",
+    ];
 
     private string[] Settings => Completed(Array.FindAll(script.Settings, static one => one[0] != '@'));
 
     public static string[] Completed(string[] settings) =>
     [
         .. Timeless,
+        "fetch.wait.max.ms=150",
+        "heartbeat.interval.ms=200",
         settings.Contains("group.protocol=consumer") ? "heartbeat.interval.ms=" : "session.timeout.ms=300000",
         .. settings,
     ];
@@ -30,7 +37,9 @@ internal sealed class SceneClients(Scene scene, Script script) : ISerializer<str
         var isAdmin = script.Client == typeof(IAdminClient);
         if (Behaviour("dependent") is null)
         {
-            return isAdmin ? scene.Talk.NewAdmin(Settings) : scene.Talk.Producer<string, string>(AddHandlers, Settings);
+            return isAdmin
+                ? scene.Talk.NewAdmin(Settings)
+                : scene.Talk.Producer<string, string>(AddHandlers, Settings);
         }
         var owner = scene.Talk.Producer<string, string>(AddHandlers, Settings);
         var admin = new DependentAdminClientBuilder(owner.Handle);
@@ -46,7 +55,8 @@ internal sealed class SceneClients(Scene scene, Script script) : ISerializer<str
     public string Deserialize(ReadOnlySpan<byte> data, bool isNull, SerializationContext context) =>
         Checked(Deserializers.Utf8.Deserialize(data, isNull, context));
 
-    private static string Checked(string value) => value == Scene.Poison ? throw new FormatException() : value;
+    private static string Checked(string value) =>
+        value == Scene.Poison ? throw new FormatException() : value;
 
     private string? Behaviour(string handler) =>
         Array.Find(script.Settings, one => one.StartsWith($"@{handler}="))?.Split('=')[1];
@@ -76,10 +86,12 @@ internal sealed class SceneClients(Scene scene, Script script) : ISerializer<str
             });
         _ = Behaviour("revoked") == "returns"
             ? builder.SetPartitionsRevokedHandler(static (_, positions) => positions)
-            : builder.SetPartitionsRevokedHandler((consumer, positions) => Act("revoked", consumer, positions));
+            : builder.SetPartitionsRevokedHandler(
+                (consumer, positions) => Act("revoked", consumer, positions));
     }
 
-    private static IEnumerable<T> Sorted<T>(List<T> all) => all.OrderBy(static one => $"{one}", StringComparer.Ordinal);
+    private static IEnumerable<T> Sorted<T>(List<T> all) =>
+        all.OrderBy(static one => $"{one}", StringComparer.Ordinal);
 
     private void Act<T>(string handler, IConsumer<string, string> consumer, List<T> partitions)
     {

@@ -6,7 +6,8 @@ namespace Testbed.Tests.Testing.Dialogues;
 
 /// <summary>A generated sequence of calls to one client, and of events around it.</summary>
 /// <param name="Client">The interface of the client.</param>
-/// <param name="Settings">The client's settings, and with the prefix "@" the behaviour of its handlers.</param>
+/// <param name="Settings">The client's settings, and with the prefix "@" the behaviour of its
+/// handlers.</param>
 /// <param name="Steps">The calls and events.</param>
 internal sealed record Script(Type Client, string[] Settings, IReadOnlyList<ScriptStep> Steps)
 {
@@ -21,7 +22,7 @@ internal sealed record Script(Type Client, string[] Settings, IReadOnlyList<Scri
     public IEnumerable<string> Play(Talk talk, int pauseMs)
     {
         var scene = new Scene(talk, this, pauseMs);
-        return Steps.Select(scene.Play);
+        return Steps.TakeWhile(_ => !scene.IsStuck).Select(scene.Play);
     }
 }
 

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
+using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 
 namespace Testbed.Tests.Testing.Dialogues;
@@ -19,28 +20,54 @@ internal static class ScriptComparison
     public static async Task<ScriptDifference?> Compare(Script script, int[] pausesMs)
     {
         var ours = await DialogueRuns.Simulated(talk => script.Play(talk, SimulatedPauseMs).ToList());
+        if (script.Steps.Zip(ours).FirstOrDefault(NeverEnds).First is { } endless)
+        {
+            return await Compare(
+                script with { Steps = [.. script.Steps.Where(step => step != endless)] }, pausesMs);
+        }
         List<string> furthest = [];
         foreach (var pauseMs in pausesMs)
         {
-            var theirs = await DialogueRuns.Real(talk => UntilDifferent(script.Play(talk, pauseMs), ours).ToList());
-            if (theirs.SequenceEqual(ours))
+            var theirs =
+                await DialogueRuns.Real(talk => UntilDifferent(script.Play(talk, pauseMs), ours).ToList());
+            if (theirs.SequenceEqual(ours) || IsFailedClose(script.Steps[theirs.Count - 1], theirs[^1]))
             {
                 return null;
             }
             furthest = theirs.Count >= furthest.Count ? theirs : furthest;
         }
-        return new(script with { Steps = [.. script.Steps.Take(furthest.Count)] }, furthest, ours[furthest.Count - 1]);
+        var cut = script with { Steps = [.. script.Steps.Take(furthest.Count)] };
+        return new(cut, furthest, ours[furthest.Count - 1]);
     }
 
-    /// <summary>Tries all smaller scripts at once, and continues with the shortest that differs alike.</summary>
+    /// <summary>
+    /// Tries all smaller scripts at once, and continues with the shortest that differs alike.
+    /// </summary>
     public static async Task<ScriptDifference> Shrink(ScriptDifference found)
     {
-        var tried = await Task.WhenAll(found.Script.Smaller.Select(static one => Compare(one, RealPausesMs[1..2])));
+        var tried =
+            await Task.WhenAll(found.Script.Smaller.Select(static one => Compare(one, RealPausesMs[1..2])));
         var smaller = tried
             .Where(one => one?.Simulated == found.Simulated && one.Real[^1] == found.Real[^1])
             .MinBy(static one => one!.Real.Count);
         return smaller is null ? found : await Shrink(smaller);
     }
+
+    /// <summary>
+    /// Recognizes by its simulated result a call that Confluent.Kafka never ends, or only at its timeout.
+    /// </summary>
+    private static bool NeverEnds((ScriptStep Step, string Line) call) => call.Step.Member?.Name switch
+    {
+        "DeleteRecordsAsync" => call.Line.StartsWith("[Faulted, KafkaException"),
+        "DescribeUserScramCredentialsAsync" => call.Line.EndsWith("Descriptions=[]}"),
+        "SendOffsetsToTransaction" =>
+            call.Line.Contains("Local_TimedOut") && Regex.IsMatch(call.Step.Text, "new/|t/7"),
+        _ => false,
+    };
+
+    /// <summary>During a rebalance, librdkafka's Close may throw or hang. The script ends there.</summary>
+    private static bool IsFailedClose(ScriptStep step, string real) =>
+        step.Member?.Name == "Close" && (real.Contains("Local_Destroy") || real.StartsWith("'hangs'"));
 
     private static IEnumerable<string> UntilDifferent(IEnumerable<string> lines, List<string> expected)
     {

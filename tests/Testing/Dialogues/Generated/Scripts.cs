@@ -7,7 +7,9 @@ using FsCheck.Fluent;
 
 namespace Testbed.Tests.Testing.Dialogues;
 
-/// <summary>Generates scripts. Calls that lead into interesting states are more frequent than the others.</summary>
+/// <summary>
+/// Generates scripts. Calls that lead into interesting states are more frequent than the others.
+/// </summary>
 internal static class Scripts
 {
     private static readonly Type Consumer = typeof(IConsumer<string, string>);
@@ -17,11 +19,12 @@ internal static class Scripts
     /// <summary>A script takes at most one alternative from each line.</summary>
     private static readonly string[] ConsumerSettings =
     [
-        Talk.Manual, Talk.NoStore, Talk.Uncommitted, "enable.partition.eof=true", "group.instance.id=i",
+        Talk.Manual, Talk.NoStore, Talk.Uncommitted, "enable.partition.eof=true", "group.instance.id=0",
         "auto.offset.reset=latest|auto.offset.reset=error",
         "partition.assignment.strategy=cooperative-sticky|group.protocol=consumer",
         "dotnet.consumer.consume.result.fields=topic|partition.assignment.strategy=cooperative-sticky",
-        "@assigned=rewinds|@assigned=skips|@assigned=throws|@assigned=assigns|@assigned=seeks|@assigned=pauses",
+        "@assigned=rewinds|@assigned=skips|@assigned=throws"
+            + "|@assigned=assigns|@assigned=seeks|@assigned=pauses",
         "@revoked=commits|@revoked=throws|@revoked=unassigns|@revoked=returns",
     ];
 
@@ -30,7 +33,8 @@ internal static class Scripts
         "message.max.bytes=1000", "compression.type=lz4|batch.num.messages=1|linger.ms=0",
         "partitioner=murmur2|partitioner=fnv1a_random|@partitioner=last|@partitioner=outside",
         "queue.buffering.max.messages=2|queue.buffering.max.kbytes=1",
-        "dotnet.producer.enable.background.poll=false|dotnet.producer.enable.delivery.reports=false|@dependent=true",
+        "dotnet.producer.enable.background.poll=false|dotnet.producer.enable.delivery.reports=false"
+            + "|@dependent=true",
         "dotnet.producer.delivery.report.fields=none|dotnet.producer.delivery.report.fields=key,status",
     ];
 
@@ -54,7 +58,10 @@ internal static class Scripts
         ["producer"] = Of(
             Producer,
             Some([.. ProducerSettings, "acks=1|enable.idempotence=true"]),
-            [.. Mix(12, (1, Calls(Producer)), (1, Calls(Producer, "Produce", "ProduceAsync"))), Gen.Constant(Written)]),
+            [
+                .. Mix(12, (1, Calls(Producer)), (1, Calls(Producer, "Produce", "ProduceAsync"))),
+                Gen.Constant(Written),
+            ]),
         ["transactions"] = Of(
             Producer,
             Some(ProducerSettings).Select(static string[] (some) => ["transactional.id=x", .. some]),
@@ -67,7 +74,8 @@ internal static class Scripts
                     (10, Calls(Producer, "Produce", "ProduceAsync", "SendOffsetsToTransaction")),
                     (4, Calls(Producer, "BeginTransaction")),
                     (3, Calls(Producer, "CommitTransaction", "AbortTransaction")),
-                    (1, Gen.Constant(ScriptStep.Of("another producer takes the id", static scene => scene.Talk.Begun())))),
+                    (1, Gen.Constant(
+                        ScriptStep.Of("another producer takes the id", static scene => scene.Talk.Begun())))),
                 Gen.Constant(Written),
                 Gen.Constant(Committed),
             ]),
@@ -88,19 +96,25 @@ internal static class Scripts
             .. Mix(14, (6, Calls(Consumer)), (3, Calls(Consumer, "Consume")), (1, GroupEvents)),
             Calls(Consumer, "Close"),
             Gen.Constant(Committed),
-        ]);
+        ]).Select(static script => !script.Settings.Any(Scene.IsIncremental) ? script : script with
+        {
+            // librdkafka never returns from disposing a cooperative member that was not closed.
+            Steps = [.. script.Steps.Where(static step => step.Member?.Name != "Dispose")],
+        });
 
     private static Gen<Script> Of(Type client, Gen<string[]> settings, Gen<ScriptStep>[] steps) =>
         from chosen in settings
         from all in Gen.CollectToArray(steps)
         select new Script(client, chosen, all);
 
-    private static Gen<ScriptStep> Calls(Type client, params string[] names) => ClientMembers.Calls(client, names);
+    private static Gen<ScriptStep> Calls(Type client, params string[] names) =>
+        ClientMembers.Calls(client, names);
 
     private static IEnumerable<Gen<ScriptStep>> Mix(int count, params (int, Gen<ScriptStep>)[] weighted) =>
         Enumerable.Repeat(Gen.Frequency(weighted), count);
 
     private static Gen<string[]> Some(string[] lines) => Gen
-        .CollectToArray(lines, static line => Gen.Frequency((2, Gen.Constant("")), (1, Gen.Elements(line.Split('|')))))
+        .CollectToArray(
+            lines, static line => Gen.Frequency((2, Gen.Constant("")), (1, Gen.Elements(line.Split('|')))))
         .Select(static chosen => Array.FindAll(chosen, static one => one.Length > 0));
 }

@@ -22,7 +22,8 @@ internal static class SettingValues
     public static Gen<ScriptStep> Builds =>
         from kind in Gen.Elements("consumer", "producer", "idempotent", "transactional", "admin")
         from setting in kind == "consumer" ? Settings<ConsumerConfig>() : Settings<ProducerConfig>()
-        select ScriptStep.Of($"{kind} with {setting}", scene => Build(scene.Talk, kind, ["bootstrap.servers=", setting]));
+        select ScriptStep.Of(
+            $"{kind} with {setting}", scene => Build(scene.Talk, kind, ["bootstrap.servers=", setting]));
 
     private static void Build(Talk talk, string kind, string[] settings)
     {
@@ -43,17 +44,20 @@ internal static class SettingValues
             .Where(static one => one.CanWrite && !Unsafe.Any(one.Name.Contains))
             .OrderBy(static one => one.Name, StringComparer.Ordinal)
             .ToArray())
-        from value in Gen.Elements(ValuesOf(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType))
+        from value in Gen.Elements(
+            ValuesOf(Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType))
         from odd in CallValues.Mostly([null], "nonsense")
         let entry = Entry(new T(), property, value)
         select $"{entry.Key}={odd ?? entry.Value}";
 
-    private static IEnumerable<object> ValuesOf(Type type) => type.IsEnum ? Enum.GetValues(type).Cast<object>()
+    private static IEnumerable<object> ValuesOf(Type type) =>
+        type.IsEnum ? Enum.GetValues(type).Cast<object>()
         : type == typeof(bool) ? [true, false]
         : type == typeof(string) ? ["word"]
         : Numbers.Select(number => Convert.ChangeType(number, type));
 
-    private static KeyValuePair<string, string> Entry(ClientConfig config, PropertyInfo property, object value)
+    private static KeyValuePair<string, string> Entry(
+        ClientConfig config, PropertyInfo property, object value)
     {
         property.SetValue(config, value);
         return config.Single();

@@ -11,7 +11,8 @@ namespace Testbed.Testing.Simulation;
 /// <summary>The calls of a simulated admin client about access control lists.</summary>
 internal static class AclCalls
 {
-    public static Task CreateAcls(this AdminCalls calls, IEnumerable<AclBinding> bindings, CreateAclsOptions options)
+    public static Task CreateAcls(
+        this AdminCalls calls, IEnumerable<AclBinding> bindings, CreateAclsOptions options)
     {
         calls.Link.Enter();
         var all = bindings.NotEmpty().ConvertAll(static one =>
@@ -97,8 +98,10 @@ internal static class AclCalls
             : throw new ArgumentNullException(nameof(filter), "An ACL needs a pattern and an entry.");
 
     private static (ResourcePatternFilter, AccessControlEntryFilter) Known(AclBindingFilter filter) =>
-        filter.PatternFilter is { Type: ResourceType.Unknown } or { ResourcePatternType: ResourcePatternType.Unknown }
-        || filter.EntryFilter is { Operation: AclOperation.Unknown } or { PermissionType: AclPermissionType.Unknown }
+        filter.PatternFilter is { Type: ResourceType.Unknown }
+            or { ResourcePatternType: ResourcePatternType.Unknown }
+        || filter.EntryFilter is { Operation: AclOperation.Unknown }
+            or { PermissionType: AclPermissionType.Unknown }
             ? throw Errors.Exception(ErrorCode.Unknown, "No field of an ACL may be Unknown.")
             : (filter.PatternFilter, filter.EntryFilter);
 
@@ -120,7 +123,8 @@ internal static class AclCalls
     private static ResourcePattern Pattern(sbyte type, string name, sbyte pattern) =>
         new() { Type = (ResourceType)type, Name = name, ResourcePatternType = (ResourcePatternType)pattern };
 
-    private static AccessControlEntry Entry(string principal, string host, sbyte operation, sbyte permission) => new()
+    private static AccessControlEntry Entry(
+        string principal, string host, sbyte operation, sbyte permission) => new()
     {
         Principal = principal,
         Host = host,

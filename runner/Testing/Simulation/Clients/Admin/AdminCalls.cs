@@ -23,7 +23,9 @@ internal sealed class AdminCalls(ClientLink link)
     public static T ResponseOf<T>(CoordinatorOutcome<T> reply)
         where T : class, IResponse<T> => reply.Response ?? throw new KafkaException(ErrorOf(reply.Error));
 
-    /// <summary>Converts the reason for a missing response. librdkafka waits for a broker that is down.</summary>
+    /// <summary>
+    /// Converts the reason for a missing response. librdkafka waits for a broker that is down.
+    /// </summary>
     public static Error ErrorOf(EngineError error) =>
         (error == EngineError.NetworkException ? EngineError.RequestTimedOut : error).ToConfluent();
 
@@ -96,7 +98,9 @@ internal sealed class AdminCalls(ClientLink link)
         return new(EngineError.RequestTimedOut, null, WasSent: false);
     }
 
-    /// <summary>Sends a request to a group's coordinator, and again if that has moved or is loading.</summary>
+    /// <summary>
+    /// Sends a request to a group's coordinator, and again if that has moved or is loading.
+    /// </summary>
     public async EngineTask<CoordinatorOutcome<T>> ToCoordinator<T>(
         CoordinatorLink coordinator, IRequest request, Instant deadline, Func<T, EngineError> errorOf)
         where T : class, IResponse<T>

@@ -30,19 +30,20 @@ internal static class ConfigCalls
             {
                 ConfigResource = Resource(found.ResourceType, found.ResourceName),
                 Error = found.ErrorCode.OfBroker(found.ErrorMessage),
-                Entries = found.Configs.ToDictionary(static one => one.Name, static one => new ConfigEntryResult
-                {
-                    Name = one.Name,
-                    Value = one.Value,
-                    Source = (ConfigSource)one.ConfigSource,
-                    IsDefault = (ConfigSource)one.ConfigSource == ConfigSource.DefaultConfig,
-                    IsReadOnly = one.ReadOnly,
-                    IsSensitive = one.IsSensitive,
-                    Synonyms = one.Synonyms.ConvertAll(static other => new ConfigSynonym
+                Entries =
+                    found.Configs.ToDictionary(static one => one.Name, static one => new ConfigEntryResult
                     {
-                        Name = other.Name, Value = other.Value, Source = (ConfigSource)other.Source,
+                        Name = one.Name,
+                        Value = one.Value,
+                        Source = (ConfigSource)one.ConfigSource,
+                        IsDefault = (ConfigSource)one.ConfigSource == ConfigSource.DefaultConfig,
+                        IsReadOnly = one.ReadOnly,
+                        IsSensitive = one.IsSensitive,
+                        Synonyms = one.Synonyms.ConvertAll(static other => new ConfigSynonym
+                        {
+                            Name = other.Name, Value = other.Value, Source = (ConfigSource)other.Source,
+                        }),
                     }),
-                }),
             })
             .OrderBy(one => all.IndexOf(one.ConfigResource))
             .OrThrow(static one => one.Error, static reports => new DescribeConfigsException(reports))
@@ -51,14 +52,17 @@ internal static class ConfigCalls
     }
 
     public static Task ReplaceConfigs(
-        this AdminCalls calls, Dictionary<ConfigResource, List<ConfigEntry>> configs, AlterConfigsOptions options)
+        this AdminCalls calls,
+        Dictionary<ConfigResource, List<ConfigEntry>> configs,
+        AlterConfigsOptions options)
     {
         var deadline = calls.Enter(options.RequestTimeout);
         var all = configs.Select(static one => one.Key).ToList();
         var request = new AlterConfigsRequest { ValidateOnly = options.ValidateOnly };
         foreach (var (resource, entries) in configs)
         {
-            request.Resources.Add(new() { ResourceType = TypeOf(resource), ResourceName = Filled(resource.Name) });
+            request.Resources.Add(
+                new() { ResourceType = TypeOf(resource), ResourceName = Filled(resource.Name) });
             entries.ForEach(one =>
                 request.Resources[^1].Configs.Add(new() { Name = Filled(one.Name), Value = ValueOf(one) }));
         }
@@ -82,7 +86,8 @@ internal static class ConfigCalls
         var request = new IncrementalAlterConfigsRequest { ValidateOnly = options.ValidateOnly };
         foreach (var (resource, entries) in configs)
         {
-            request.Resources.Add(new() { ResourceType = TypeOf(resource), ResourceName = Filled(resource.Name) });
+            request.Resources.Add(
+                new() { ResourceType = TypeOf(resource), ResourceName = Filled(resource.Name) });
             entries.ForEach(one => request.Resources[^1].Configs.Add(new()
             {
                 Name = Filled(one.Name),
@@ -95,7 +100,7 @@ internal static class ConfigCalls
         {
             return AdminCalls.Invalid<List<IncrementalAlterConfigsResult>>("Name each setting once.");
         }
-        return calls.Ask(all, request, deadline, (IncrementalAlterConfigsResponse response) => response.Responses
+        return calls.Ask(all, request, deadline, (IncrementalAlterConfigsResponse reply) => reply.Responses
             .Select(static one => new IncrementalAlterConfigsReport
             {
                 ConfigResource = Resource(one.ResourceType, one.ResourceName),
@@ -103,12 +108,17 @@ internal static class ConfigCalls
             })
             .OrderBy(one => all.IndexOf(one.ConfigResource))
             .OrThrow(static one => one.Error, static reports => new IncrementalAlterConfigsException(reports))
-            .ConvertAll(static one => new IncrementalAlterConfigsResult { ConfigResource = one.ConfigResource }));
+            .ConvertAll(
+                static one => new IncrementalAlterConfigsResult { ConfigResource = one.ConfigResource }));
     }
 
     /// <summary>Sends the request to the broker that it is about, or else to the controller.</summary>
     private static Task<TResult> Ask<T, TResult>(
-        this AdminCalls calls, List<ConfigResource> all, IRequest request, Instant deadline, Func<T, TResult> convert)
+        this AdminCalls calls,
+        List<ConfigResource> all,
+        IRequest request,
+        Instant deadline,
+        Func<T, TResult> convert)
         where T : class, IResponse<T>
     {
         var brokers = all.FindAll(static one => one.Type == ResourceType.Broker).ConvertAll(
@@ -116,13 +126,15 @@ internal static class ConfigCalls
         return brokers switch
         {
             _ when all.Count == 0 => AdminCalls.Invalid<TResult>("Name one or more resources."),
-            [< 0, ..] => AdminCalls.Invalid<TResult>("The name of a broker resource must be the broker's id."),
+            [< 0, ..] =>
+                AdminCalls.Invalid<TResult>("The name of a broker resource must be the broker's id."),
             [_, _, ..] => Task.FromException<TResult>(
                 Errors.Exception(ErrorCode.Local_Conflict, "Name at most one broker in a call.")),
             _ when all.HasDuplicates() => Task.FromException<TResult>(
                 Errors.Exception(ErrorCode.Local_BadMsg, "Name each resource once.")),
             [var id] => calls.Link.Process.Begin(
-                () => calls.ToBroker<T>(id, request, deadline), reply => convert(AdminCalls.ResponseOf(reply))),
+                () => calls.ToBroker<T>(id, request, deadline),
+                reply => convert(AdminCalls.ResponseOf(reply))),
             [] => calls.Ask(request, deadline, convert),
         };
     }

@@ -52,7 +52,8 @@ internal static class GroupCalls
         return listed.Value!.Where(one => id is null || one.Id == id).ToList().ConvertAll(listing =>
         {
             var coordinator = new CoordinatorLink(link.Cluster, listing.Id);
-            var reply = link.Process.Call(() => calls.AskClassic(coordinator, withOperations: false, deadline));
+            var reply =
+                link.Process.Call(() => calls.AskClassic(coordinator, withOperations: false, deadline));
             var (group, node) = (AdminCalls.ResponseOf(reply).Groups[0], NodeOf(link, coordinator));
             return new GroupInfo(
                 new BrokerMetadata(node.Id, node.Host, node.Port),
@@ -75,7 +76,8 @@ internal static class GroupCalls
     {
         calls.Link.Enter();
         var ids = groups.Select(Arguments.Name).NotEmpty();
-        var (deadline, withOperations) = (calls.Enter(options.RequestTimeout), options.IncludeAuthorizedOperations);
+        var (deadline, withOperations) =
+            (calls.Enter(options.RequestTimeout), options.IncludeAuthorizedOperations);
         return ids.HasDuplicates()
             ? AdminCalls.Invalid<DescribeConsumerGroupsResult>("Name each group once.")
             : calls.Link.Process.Begin(
@@ -84,7 +86,8 @@ internal static class GroupCalls
                 {
                     ConsumerGroupDescriptions = found.OrThrow(
                         static one => one.Error,
-                        static all => new DescribeConsumerGroupsException(new() { ConsumerGroupDescriptions = all })),
+                        static all =>
+                            new DescribeConsumerGroupsException(new() { ConsumerGroupDescriptions = all })),
                 });
     }
 
@@ -97,20 +100,26 @@ internal static class GroupCalls
         return ids.Count == 0 || ids.HasDuplicates()
             ? AdminCalls.Invalid<bool>("Name one or more different groups.")
             : calls.Link.Process.Begin(
-                () => AdminCalls.Each(ids, id => new EngineAdmin(cluster).DeleteGroup(id, cluster.LeftMs(deadline))),
+                () => AdminCalls.Each(
+                    ids, id => new EngineAdmin(cluster).DeleteGroup(id, cluster.LeftMs(deadline))),
                 static results => results
-                    .Select(static one => new DeleteGroupReport { Group = one.Id, Error = one.Error.ToConfluent() })
+                    .Select(static one =>
+                        new DeleteGroupReport { Group = one.Id, Error = one.Error.ToConfluent() })
                     .OrThrow(static one => one.Error, static all => new DeleteGroupsException(all)));
     }
 
-    private static EngineTask<AdminResult<IReadOnlyList<GroupListing>>> List(ClientLink link, Instant deadline) =>
+    private static EngineTask<AdminResult<IReadOnlyList<GroupListing>>> List(
+        ClientLink link, Instant deadline) =>
         new EngineAdmin(link.Cluster).ListGroups(link.Cluster.LeftMs(deadline));
 
     private static EngineTask<CoordinatorOutcome<DescribeGroupsResponse>> AskClassic(
         this AdminCalls calls, CoordinatorLink coordinator, bool withOperations, Instant deadline) =>
         calls.ToCoordinator<DescribeGroupsResponse>(
             coordinator,
-            new DescribeGroupsRequest { Groups = [coordinator.GroupId], IncludeAuthorizedOperations = withOperations },
+            new DescribeGroupsRequest
+            {
+                Groups = [coordinator.GroupId], IncludeAuthorizedOperations = withOperations,
+            },
             deadline,
             static response => response.Groups[0].ErrorCode);
 
@@ -121,7 +130,10 @@ internal static class GroupCalls
         var coordinator = new CoordinatorLink(calls.Link.Cluster, id);
         var reply = await calls.ToCoordinator<ConsumerGroupDescribeResponse>(
             coordinator,
-            new ConsumerGroupDescribeRequest { GroupIds = [id], IncludeAuthorizedOperations = withOperations },
+            new ConsumerGroupDescribeRequest
+            {
+                GroupIds = [id], IncludeAuthorizedOperations = withOperations,
+            },
             deadline,
             static response => response.Groups[0].ErrorCode);
         var error = reply.Response?.Groups[0].ErrorCode ?? reply.Error;
@@ -158,27 +170,29 @@ internal static class GroupCalls
         }),
     };
 
-    private static ConsumerGroupDescription Description(ConsumerGroupDescribeResponseDescribedGroup group) => new()
-    {
-        GroupType = ConsumerGroupType.Consumer,
-        State = Parse<ConsumerGroupState>(group.GroupState),
-        PartitionAssignor = group.AssignorName,
-        AuthorizedOperations = AdminCalls.Operations(group.AuthorizedOperations),
-        Members = group.Members.ConvertAll(static member => new MemberDescription
+    private static ConsumerGroupDescription Description(ConsumerGroupDescribeResponseDescribedGroup group) =>
+        new()
         {
-            ConsumerId = member.MemberId,
-            GroupInstanceId = member.InstanceId,
-            ClientId = member.ClientId,
-            Host = member.ClientHost,
-            Assignment = new() { TopicPartitions = PartitionsOf(member.Assignment) },
-            TargetAssignment = new() { TopicPartitions = PartitionsOf(member.TargetAssignment) },
-        }),
-    };
+            GroupType = ConsumerGroupType.Consumer,
+            State = Parse<ConsumerGroupState>(group.GroupState),
+            PartitionAssignor = group.AssignorName,
+            AuthorizedOperations = AdminCalls.Operations(group.AuthorizedOperations),
+            Members = group.Members.ConvertAll(static member => new MemberDescription
+            {
+                ConsumerId = member.MemberId,
+                GroupInstanceId = member.InstanceId,
+                ClientId = member.ClientId,
+                Host = member.ClientHost,
+                Assignment = new() { TopicPartitions = PartitionsOf(member.Assignment) },
+                TargetAssignment = new() { TopicPartitions = PartitionsOf(member.TargetAssignment) },
+            }),
+        };
 
     private static List<TopicPartition> PartitionsOf(ConsumerGroupDescribeResponseAssignment assignment) =>
     [
         .. assignment.TopicPartitions.SelectMany(
-            static topic => topic.Partitions, static (topic, index) => new TopicPartition(topic.TopicName, index)),
+            static topic => topic.Partitions,
+            static (topic, index) => new TopicPartition(topic.TopicName, index)),
     ];
 
     private static Confluent.Kafka.Node NodeOf(ClientLink link, CoordinatorLink coordinator)

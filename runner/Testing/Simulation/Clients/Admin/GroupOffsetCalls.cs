@@ -14,7 +14,9 @@ namespace Testbed.Testing.Simulation;
 internal static class GroupOffsetCalls
 {
     public static Task<List<ListConsumerGroupOffsetsResult>> ListGroupOffsets(
-        this AdminCalls calls, IEnumerable<ConsumerGroupTopicPartitions> groups, ListConsumerGroupOffsetsOptions options)
+        this AdminCalls calls,
+        IEnumerable<ConsumerGroupTopicPartitions> groups,
+        ListConsumerGroupOffsetsOptions options)
     {
         var group = calls.Only(groups);
         var deadline = calls.Enter(options.RequestTimeout);
@@ -28,8 +30,9 @@ internal static class GroupOffsetCalls
         {
             GroupId = id,
             RequireStable = options.RequireStableOffsets,
-            Topics = asked?.ByTopic(
-                static (topic, indexes) => new OffsetFetchRequestTopic { Name = topic, PartitionIndexes = indexes }),
+            Topics = asked?.Order().ToList().ByTopic(
+                static (topic, indexes) =>
+                    new OffsetFetchRequestTopic { Name = topic, PartitionIndexes = indexes }),
         };
         return calls.Link.Process.Begin(
             () => calls.ToCoordinator<OffsetFetchResponse>(
@@ -38,12 +41,13 @@ internal static class GroupOffsetCalls
             {
                 AdminCalls.ResponseOf(reply).ErrorCode.ThrowIfFailed();
                 var offsets = reply.Response!.Topics
-                    .SelectMany(static topic => topic.Partitions, static (topic, one) => new TopicPartitionOffsetError(
-                        topic.Name,
-                        one.PartitionIndex,
-                        one.CommittedOffset < 0 ? Offset.Unset : one.CommittedOffset,
-                        one.ErrorCode.OfBroker(),
-                        one.CommittedLeaderEpoch))
+                    .SelectMany(static topic => topic.Partitions, static (topic, one) =>
+                        new TopicPartitionOffsetError(
+                            topic.Name,
+                            one.PartitionIndex,
+                            one.CommittedOffset < 0 ? Offset.Unset : one.CommittedOffset,
+                            one.ErrorCode.OfBroker(),
+                            one.CommittedLeaderEpoch))
                     .OrThrow(static one => one.Error, all => new ListConsumerGroupOffsetsException(
                         [new() { Group = id, Partitions = all, Error = Errors.None }]));
                 return [new() { Group = id, Partitions = offsets }];
@@ -92,14 +96,16 @@ internal static class GroupOffsetCalls
             {
                 Group = id,
                 Partitions = Outcomes(asked.ConvertAll(static one => one.ToConfluent(at: null)), result)
-                    .Select(static one => new TopicPartitionOffsetError(one.TopicPartition, one.Offset, one.Error))
+                    .Select(static one =>
+                        new TopicPartitionOffsetError(one.TopicPartition, one.Offset, one.Error))
                     .OrThrow(static one => one.Error, all => new DeleteConsumerGroupOffsetsException(
                         new() { Group = id, Partitions = all, Error = Errors.None }))
                     .ConvertAll(static one => one.TopicPartition),
             });
     }
 
-    private static List<TopicPartitionOffsetError> Outcomes(List<TopicPartitionOffset> asked, CommitResult result) =>
+    private static List<TopicPartitionOffsetError> Outcomes(
+        List<TopicPartitionOffset> asked, CommitResult result) =>
         result is { IsOk: false, Refused: [] }
             ? throw new KafkaException(AdminCalls.ErrorOf(result.Error))
             : result.ToConfluent(asked);

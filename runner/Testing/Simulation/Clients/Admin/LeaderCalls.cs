@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
@@ -12,7 +13,9 @@ namespace Testbed.Testing.Simulation;
 /// <summary>Makes calls to the leaders of partitions. Partitions that do not exist fail at once.</summary>
 internal static class LeaderCalls
 {
-    /// <summary>Looks up an offset by a timestamp, or by a special value of <see cref="OffsetFinder"/>.</summary>
+    /// <summary>
+    /// Looks up an offset by a timestamp, or by a special value of <see cref="OffsetFinder"/>.
+    /// </summary>
     public static EngineTask<List<LeaderResult>> FindOffsets(
         this ClientLink link,
         List<(EnginePartition Partition, long Value)> timestamps,
@@ -26,7 +29,7 @@ internal static class LeaderCalls
         this ClientLink link,
         List<(EnginePartition Partition, long Value)> items,
         Instant deadline,
-        System.Func<EnginePartition, long, EngineTask<OffsetLookupResult>> call)
+        Func<EnginePartition, long, EngineTask<OffsetLookupResult>> call)
     {
         var isReachable = await link.Cluster.FindBrokers(deadline);
         return await AdminCalls.Each(items, async EngineTask<LeaderResult> (one) =>
@@ -37,11 +40,14 @@ internal static class LeaderCalls
                 return new(new(name, one.Value, Errors.Of(absence)), -1, Exists: false);
             }
             var found = await call(one.Partition, one.Value);
-            return new(new(name, found.Offset.Value, AdminCalls.ErrorOf(found.Error)), found.TimestampMs, true);
+            return new(
+                new(name, found.Offset.Value, AdminCalls.ErrorOf(found.Error)), found.TimestampMs, true);
         });
     }
 
-    /// <summary>Fails the whole call after a timeout, and with the given code if no partition exists.</summary>
+    /// <summary>
+    /// Fails the whole call after a timeout, and with the given code if no partition exists.
+    /// </summary>
     public static List<LeaderResult> OrThrow(this List<LeaderResult> results, ErrorCode ifNoneExists) =>
         results.Count > 0 && results.TrueForAll(static one => !one.Exists)
             ? throw Errors.Exception(ifNoneExists, $"{results[0].At.TopicPartition} does not exist.")
@@ -50,5 +56,7 @@ internal static class LeaderCalls
                 : results;
 }
 
-/// <summary>The offset that a leader has returned. A missing partition keeps the value of the request.</summary>
+/// <summary>
+/// The offset that a leader has returned. A missing partition keeps the value of the request.
+/// </summary>
 internal sealed record LeaderResult(TopicPartitionOffsetError At, long TimestampMs, bool Exists);

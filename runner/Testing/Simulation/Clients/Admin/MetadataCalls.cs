@@ -23,11 +23,13 @@ internal static class MetadataCalls
     {
         var deadline = calls.Link.Enter(timeout);
         var request = RequestFor(topic is null ? null : [topic]);
-        request.AllowAutoTopicCreation = topic is not null && calls.Link.Cluster.Options.AllowAutoTopicCreation;
+        request.AllowAutoTopicCreation = topic is not null
+            && calls.Link.Cluster.Options.AllowAutoTopicCreation;
         var reply = calls.Link.Process.Call(() => calls.ToAny<MetadataResponse>(request, deadline));
         reply.Error.ThrowIfFailed();
         var brokers =
-            reply.Response!.Brokers.ConvertAll(static one => new BrokerMetadata(one.NodeId, one.Host, one.Port));
+            reply.Response!.Brokers.ConvertAll(
+                static one => new BrokerMetadata(one.NodeId, one.Host, one.Port));
         var topics = reply.Response.Topics.ConvertAll(static found => new TopicMetadata(
             found.Name,
             found.Partitions.ConvertAll(static one => new PartitionMetadata(
@@ -79,26 +81,29 @@ internal static class MetadataCalls
         });
     }
 
-    private static TopicDescription Description(MetadataResponseTopic topic, MetadataResponse response) => new()
-    {
-        Name = topic.Name,
-        TopicId = new Uuid(unchecked((long)topic.TopicId.High), unchecked((long)topic.TopicId.Low)),
-        Error = topic.ErrorCode.OfBroker(),
-        IsInternal = topic.IsInternal,
-        AuthorizedOperations = AdminCalls.Operations(topic.TopicAuthorizedOperations),
-        Partitions = topic.Partitions.ConvertAll(one => new TopicPartitionInfo
+    private static TopicDescription Description(MetadataResponseTopic topic, MetadataResponse response) =>
+        new()
         {
-            Partition = one.PartitionIndex,
-            Leader = NodeOf(one.LeaderId, response),
-            Replicas = one.ReplicaNodes.ConvertAll(id => NodeOf(id, response)),
-            ISR = one.IsrNodes.ConvertAll(id => NodeOf(id, response)),
-        }),
-    };
+            Name = topic.Name,
+            TopicId = new Uuid(unchecked((long)topic.TopicId.High), unchecked((long)topic.TopicId.Low)),
+            Error = topic.ErrorCode.OfBroker(),
+            IsInternal = topic.IsInternal,
+            AuthorizedOperations = AdminCalls.Operations(topic.TopicAuthorizedOperations),
+            Partitions = topic.Partitions.ConvertAll(one => new TopicPartitionInfo
+            {
+                Partition = one.PartitionIndex,
+                Leader = NodeOf(one.LeaderId, response),
+                Replicas = one.ReplicaNodes.ConvertAll(id => NodeOf(id, response)),
+                ISR = one.IsrNodes.ConvertAll(id => NodeOf(id, response)),
+            }),
+        };
 
     private static Confluent.Kafka.Node? NodeOf(int id, MetadataResponse response)
     {
         var broker = response.Brokers.Find(one => one.NodeId == id);
-        return id < 0 ? null : new() { Id = id, Host = broker?.Host, Port = broker?.Port ?? 0, Rack = broker?.Rack };
+        return id < 0
+            ? null
+            : new() { Id = id, Host = broker?.Host, Port = broker?.Port ?? 0, Rack = broker?.Rack };
     }
 
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Topics")]

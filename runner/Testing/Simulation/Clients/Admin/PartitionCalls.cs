@@ -19,7 +19,8 @@ internal static class PartitionCalls
     {
         var (link, deadline) = (calls.Link, calls.Enter(options.RequestTimeout));
         _ = calls.OperationMs(options.OperationTimeout);
-        var all = offsets.Select(static one => (Id: one.TopicPartition.ToEngine(), one.Offset.Value)).ToList();
+        var all =
+            offsets.Select(static one => (Id: one.TopicPartition.ToEngine(), one.Offset.Value)).ToList();
         if (all.Count == 0 || all.Select(static one => one.Id).HasDuplicates())
         {
             return AdminCalls.Invalid<List<DeleteRecordsResult>>("Name one or more different partitions.");
@@ -34,7 +35,10 @@ internal static class PartitionCalls
             static results => results.OrThrow(ErrorCode.Local_NoEnt)
                 .Select(static one => new DeleteRecordsReport
                 {
-                    Topic = one.At.Topic, Partition = one.At.Partition, Offset = one.At.Offset, Error = one.At.Error,
+                    Topic = one.At.Topic,
+                    Partition = one.At.Partition,
+                    Offset = one.At.Offset,
+                    Error = one.At.Error,
                 })
                 .OrThrow(static one => one.Error, static reports => new DeleteRecordsException(reports))
                 .ConvertAll(static one => new DeleteRecordsResult
@@ -47,16 +51,19 @@ internal static class PartitionCalls
         this AdminCalls calls, IEnumerable<TopicPartitionOffsetSpec> specs, ListOffsetsOptions options)
     {
         var deadline = calls.Enter(options.RequestTimeout);
-        var all = specs.Select(static one => (Id: one.TopicPartition.ToEngine(), Ms: MsOf(one.OffsetSpec))).ToList();
+        var all = specs.Select(static one => (Id: one.TopicPartition.ToEngine(), Ms: MsOf(one.OffsetSpec)))
+            .ToList();
         if (all.Select(static one => one.Id).HasDuplicates() || all.Exists(
-            static one => one.Id is { Topic: "" } or { Partition: < 0 } || one.Ms < OffsetFinder.MaxTimestamp))
+            static one =>
+                one.Id is { Topic: "" } or { Partition: < 0 } || one.Ms < OffsetFinder.MaxTimestamp))
         {
             return AdminCalls.Invalid<ListOffsetsResult>("Name different, valid partitions and timestamps.");
         }
-        var isolation = (EngineIsolation)options.IsolationLevel;
-        return calls.Link.Process.Begin(() => calls.Link.FindOffsets(all, isolation, deadline), static results =>
+        var (link, isolation) = (calls.Link, (EngineIsolation)options.IsolationLevel);
+        return link.Process.Begin(() => link.FindOffsets(all, isolation, deadline), static results =>
         {
-            var infos = results.OrThrow(ErrorCode.Local_NoEnt).ConvertAll(static one => new ListOffsetsResultInfo
+            results.OrThrow(ErrorCode.Local_NoEnt);
+            var infos = results.ConvertAll(static one => new ListOffsetsResultInfo
             {
                 Timestamp = one.TimestampMs,
                 TopicPartitionOffsetError =
@@ -90,7 +97,8 @@ internal static class PartitionCalls
             var results = response.ReplicaElectionResults.SelectMany(
                 static topic => topic.PartitionResult,
                 static (topic, one) =>
-                    new TopicPartitionError(topic.Topic, one.PartitionId, one.ErrorCode.OfBroker(one.ErrorMessage)));
+                    new TopicPartitionError(
+                        topic.Topic, one.PartitionId, one.ErrorCode.OfBroker(one.ErrorMessage)));
             return new ElectLeadersResult
             {
                 TopicPartitions = results.OrThrow(

@@ -63,7 +63,8 @@ internal sealed class SimulatedAdmin(ClientLink link, SimulatedClient? owner)
         Calls.DeleteGroups(groups, options ?? new());
 
     public Task<List<ListConsumerGroupOffsetsResult>> ListConsumerGroupOffsetsAsync(
-        IEnumerable<ConsumerGroupTopicPartitions> groupPartitions, ListConsumerGroupOffsetsOptions? options) =>
+        IEnumerable<ConsumerGroupTopicPartitions> groupPartitions,
+        ListConsumerGroupOffsetsOptions? options) =>
         Calls.ListGroupOffsets(groupPartitions, options ?? new());
 
     public Task<List<AlterConsumerGroupOffsetsResult>> AlterConsumerGroupOffsetsAsync(

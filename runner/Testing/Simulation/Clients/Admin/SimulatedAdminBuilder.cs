@@ -6,7 +6,8 @@ using Confluent.Kafka;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>Builds a simulated admin client.</summary>
-internal sealed class SimulatedAdminBuilder(ServiceHost host, IEnumerable<KeyValuePair<string, string>> config)
+internal sealed class SimulatedAdminBuilder(
+    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config)
     : AdminClientBuilder(config)
 {
     /// <inheritdoc cref="ClientLink.IsOfProgram"/>

@@ -82,18 +82,25 @@ internal static class TopicCalls
     private static Task? Refusal(List<string> names) =>
         names.Count == 0 ? AdminCalls.Invalid<bool>("Name one or more topics.") : null;
 
-    /// <summary>Orders the results as the request. A timeout is a success if the caller does not wait.</summary>
+    /// <summary>
+    /// Orders the results as the request. A timeout is a success if the caller does not wait.
+    /// </summary>
     private static IEnumerable<(string Topic, Error Error)> Outcomes(
-        List<string> names, int timeoutMs, IEnumerable<(string Name, EngineError Code, string? Text)> results) =>
+        List<string> names,
+        int timeoutMs,
+        IEnumerable<(string Name, EngineError Code, string? Text)> results) =>
         results.OrderBy(one => names.IndexOf(one.Name)).Select(one => (
             one.Name,
-            one.Code == EngineError.RequestTimedOut && timeoutMs <= 0 ? Errors.None : one.Code.OfBroker(one.Text)));
+            one.Code == EngineError.RequestTimedOut && timeoutMs <= 0
+                ? Errors.None
+                : one.Code.OfBroker(one.Text)));
 
     private static CreateTopicsRequestCreatableTopic Creatable(TopicSpecification topic)
     {
         if (topic is { ReplicationFactor: not -1, ReplicasAssignments: not null })
         {
-            throw new ArgumentException("ReplicasAssignments needs a ReplicationFactor of -1.", nameof(topic));
+            throw new ArgumentException(
+                "ReplicasAssignments needs a ReplicationFactor of -1.", nameof(topic));
         }
         var wanted = new CreateTopicsRequestCreatableTopic
         {
@@ -106,7 +113,8 @@ internal static class TopicCalls
         {
             if (topic.NumPartitions == -1 || index != wanted.Assignments.Count)
             {
-                throw Errors.Invalid("ReplicasAssignments needs NumPartitions, and partitions in order from 0.");
+                throw Errors.Invalid(
+                    "ReplicasAssignments needs NumPartitions, and partitions in order from 0.");
             }
             wanted.Assignments.Add(new() { PartitionIndex = index, BrokerIds = [.. brokers] });
             wanted.NumPartitions = -1;

@@ -44,7 +44,8 @@ internal static class UserCalls
             return new DescribeUserScramCredentialsResult
             {
                 UserScramCredentialsDescriptions = found.OrThrow(static one => one.Error, static all =>
-                    new DescribeUserScramCredentialsException(new() { UserScramCredentialsDescriptions = all })),
+                    new DescribeUserScramCredentialsException(
+                        new() { UserScramCredentialsDescriptions = all })),
             };
         });
     }
@@ -62,12 +63,13 @@ internal static class UserCalls
             return AdminCalls.Invalid<bool>(
                 "Name one or more users with a mechanism. A new credential needs a password and iterations.");
         }
-        return calls.Ask(request, deadline, static (AlterUserScramCredentialsResponse response) => response.Results
+        return calls.Ask(request, deadline, static (AlterUserScramCredentialsResponse reply) => reply.Results
             .Select(static one => new AlterUserScramCredentialsReport
             {
                 User = one.User, Error = one.ErrorCode.OfBroker(one.ErrorMessage),
             })
-            .OrThrow(static one => one.Error, static reports => new AlterUserScramCredentialsException(reports)));
+            .OrThrow(
+                static one => one.Error, static reports => new AlterUserScramCredentialsException(reports)));
     }
 
     private static bool TryAdd(
@@ -80,7 +82,8 @@ internal static class UserCalls
         }
         var given = alteration as UserScramCredentialUpsertion
             ?? throw new ArgumentException("Pass only deletions and upsertions.", nameof(alteration));
-        if (given is not { User.Length: > 0, Password.Length: > 0, ScramCredentialInfo: { Iterations: > 0 } info }
+        if (given is not { User.Length: > 0, Password.Length: > 0 }
+            || given.ScramCredentialInfo is not { Iterations: > 0 } info
             || Client.ScramMechanism.Find((sbyte)info.Mechanism) is not { } mechanism)
         {
             return false;

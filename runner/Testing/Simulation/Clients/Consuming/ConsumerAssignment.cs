@@ -9,7 +9,8 @@ using Offset = Confluent.Kafka.Offset;
 namespace Testbed.Testing.Simulation;
 
 /// <summary>
-/// The partitions that a consumer reads. As in librdkafka, they need not be those that its group has given it.
+/// The partitions that a consumer reads. As in librdkafka, they need not be those that its group has given
+/// it.
 /// </summary>
 internal sealed class ConsumerAssignment(ConsumerSession session)
 {
@@ -23,14 +24,15 @@ internal sealed class ConsumerAssignment(ConsumerSession session)
     public HeldPartition Get(EnginePartition partition) =>
         _known.TryGetValue(partition, out var held) ? held : _known[partition] = new HeldPartition(partition);
 
-    /// <summary>Returns null unless the consumer has used the partition, or another one of its topic.</summary>
-    public HeldPartition? Find(EnginePartition partition) => _known.ContainsKey(partition)
-        || (_known.Keys.Any(other => other.Topic == partition.Topic) && Link.AbsenceOf(partition) is null)
-            ? Get(partition)
-            : null;
+    /// <summary>
+    /// Returns null unless the consumer has used the partition, or another one of its topic.
+    /// </summary>
+    public HeldPartition? Find(EnginePartition partition) =>
+        _known.Keys.Any(other => other.Topic == partition.Topic) ? Get(partition) : null;
 
     public void Add(List<TopicPartitionOffset> starts)
     {
+        var usedTopics = _known.Keys.Select(static id => id.Topic).ToList();
         var added = new SortedDictionary<EnginePartition, Offset>();
         foreach (var start in starts.OrderBy(static one => one.TopicPartition.ToEngine()))
         {
@@ -49,6 +51,10 @@ internal sealed class ConsumerAssignment(ConsumerSession session)
         {
             Get(id).IsAssigned = true;
             session.Fetched.Add(Get(id));
+            if (!usedTopics.Contains(id.Topic))
+            {
+                _ = ReportIfMissing(id);
+            }
             if (offset != Offset.Unset && offset != Offset.Stored)
             {
                 session.Fetched.Seek(Get(id), offset);
@@ -57,9 +63,14 @@ internal sealed class ConsumerAssignment(ConsumerSession session)
         _ = Start([.. added.Keys.Select(Get).Select(static held => (held, held.Version))]);
     }
 
-    public void Remove(List<EnginePartition> partitions) => Remove(partitions.Distinct().Select(
-        one => Find(one) is { IsAssigned: true } held ? held : throw Errors.Invalid($"{one} is not assigned."))
-        .ToList());
+    public void Remove(List<EnginePartition> partitions)
+    {
+        if (partitions.FindAll(one => Find(one) is not { IsAssigned: true }) is [var other, ..])
+        {
+            throw Errors.Invalid($"{other} is not assigned.");
+        }
+        Remove(All.FindAll(held => partitions.Contains(held.Id)));
+    }
 
     public void Clear() => Remove(All);
 
@@ -73,14 +84,28 @@ internal sealed class ConsumerAssignment(ConsumerSession session)
         }
     }
 
-    /// <summary>Starts the partitions without an offset at the committed one, and reports missing ones.</summary>
+    /// <summary>Tells the error handler about a missing partition. A new topic gets time to appear.</summary>
+    private async EngineTask ReportIfMissing(EnginePartition id)
+    {
+        if (Link.AbsenceOf(id) == ErrorCode.UnknownTopicOrPart)
+        {
+            await Link.Pause(Link.Settings.TopicWaitMs);
+        }
+        if (Get(id).IsAssigned && Link.AbsenceOf(id) is { } absence)
+        {
+            Link.Notices.Report(Errors.Of(absence, $"{id} does not exist."));
+        }
+    }
+
+    /// <summary>Starts the partitions without an offset at the committed one.</summary>
     private async EngineTask Start(List<(HeldPartition Held, int Version)> added)
     {
         added.ForEach(one => Link.Cluster.Metadata.MarkUsed(one.Held.Id.Topic, Link.Shard.Now));
         await session.Offsets.WaitForCommits();
         while (Waiting() is [_, ..] asked)
         {
-            var found = await session.Offsets.Fetch(asked.ConvertAll(static held => held.Id), Link.RequestDeadline);
+            var found =
+                await session.Offsets.Fetch(asked.ConvertAll(static held => held.Id), Link.RequestDeadline);
             if (!found.IsOk)
             {
                 var refused = Wire.ErrorCodes.IsRetriable(found.Error) ? [] : Waiting();
@@ -92,14 +117,8 @@ internal sealed class ConsumerAssignment(ConsumerSession session)
             {
                 var isCommitted = found.Offsets.TryGetValue(held.Id, out var at);
                 held.Committed = isCommitted ? at.Offset : EngineOffset.None;
-                session.Fetched.Seek(held, isCommitted ? at.Offset.Value : Offset.Unset, isCommitted ? at.Epoch : null);
-            }
-        }
-        foreach (var (held, _) in added)
-        {
-            if (held.IsAssigned && !Link.IsClosed && Link.AbsenceOf(held.Id) == ErrorCode.Local_UnknownPartition)
-            {
-                session.Fetched.Fail(held, Errors.Of(ErrorCode.Local_UnknownPartition, $"{held.Id} does not exist."));
+                session.Fetched.Seek(
+                    held, isCommitted ? at.Offset.Value : Offset.Unset, isCommitted ? at.Epoch : null);
             }
         }
 

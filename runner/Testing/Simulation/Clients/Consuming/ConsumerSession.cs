@@ -10,7 +10,9 @@ using Offset = Confluent.Kafka.Offset;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Holds the parts of a simulated consumer together, and serves its calls of Consume and Close.</summary>
+/// <summary>
+/// Holds the parts of a simulated consumer together, and serves its calls of Consume and Close.
+/// </summary>
 internal sealed class ConsumerSession : IBusyClient
 {
     private const long ProcessingMsMax = 60_000;    // after this, a service counts as done with a record
@@ -91,9 +93,8 @@ internal sealed class ConsumerSession : IBusyClient
     }
 
     /// <summary>Makes a call of Consume throw, after the handlers that are due.</summary>
-    public void Fail(Error error, string? topic = null) => Link.Handlers.Post(() => _failure = new ConsumeException(
-        new() { Topic = topic, Partition = Partition.Any, Offset = Offset.Unset, Message = new() { Headers = [] } },
-        error));
+    public void Fail(Error error, string? topic = null) => Link.Handlers.Post(
+        () => _failure = Errors.OfConsume(error, new TopicPartitionOffset(topic, 0, Offset.Unset)));
 
     /// <summary>Revokes all partitions, commits if that is automatic, and leaves the group.</summary>
     public void Leave()
@@ -128,17 +129,19 @@ internal sealed class ConsumerSession : IBusyClient
         }
         var run = Link.Host.Run;
         var shared = all.OfType<ConsumerSession>()
-            .Where(other => other.Settings.Group.GroupId == Settings.Group.GroupId && !other.Group.IsRebalancing)
+            .Where(
+                other => other.Settings.Group.GroupId == Settings.Group.GroupId && !other.Group.IsRebalancing)
             .SelectMany(static other => other.Group.Owned);
         if (run.Partitions.Where(one => Group.Subscription.Matches(one.Topic)).Except(shared).ToList()
             is [var orphan, ..])
         {
             return $"is subscribed to {orphan}, which no member of its group has been assigned";
         }
-        return Assignment.All.Find(held => !held.IsPaused && Fetched.NextOffset(held) < run.Leader(held.Id)?.LastStable)
-            is { } lagging
-            ? $"has not read {lagging.Id} from offset {Fetched.NextOffset(lagging)} on"
-            : null;
+        var lagging = Assignment.All.Find(
+            held => !held.IsPaused && Fetched.NextOffset(held) < run.Leader(held.Id)?.LastStable);
+        return lagging is null
+            ? null
+            : $"has not read {lagging.Id} from offset {Fetched.NextOffset(lagging)} on";
     }
 
     private void ThrowPending()

@@ -61,7 +61,9 @@ internal sealed class FetchQueue
         _reader.Unassign(held.Id);
     }
 
-    /// <summary>Drops the fetched records when the partition is paused, and fetches them again later.</summary>
+    /// <summary>
+    /// Drops the fetched records when the partition is paused, and fetches them again later.
+    /// </summary>
     public void ApplyPause(HeldPartition held)
     {
         if (held.IsPaused && NextOffset(held) is { Value: >= 0 } next)
@@ -87,7 +89,8 @@ internal sealed class FetchQueue
         if (!held.IsStarted)
         {
             Fail(held, Errors.Of(
-                ErrorCode.Local_AutoOffsetReset, "There is no valid offset, and auto.offset.reset is error."));
+                ErrorCode.Local_AutoOffsetReset,
+                "There is no valid offset, and auto.offset.reset is error."));
         }
         var start = to.Value < 0 ? EngineOffset.None : new EngineOffset(to.Value);
         _reader.Seek(held.Id, start, epoch ?? LeaderEpoch.None, _reader.TopicNow(held.Id));
@@ -117,7 +120,8 @@ internal sealed class FetchQueue
     private void Drop(HeldPartition held)
     {
         (held.Version, held.EndReportedAt) = (held.Version + 1, null);
-        _items = new(_items.Where(item => item.Held != held));
+        _items = new(
+            _items.Where(item => item.Held != held || item.Error?.Code == ErrorCode.Local_AutoOffsetReset));
         _room.WakeAll();
     }
 
@@ -177,7 +181,9 @@ internal sealed class FetchQueue
         }
     }
 
-    /// <summary>Notes the watermarks. A fetch that starts at the end of a partition reports that end.</summary>
+    /// <summary>
+    /// Notes the watermarks. A fetch that starts at the end of a partition reports that end.
+    /// </summary>
     private void OnFetched(RequestedPartition part, FetchResponsePartitionData? data)
     {
         var held = _fetched[part.Partition.Id];

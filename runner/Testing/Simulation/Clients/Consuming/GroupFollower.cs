@@ -1,8 +1,10 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Confluent.Kafka;
 using Testbed.Client;
 using Testbed.Foundation;
+using Testbed.Wire.Messages;
 using EngineError = Testbed.Wire.ErrorCode;
 using EngineIsolation = Testbed.Client.IsolationLevel;
 using EnginePartition = Testbed.Foundation.TopicPartition;
@@ -19,13 +21,15 @@ internal sealed class GroupFollower
     private readonly CoordinatorLink _coordinator;
     private readonly TopicWatch _watch;
     private readonly WaitList _news;
-    private GroupMembership _membership;
-    private MemberCommits _commits;
+    private readonly GroupMembership _membership;
+    private readonly MemberCommits _commits;
     private TopicSubscription? _postponed;    // a subscription that waits for the end of a rebalance
     private List<string> _topics = [];        // the existing topics of the subscription
     private List<EnginePartition>? _owned;    // the group's assignment; null if there is none
     private bool _isInHandler;
     private bool _mustLeave;
+    private bool _hasLeftEarly;
+    private bool _isResubscribed;             // the consumer must rejoin even if its topics are the same
     private bool _isExpelled;                 // Consume came too late, and the partitions are not yet lost
     private bool _awaitsConsume;              // the consumer must not join before the next Consume
 
@@ -38,7 +42,11 @@ internal sealed class GroupFollower
             RequiresStable = session.Settings.Reading.Isolation == EngineIsolation.ReadCommitted,
             FetchesByName = true,
         };
-        (_membership, _commits) = NewMember();
+        _membership = session.Settings.IsClassic
+            ? new ClassicProtocolMembership(Link.Cluster, _coordinator, Options, _news.WakeAll)
+            : new ConsumerProtocolMembership(Link.Cluster, _coordinator, Options, _news.WakeAll);
+        _commits = new MemberCommits(Link.Cluster, OffsetClient, _membership, Options);
+        (_membership as ConsumerProtocolMembership)?.ChooseId();
         _ = Run();
     }
 
@@ -46,7 +54,9 @@ internal sealed class GroupFollower
 
     public TopicSubscription Subscription { get; private set; } = TopicSubscription.None;
 
-    /// <summary>Whether assignments must be incremental; null until the group has chosen an assignor.</summary>
+    /// <summary>
+    /// Whether assignments must be incremental; null until the group has chosen an assignor.
+    /// </summary>
     public bool? IsCooperative { get; private set; }
 
     /// <summary>True from the loss of the partitions until their handler has returned.</summary>
@@ -74,8 +84,13 @@ internal sealed class GroupFollower
 
     private GroupOptions Options => _session.Settings.Group;
 
-    public EngineTask<CommitResult> Commit(SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
-        _commits.Commit(offsets, Link.Shard.Now.PlusMs(Options.SessionTimeoutMs));
+    public async EngineTask<CommitResult> Commit(
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets) =>
+        _hasLeftEarly ? new CommitResult(EngineError.UnknownMemberId, MayBeStored: false)
+        : !_membership.MayCommit
+            && Options is { Protocol: Client.GroupProtocol.Consumer, InstanceId: not null }
+            ? new CommitResult(EngineError.StaleMemberEpoch, MayBeStored: false)
+            : await _commits.Commit(offsets, Link.Shard.Now.PlusMs(Options.SessionTimeoutMs));
 
     public void Subscribe(TopicSubscription wanted)
     {
@@ -96,6 +111,7 @@ internal sealed class GroupFollower
             {
                 OnTopics([]);
             }
+            _isResubscribed = _session.Settings.IsClassic && _topics.Count > 0;
             _ = _watch.Follow(wanted, OnTopics);
         }
         _news.WakeAll();
@@ -125,7 +141,8 @@ internal sealed class GroupFollower
     {
         if (_membership.Member.IsInGeneration && !_mustLeave)
         {
-            _session.Fail(Errors.Of(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded"));
+            _session.Fail(
+                Errors.Of(ErrorCode.Local_MaxPollExceeded, "Application maximum poll interval exceeded"));
             (_isExpelled, _awaitsConsume) = (true, true);
             _ = _membership.Leave("the consumer has not polled within max.poll.interval.ms");
             _news.WakeAll();
@@ -136,22 +153,21 @@ internal sealed class GroupFollower
     {
         (IsClosing, _mustLeave, _postponed, _topics) = (true, true, null, []);
         Subscription = TopicSubscription.None;
+        if (_isInHandler && !_membership.KeepsPartitions)
+        {
+            // During an eager rebalance librdkafka leaves first, so the last commit of a dynamic member
+            // fails.
+            _hasLeftEarly = Options.InstanceId is null;
+            _session.Assignment.Clear();
+        }
         _news.WakeAll();
-    }
-
-    private (GroupMembership, MemberCommits) NewMember()
-    {
-        GroupMembership member = _session.Settings.IsClassic
-            ? new ClassicProtocolMembership(Link.Cluster, _coordinator, Options, _news.WakeAll)
-            : new ConsumerProtocolMembership(Link.Cluster, _coordinator, Options, _news.WakeAll);
-        return (member, new MemberCommits(Link.Cluster, OffsetClient, member, Options));
     }
 
     private void OnTopics(List<string> topics)
     {
-        if (!topics.SequenceEqual(_topics))
+        if (_isResubscribed || !topics.SequenceEqual(_topics))
         {
-            _topics = topics;
+            (_topics, _isResubscribed) = (topics, false);
             _membership.RequestJoin("the subscribed topics have changed");
             _news.WakeAll();
         }
@@ -232,12 +248,29 @@ internal sealed class GroupFollower
             _session.Assignment.Clear();
         }
         await _session.Offsets.WaitForCommits();
-        await _membership.Leave("the consumer has unsubscribed or is being closed");
-        ((_membership, _commits), _owned) = (NewMember(), null);
+        if (!IsClosing && _session.Settings.IsClassic
+            && _membership.Member is { InstanceId: not null, Id: not "" })
+        {
+            await RemoveStaticMember(_membership.Member.Id);
+        }
+        if (_membership.TakesPart)
+        {
+            await _membership.Leave("the consumer has unsubscribed or is being closed");
+            (_membership as ConsumerProtocolMembership)?.ChooseId();
+        }
+        _owned = null;
         _mustLeave = IsClosing && _session.Assignment.All.Count > 0;
         Rejoin();
         Link.Process.Wake();
     }
+
+    /// <summary>
+    /// With librdkafka, a static member keeps its partitions after Close but not after Unsubscribe.
+    /// </summary>
+    private EngineTask RemoveStaticMember(string id) => _coordinator.SendWithRetries<LeaveGroupResponse>(
+        new LeaveGroupRequest { GroupId = Options.GroupId, Members = [new() { MemberId = id }] },
+        new RequestOptions(GroupMembership.LeaveTimeoutMs, VersionMin: 3),
+        static response => response.ErrorCode);
 
     /// <summary>Revokes the removed partitions first, so that other members can get them (KIP-429).</summary>
     private async EngineTask Take(IReadOnlyList<EnginePartition> assignment)
@@ -250,6 +283,7 @@ internal sealed class GroupFollower
             _owned = [.. assignment];
             _membership.OnTaken(hasGivenUp: revoked.Count > 0);
             await CallHandler(() => _session.Rebalances.Assign(added));
+            _owned = IsClosing ? null : _owned;
         }
     }
 
@@ -263,7 +297,7 @@ internal sealed class GroupFollower
         }
     }
 
-    private async EngineTask CallHandler(System.Action handler)
+    private async EngineTask CallHandler(Action handler)
     {
         var done = new EngineOp<bool>(Link.Shard);
         _isInHandler = true;

@@ -6,7 +6,9 @@ using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Runs the handlers of a rebalance, and changes the assignment by the rules of Confluent.Kafka.</summary>
+/// <summary>
+/// Runs the handlers of a rebalance, and changes the assignment by the rules of Confluent.Kafka.
+/// </summary>
 internal sealed class RebalanceSteps(ConsumerSession session)
 {
     private int _changeCount;
@@ -45,11 +47,11 @@ internal sealed class RebalanceSteps(ConsumerSession session)
         var starts = session.Handlers.Assigned is { } handler
             ? Call(() => handler(partitions.ToConfluent())).ToList()
             : partitions.ConvertAll(static one => one.ToConfluent(at: null));
-        if (IsCooperative
-            && !starts.Select(static one => one.TopicPartition.ToEngine()).Order().SequenceEqual(partitions.Order()))
+        var returned = starts.Select(static one => one.TopicPartition.ToEngine());
+        if (IsCooperative && !returned.Order().SequenceEqual(partitions.Order()))
         {
             throw new InvalidOperationException(
-                "With a cooperative assignor, the assigned handler must return the partitions that it was given.");
+                "With a cooperative assignor, the assigned handler must return exactly its partitions.");
         }
         Change(starts, IsCooperative);
     });
@@ -60,7 +62,8 @@ internal sealed class RebalanceSteps(ConsumerSession session)
         var isLost = session.Group.IsLost;
         session.Calls.OnRevoked(partitions, isLost);
         var handler = (isLost ? session.Handlers.Lost : null) ?? session.Handlers.Revoked;
-        Call(() => handler?.Invoke(partitions.ConvertAll(one => one.ToConfluent(session.Assignment.Get(one).Position))));
+        Call(() => handler?.Invoke(
+            partitions.ConvertAll(one => one.ToConfluent(session.Assignment.Get(one).Position))));
         if (IsCooperative)
         {
             Subtract(partitions);
@@ -94,10 +97,12 @@ internal sealed class RebalanceSteps(ConsumerSession session)
     {
         var (before, result) = (_changeCount, handler());
         return before == _changeCount ? result : throw new InvalidOperationException(
-            "A rebalance handler must not call Assign or Unassign. Return the offsets from the assigned handler.");
+            "A rebalance handler must not call Assign or Unassign. The assigned handler can return offsets.");
     }
 
-    /// <summary>After an exception the consumer drops all partitions, and Consume throws the exception.</summary>
+    /// <summary>
+    /// After an exception the consumer drops all partitions, and Consume throws the exception.
+    /// </summary>
     private void Step(Action step)
     {
         var isDone = session.Link.Notices.Run(IsCooperative && session.Handlers.ReturnsRevoked

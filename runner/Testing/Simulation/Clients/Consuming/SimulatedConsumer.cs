@@ -52,7 +52,9 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         {
             Topic = item.Held.Id.Topic,
             Partition = item.Held.Id.Partition,
-            Offset = (item.Record?.Offset ?? item.Next.Offset).Value is >= 0 and var offset ? offset : Offset.Unset,
+            Offset = (item.Record?.Offset ?? item.Next.Offset).Value is >= 0 and var offset
+                ? offset
+                : Offset.Unset,
             LeaderEpoch = item.Next.Epoch.Value,
             Message = new() { Headers = returns("headers") ? [] : null },
         };
@@ -61,13 +63,17 @@ internal sealed class SimulatedConsumer<TKey, TValue>(
         if (item.Record is not { } record)
         {
             result.IsPartitionEOF = item.Error!.Code == ErrorCode.Local_PartitionEOF;
-            return result.IsPartitionEOF ? result : throw new ConsumeException(raw, item.Error);
+            return result.IsPartitionEOF
+                ? result
+                : throw Errors.OfConsume(item.Error, result.TopicPartitionOffset);
         }
         var type = record.TimestampType == Wire.Records.TimestampType.LogAppendTime
             ? TimestampType.LogAppendTime
             : TimestampType.CreateTime;
         (raw.Message.Key, raw.Message.Value) = (record.Key?.ToArray()!, record.Value?.ToArray()!);
-        raw.Message.Timestamp = returns("timestamp") ? new Timestamp(record.TimestampMs, type) : Timestamp.Default;
+        raw.Message.Timestamp = returns("timestamp")
+            ? new Timestamp(record.TimestampMs, type)
+            : Timestamp.Default;
         foreach (var header in record.Headers)
         {
             raw.Message.Headers?.Add(header.Key, header.Value?.ToArray());

@@ -5,9 +5,12 @@ using Confluent.Kafka.SyncOverAsync;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Builds a simulated consumer from the handlers and deserializers that the service has set.</summary>
+/// <summary>
+/// Builds a simulated consumer from the handlers and deserializers that the service has set.
+/// </summary>
 internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
-    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ConsumerBuilder<TKey, TValue>(config)
+    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config)
+    : ConsumerBuilder<TKey, TValue>(config)
 {
     /// <inheritdoc cref="ClientLink.IsOfProgram"/>
     public bool IsOfProgram { get; init; }
@@ -28,7 +31,8 @@ internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
             PartitionsLostHandler is { } lost ? positions => lost(consumer, positions) : null,
             OffsetsCommittedHandler is { } committed ? offsets => committed(consumer, offsets) : null,
             RevokedOrLostHandlerIsFunc);
-        consumer = new SimulatedConsumer<TKey, TValue>(new ConsumerSession(link, settings, handlers), keys, values);
+        consumer =
+            new SimulatedConsumer<TKey, TValue>(new ConsumerSession(link, settings, handlers), keys, values);
         link.Notices.Start(consumer, ErrorHandler, LogHandler, StatisticsHandler);
         keys.Attach(link);
         values.Attach(link);
@@ -36,9 +40,13 @@ internal sealed class SimulatedConsumerBuilder<TKey, TValue>(
     }
 
     private PartReader<T> Choose<T>(
-        IDeserializer<T>? given, IDeserializerBuilder<T>? builder, IAsyncDeserializerBuilder<T>? later, bool isKey)
+        IDeserializer<T>? given,
+        IDeserializerBuilder<T>? builder,
+        IAsyncDeserializerBuilder<T>? later,
+        bool isKey)
     {
         var built = builder?.Build(Config, isKey) ?? later?.Build(Config, isKey).AsSyncOverAsync();
-        return new(built ?? given ?? Formats.Deserializer<T>(allowsJson: !IsOfProgram), isKey, built is not null);
+        return new(
+            built ?? given ?? Formats.Deserializer<T>(allowsJson: !IsOfProgram), isKey, built is not null);
     }
 }

@@ -18,10 +18,13 @@ internal sealed class StoredOffsets(ConsumerSession session)
 
     private ClientLink Link => session.Link;
 
-    /// <summary>Commits in the background until the client is closed, also while the service is busy.</summary>
+    /// <summary>
+    /// Commits in the background until the client is closed, also while the service is busy.
+    /// </summary>
     public async EngineTask CommitPeriodically()
     {
-        while (session.Settings is { AutoCommits: true, AutoCommitIntervalMs: > 0 and var ms } && await Link.Pause(ms))
+        while (session.Settings is { AutoCommits: true, AutoCommitIntervalMs: > 0 and var ms }
+            && await Link.Pause(ms))
         {
             await AutoCommit(session.Group.IsRebalancing ? [] : Advanced());
         }
@@ -46,13 +49,13 @@ internal sealed class StoredOffsets(ConsumerSession session)
         }
     }
 
-    /// <summary>Commits the offsets that are not special. The result has an error if all were refused.</summary>
+    /// <summary>Commits the offsets that are not special. If one is refused, all count as failed.</summary>
     public async EngineTask<CommittedOffsets> Commit(List<TopicPartitionOffset> offsets)
     {
         var valid = offsets.ToEngine();
         _commitCount++;
         var result = await session.Group.Commit(valid);
-        var outcomes = result.ToConfluent(offsets);
+        var outcomes = (result with { Refused = [] }).ToConfluent(offsets);
         foreach (var one in outcomes.Where(static one => one is { Error.IsError: false, Offset.Value: >= 0 }))
         {
             if (session.Assignment.Find(one.TopicPartition.ToEngine()) is { } held
@@ -64,8 +67,7 @@ internal sealed class StoredOffsets(ConsumerSession session)
         }
         _commitCount--;
         _commitEnds.WakeAll();
-        var isPartial = result.Refused.Count > 0 && result.Refused.Count < valid.Count;
-        return new CommittedOffsets(outcomes, isPartial ? Errors.None : result.Error.ToConfluent());
+        return new CommittedOffsets(outcomes, result.Error.ToConfluent());
     }
 
     private async EngineTask AutoCommit(List<TopicPartitionOffset> offsets)
@@ -77,7 +79,7 @@ internal sealed class StoredOffsets(ConsumerSession session)
             Link.Host.OnAutoCommit(valid, result.Error);
             if (session.Handlers.Committed is { } handler)
             {
-                Link.Handlers.Post(() => Link.Notices.Run(() => handler(result)));
+                Link.Handlers.Post(() => Link.Notices.Run(() => handler(result)), isUrgent: true);
             }
         }
     }

@@ -8,12 +8,15 @@ using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The members of a simulated consumer that do not depend on the types of its keys and values.</summary>
+/// <summary>
+/// The members of a simulated consumer that do not depend on the types of its keys and values.
+/// </summary>
 internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClient(session.Link, owner: null)
 {
     public string MemberId => Entered.Group.Identity.MemberId;
 
-    public List<TopicPartition> Assignment => Entered.Assignment.All.ConvertAll(static held => held.Id.ToConfluent());
+    public List<TopicPartition> Assignment =>
+        Entered.Assignment.All.ConvertAll(static held => held.Id.ToConfluent());
 
     public List<string> Subscription => [.. Entered.Group.Subscription.Names];
 
@@ -33,7 +36,8 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     public void Subscribe(IEnumerable<string> topics)
     {
         Link.Enter();
-        var names = topics.Select(static one => one ?? throw new ArgumentNullException(nameof(topics))).ToList();
+        var names =
+            topics.Select(static one => one ?? throw new ArgumentNullException(nameof(topics))).ToList();
         if (names.Count == 0 || names.Contains("") || names.HasDuplicates())
         {
             throw Errors.Invalid("Name one or more different topics.");
@@ -87,7 +91,11 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     public List<TopicPartitionOffset> Commit()
     {
         var offsets = Entered.Offsets.Advanced();
-        Send(session.Group.IsLost && offsets.Count > 0 ? throw Errors.Exception(ErrorCode.Local_AssignmentLost) : offsets);
+        if (session.Group.IsLost && offsets.Count > 0)
+        {
+            throw Errors.Exception(ErrorCode.Local_AssignmentLost);
+        }
+        Send(offsets);
         return offsets;
     }
 
@@ -112,7 +120,9 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
             throw Errors.Exception(
                 ErrorCode.Local_State, $"{held.Id} is not being fetched. Pass the offset to Assign instead.");
         }
-        held.Position = tpo.Offset == Offset.Stored ? throw Errors.Invalid("Seek does not take Offset.Stored.") : null;
+        held.Position = tpo.Offset == Offset.Stored
+            ? throw Errors.Invalid("Seek does not take Offset.Stored.")
+            : null;
         session.Fetched.Seek(held, tpo.Offset);
     }
 
@@ -144,9 +154,16 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     }
 
     public List<TopicPartitionOffset> OffsetsForTimes(
-        IEnumerable<TopicPartitionTimestamp> timestampsToSearch, TimeSpan timeout) => FindOffsets(
-            [.. timestampsToSearch.Select(static one => (one.TopicPartition.ToEngine(), one.Timestamp.UnixTimestampMs))],
-            Link.Enter(timeout));
+        IEnumerable<TopicPartitionTimestamp> timestampsToSearch, TimeSpan timeout)
+    {
+        // The last timestamp counts for a partition that is named twice.
+        var (deadline, all) = (Link.Enter(timeout), timestampsToSearch.ToList());
+        var times =
+            all.ToLookup(static one => one.TopicPartition, static one => one.Timestamp.UnixTimestampMs);
+        return FindOffsets(
+            all.ConvertAll(one => (one.TopicPartition.ToEngine(), times[one.TopicPartition].Last())),
+            deadline);
+    }
 
     public WatermarkOffsets GetWatermarkOffsets(TopicPartition topicPartition) =>
         Entered.Assignment.Get(topicPartition.ToEngine()).Watermarks;
@@ -172,7 +189,9 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
     private HeldPartition Known(TopicPartition partition) => Entered.Assignment.Find(partition.ToEngine())
         ?? throw Errors.Exception(ErrorCode.Local_UnknownPartition, $"{partition} was never assigned.");
 
-    /// <summary>Returns after the group's first step, so that the next Consume sees a revocation first.</summary>
+    /// <summary>
+    /// Returns after the group's first step, so that the next Consume sees a revocation first.
+    /// </summary>
     private void Subscribe(TopicSubscription wanted)
     {
         Entered.ThrowIfFatal();
@@ -191,8 +210,10 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
         Link.Host.RunWithOffsets(ServiceCallKind.Commit, valid, () =>
         {
             var result = Link.Process.Call(() => session.Offsets.Commit(offsets));
-            result.Offsets.OrThrow(static one => one.Error, all =>
-                result.Error.IsError ? new KafkaException(result.Error) : new TopicPartitionOffsetException(all));
+            if (result.Error.IsError)
+            {
+                throw new KafkaException(result.Error);
+            }
         });
     }
 
@@ -208,12 +229,14 @@ internal abstract class UntypedConsumer(ConsumerSession session) : SimulatedClie
             {
                 session.Fetched.ApplyPause(held);
             }
-            results.Add(new(id.ToConfluent(), held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
+            results.Add(new(
+                id.ToConfluent(), held is null ? Errors.Of(ErrorCode.Local_UnknownPartition) : Errors.None));
         }
         results.OrThrow(static one => one.Error, static all => new TopicPartitionException(all));
     }
 
-    private List<TopicPartitionOffset> FindOffsets(List<(EnginePartition, long)> timestamps, Foundation.Instant deadline) =>
+    private List<TopicPartitionOffset> FindOffsets(
+        List<(EnginePartition, long)> timestamps, Foundation.Instant deadline) =>
         Link.Process.Call(() => Link.FindOffsets(timestamps, session.Settings.Reading.Isolation, deadline))
             .OrThrow(ErrorCode.Local_UnknownPartition)
             .Select(static one => one.At)

@@ -32,7 +32,9 @@ internal sealed class PartWriter<T>
     }
 
     public ErrorCode Failure =>
-        _part == MessageComponentType.Key ? ErrorCode.Local_KeySerialization : ErrorCode.Local_ValueSerialization;
+        _part == MessageComponentType.Key
+            ? ErrorCode.Local_KeySerialization
+            : ErrorCode.Local_ValueSerialization;
 
     public void Attach(ClientLink link)
     {

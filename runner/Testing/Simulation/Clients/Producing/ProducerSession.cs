@@ -54,7 +54,8 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         var record = outgoing.Record;
         var sizeBytes = RecordOverheadBytes + (record.Key?.Length ?? 0) + outgoing.ValueBytes
             + record.Headers.ToArray().Sum(static one => one.Key.Length + (one.Value?.Length ?? 0) + 2);
-        var isFull = _queueLength >= Settings.QueueLengthMax || _queuedBytes + outgoing.ValueBytes > Settings.QueueBytesMax;
+        var isFull = _queueLength >= Settings.QueueLengthMax
+            || _queuedBytes + outgoing.ValueBytes > Settings.QueueBytesMax;
         var refusal = Transactions.Refusal
             ?? (sizeBytes > Settings.Sending.RequestBytesMax ? Errors.Of(ErrorCode.MsgSizeTooLarge)
                 : isFull ? Errors.Of(ErrorCode.Local_QueueFull)
@@ -80,7 +81,8 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
     {
         Link.Enter();
         var from = Handlers.NeedsPolls ? Handlers.ServedCount : _polledCount;
-        var hasReports = BusyPolls.Of(Link.Process).Run(timeoutMs, deadline => isDependent || !Settings.HasReports
+        var onlyWaits = isDependent || !Settings.HasReports;
+        var hasReports = BusyPolls.Of(Link.Process).Run(timeoutMs, deadline => onlyWaits
             ? Link.WaitUntil(static () => false, deadline)
             : ServeUntil(() => Handlers.ServedCount > from, deadline));
         return hasReports ? (_polledCount = Handlers.ServedCount) - from : 0;
@@ -96,7 +98,9 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
         return _queueLength;
     }
 
-    /// <summary>Sends without lingering, and blocks until all reports have run. Returns false if some are left.</summary>
+    /// <summary>
+    /// Sends without lingering, and blocks until all reports have run. Returns false if some are left.
+    /// </summary>
     public bool Flush(Instant deadline, CancellationToken cancel = default)
     {
         ServeUntil(() => Router.IsEmpty || cancel.IsCancellationRequested, deadline);
@@ -146,7 +150,8 @@ internal sealed class ProducerSession : IProduceListener, IBusyClient
 }
 
 /// <summary>A serialized record, and the code that reports its result to the service.</summary>
-internal sealed record OutgoingRecord(ProducerRecord Record, Instant QueuedAt, Action<ProduceResult, Error> Report)
+internal sealed record OutgoingRecord(
+    ProducerRecord Record, Instant QueuedAt, Action<ProduceResult, Error> Report)
 {
     public int ValueBytes => Record.Value?.Length ?? 0;
 }

@@ -9,7 +9,9 @@ using EnginePartition = Testbed.Foundation.TopicPartition;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>The transactional calls of a simulated producer, with the states and errors of librdkafka.</summary>
+/// <summary>
+/// The transactional calls of a simulated producer, with the states and errors of librdkafka.
+/// </summary>
 internal sealed class ProducerTransactions(ProducerSession session)
 {
     private Step? _current;       // the call that runs, or that has timed out and must be repeated
@@ -48,20 +50,23 @@ internal sealed class ProducerTransactions(ProducerSession session)
     /// <summary>Notes that a sent record has failed. Returns the error for its report.</summary>
     public Error OnFailed(Error error)
     {
-        if (Producer is null || error.Code == ErrorCode.Local_PurgeQueue)
-        {
-            return error;
-        }
-        if ((EngineError)error.Code is EngineError.InvalidProducerEpoch or EngineError.ProducerFenced)
+        if (Producer?.Failure is { Status: TransactionalStatus.Fenced }
+            or { Error: EngineError.InvalidProducerEpoch })
         {
             _ = Fatal(ErrorCode.Local_Fenced);
         }
-        _abortable ??= error.Code == ErrorCode.Local_MsgTimedOut ? Errors.Of(ErrorCode.Local_TimedOut) : error;
+        else if (Producer is not null && error.Code != ErrorCode.Local_PurgeQueue)
+        {
+            _abortable ??= error.Code == ErrorCode.Local_MsgTimedOut
+                ? Errors.Of(ErrorCode.Local_TimedOut)
+                : error;
+        }
         return error;
     }
 
     public void Init(long timeoutMs) => Run(
-        Step.Init, () => Call(() => Producer!.Init(timeoutMs < Timeouts.ForeverMs ? timeoutMs : 2 * TransactionMs)));
+        Step.Init,
+        () => Call(() => Producer!.Init(timeoutMs < Timeouts.ForeverMs ? timeoutMs : 2 * TransactionMs)));
 
     public void Begin() => Run(Step.Begin, () =>
     {
@@ -70,7 +75,9 @@ internal sealed class ProducerTransactions(ProducerSession session)
     });
 
     public void SendOffsets(
-        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets, ConsumerGroupIdentity group, long timeoutMs) =>
+        SortedDictionary<EnginePartition, OffsetAndMetadata> offsets,
+        ConsumerGroupIdentity group,
+        long timeoutMs) =>
         Run(Step.SendOffsets, () =>
         {
             if (offsets.Count > 0)
@@ -89,7 +96,8 @@ internal sealed class ProducerTransactions(ProducerSession session)
         }
         if (HasUnroutedFailure && IsOpen)
         {
-            _abortable ??= Errors.Of(ErrorCode.Local_Inconsistent, "A record of the transaction was not delivered.");
+            _abortable ??= Errors.Of(
+                ErrorCode.Local_Inconsistent, "A record of the transaction was not delivered.");
         }
         Call(() => Producer!.Commit(Link.Cluster.LeftMs(deadline)));
     }));
@@ -152,9 +160,11 @@ internal sealed class ProducerTransactions(ProducerSession session)
             {
                 TransactionalStatus.Abortable =>
                     new KafkaTxnRequiresAbortException(_abortable = result.Error.ToConfluent()),
-                TransactionalStatus.TimedOut => new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut)),
+                TransactionalStatus.TimedOut =>
+                    new KafkaRetriableException(Errors.Of(ErrorCode.Local_TimedOut)),
                 TransactionalStatus.WrongState =>
-                    Errors.Exception(ErrorCode.Local_State, $"Operation not valid in state {Producer!.State}"),
+                    Errors.Exception(
+                        ErrorCode.Local_State, $"Operation not valid in state {Producer!.State}"),
                 TransactionalStatus.Fenced => Fatal(ErrorCode.Local_Fenced),
                 _ => Fatal(result.Error.ToConfluent().Code),
             };

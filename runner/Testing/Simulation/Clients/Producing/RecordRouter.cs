@@ -27,7 +27,9 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
 
     private RdKafkaProducerSettings Settings => session.Settings;
 
-    /// <summary>Call on a fiber. Returns the error if the topic or partition is known to be missing.</summary>
+    /// <summary>
+    /// Call on a fiber. Returns the error if the topic or partition is known to be missing.
+    /// </summary>
     public Error? Route(OutgoingRecord outgoing)
     {
         var topic = outgoing.Record.Topic;
@@ -40,7 +42,8 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
             records.Enqueue(outgoing);
             return null;
         }
-        if (Link.Cluster.Metadata.TopicOf(topic) is { IsFound: true, Topic.PartitionCount: > 0 and var count })
+        var known = Link.Cluster.Metadata.TopicOf(topic);
+        if (known is { IsFound: true, Topic.PartitionCount: > 0 and var count })
         {
             return Send(outgoing, count);
         }
@@ -66,7 +69,7 @@ internal sealed class RecordRouter(ProducerSession session, Func<string, Partiti
         var (records, began) = (_waiting[topic], Link.Shard.Now);
         while (records.TryPeek(out var oldest) && !Link.IsClosed)
         {
-            var givesUp = Instant.Max(began.PlusMs(Settings.TopicWaitMs), Link.Shard.Now.PlusMs(ScanMs));
+            var givesUp = Instant.Max(began.PlusMs(Link.Settings.TopicWaitMs), Link.Shard.Now.PlusMs(ScanMs));
             var found = await Link.Cluster.FindTopic(topic, Instant.Min(Expiry(oldest), givesUp));
             if (found.IsFound)
             {

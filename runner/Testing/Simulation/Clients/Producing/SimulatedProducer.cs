@@ -36,7 +36,10 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         Action<DeliveryReport<TKey, TValue>>? deliveryHandler) =>
         Send(topicPartition, message, deliveryHandler, mayWait: false).GetAwaiter().GetResult();
 
-    public int Poll(TimeSpan timeout) => session.Poll(Timeouts.OfCall(timeout), _isDependent);
+    public int Poll(TimeSpan timeout) =>
+        timeout.TotalMilliseconds is < -1 or > int.MaxValue && session.Settings.PollsInBackground
+            ? throw new ArgumentOutOfRangeException(nameof(timeout))
+            : session.Poll(Timeouts.OfCall(timeout), _isDependent);
 
     public int Flush(TimeSpan timeout) => session.Flush(Timeouts.OfCall(timeout), CancellationToken.None);
 
@@ -68,7 +71,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
     {
         var timeoutMs = Timeouts.OfCall(timeout);
         var group = (groupMetadata as GroupMembershipToken)?.Identity
-            ?? throw new ArgumentException("Pass the ConsumerGroupMetadata of a consumer.", nameof(groupMetadata));
+            ?? throw new ArgumentException(
+                "Pass the ConsumerGroupMetadata of a consumer.", nameof(groupMetadata));
         session.Transactions.SendOffsets(
             offsets?.ToEngine() ?? throw Errors.Invalid("The offsets must not be null."), group, timeoutMs);
     }
@@ -94,7 +98,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
     {
         var done = new TaskCompletionSource<DeliveryResult<TKey, TValue>>();
         var hasReport = session.Settings.HasReports;
-        await Send(to, message, hasReport ? report => Link.Process.Spawn(() => End(report)) : null, mayWait: true)
+        await Send(
+            to, message, hasReport ? report => Link.Process.Spawn(() => End(report)) : null, mayWait: true)
             .ConfigureAwait(false);
         return hasReport ? done.Task.WaitAsync(cancel) : Task.FromResult(Unsent(to, message));
 
@@ -103,12 +108,17 @@ internal sealed class SimulatedProducer<TKey, TValue>(
             ? done.TrySetException(new ProduceException<TKey, TValue>(report.Error, Unsent(to, message)))
             : done.TrySetResult(new()
             {
-                TopicPartitionOffset = report.TopicPartitionOffset, Status = report.Status, Message = report.Message,
+                TopicPartitionOffset = report.TopicPartitionOffset,
+                Status = report.Status,
+                Message = report.Message,
             });
     }
 
     private async Task Send(
-        TopicPartition to, Message<TKey, TValue> message, Action<DeliveryReport<TKey, TValue>>? report, bool mayWait)
+        TopicPartition to,
+        Message<TKey, TValue> message,
+        Action<DeliveryReport<TKey, TValue>>? report,
+        bool mayWait)
     {
         Link.Enter();
         if (report is not null && !session.Settings.HasReports)
@@ -159,7 +169,8 @@ internal sealed class SimulatedProducer<TKey, TValue>(
             }
             catch (Exception error) when (!Link.Process.IsOver)
             {
-                throw new ProduceException<TKey, TValue>(Errors.Of(writer.Failure), Unsent(to, message), error);
+                throw new ProduceException<TKey, TValue>(
+                    Errors.Of(writer.Failure), Unsent(to, message), error);
             }
         }
     }
@@ -168,6 +179,7 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         Message<TKey, TValue> message, in ProducerRecord record, in ProduceResult result, Error error)
     {
         var isSure = result.IsStored && session.Settings.Sending.Acks != EngineAcks.None;
+        var isRefusedByBroker = error.IsBrokerError && result.Error != Wire.ErrorCode.None;
         var hasStatus = session.Settings.Reports("status");
         message.Timestamp = !session.Settings.Reports("timestamp") ? Timestamp.Default
             : error.IsError ? new Timestamp(-1, TimestampType.NotAvailable)
@@ -177,7 +189,7 @@ internal sealed class SimulatedProducer<TKey, TValue>(
         {
             Topic = record.Topic,
             Partition = result.Partition.Partition,
-            Offset = result.Offset.Value >= 0 ? result.Offset.Value : Offset.Unset,
+            Offset = result.Offset.Value >= 0 || isRefusedByBroker ? result.Offset.Value : Offset.Unset,
             Error = error,
             Message = message,
             Status = isSure && hasStatus ? PersistenceStatus.Persisted

@@ -6,17 +6,21 @@ namespace Testbed.Testing.Simulation;
 
 /// <summary>Builds a simulated producer from the handlers and serializers that the service has set.</summary>
 internal sealed class SimulatedProducerBuilder<TKey, TValue>(
-    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config) : ProducerBuilder<TKey, TValue>(config)
+    ServiceHost host, IEnumerable<KeyValuePair<string, string>> config)
+    : ProducerBuilder<TKey, TValue>(config)
 {
     /// <inheritdoc cref="ClientLink.IsOfProgram"/>
     public bool IsOfProgram { get; init; }
 
-    /// <summary>Builds a producer with its own serializers, and with the queue and transaction of another.</summary>
+    /// <summary>
+    /// Builds a producer with its own serializers, and with the queue and transaction of another.
+    /// </summary>
     public static IProducer<TKey, TValue> BuildDependent(DependentProducerBuilder<TKey, TValue> given)
     {
         var owner = SimulatedClient.OwnerOf(given.Handle);
         var session = owner.Producing
-            ?? throw new ArgumentException("A dependent producer needs the handle of a producer.", nameof(given));
+            ?? throw new ArgumentException(
+                "A dependent producer needs the handle of a producer.", nameof(given));
         var builder = new SimulatedProducerBuilder<TKey, TValue>(owner.Link.Host, owner.Link.Settings.Given)
         {
             IsOfProgram = true,
@@ -35,15 +39,18 @@ internal sealed class SimulatedProducerBuilder<TKey, TValue>(
     public override IProducer<TKey, TValue> Build()
     {
         var producer = Build(NewSession, owner: null);
-        producer.Link.Notices.Start<IProducer<TKey, TValue>>(producer, ErrorHandler, LogHandler, StatisticsHandler);
+        producer.Link.Notices.Start<IProducer<TKey, TValue>>(
+            producer, ErrorHandler, LogHandler, StatisticsHandler);
         return producer;
     }
 
     private ProducerSession NewSession()
     {
         var given = new RdKafkaSettings(Config, ClientKind.Producer);
-        var (settings, byTopic, other) = (new RdKafkaProducerSettings(given), Partitioners, DefaultPartitioner);
-        return new(new ClientLink(host, given, IsOfProgram), settings, topic => byTopic.GetValueOrDefault(topic) ?? other);
+        var (settings, byTopic, other) =
+            (new RdKafkaProducerSettings(given), Partitioners, DefaultPartitioner);
+        var link = new ClientLink(host, given, IsOfProgram);
+        return new(link, settings, topic => byTopic.GetValueOrDefault(topic) ?? other);
     }
 
     private SimulatedProducer<TKey, TValue> Build(Func<ProducerSession> session, SimulatedClient? owner)

@@ -13,7 +13,9 @@ internal sealed class RdKafkaConsumerSettings
         [new ClientRangeAssignor(), new RoundRobinAssignor(), new CooperativeStickyAssignor()];
 
     private static readonly string[] ClassicOnly =
-        ["session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy", "group.protocol.type"];
+    [
+        "session.timeout.ms", "heartbeat.interval.ms", "partition.assignment.strategy", "group.protocol.type",
+    ];
 
     public RdKafkaConsumerSettings(RdKafkaSettings given)
     {
@@ -25,7 +27,9 @@ internal sealed class RdKafkaConsumerSettings
                 : throw new ArgumentException(
                     "'group.id' configuration parameter is required.", nameof(given)),
             InstanceId = given.Text("group.instance.id"),
-            Protocol = given.Word("group.protocol") == "consumer" ? EngineProtocol.Consumer : EngineProtocol.Classic,
+            Protocol = given.Word("group.protocol") == "consumer"
+                ? EngineProtocol.Consumer
+                : EngineProtocol.Classic,
             RemoteAssignor = given.Text("group.remote.assignor"),
             SessionTimeoutMs = given.Number("session.timeout.ms", 45_000),
             HeartbeatIntervalMs = given.Number("heartbeat.interval.ms", 3_000),
@@ -98,13 +102,17 @@ internal sealed class RdKafkaConsumerSettings
         var classic = Array.Find(ClassicOnly, name => given.Text(name) is not null);
         RdKafkaSettings.Require(IsClassic || classic is null, $"`{classic}` needs `group.protocol=classic`");
         RdKafkaSettings.Require(
+            given.Text("group.protocol.type") is null or "consumer",
+            "`group.protocol.type` must be `consumer`");
+        RdKafkaSettings.Require(
             !IsClassic || Group.PollIntervalMaxMs >= Group.SessionTimeoutMs,
             "`max.poll.interval.ms` must be >= `session.timeout.ms`");
         RdKafkaSettings.Require(
             Group.Assignors.DistinctBy(static one => one.IsCooperative).Count() == 1,
             "All assignors must be eager, or all must be cooperative");
         RdKafkaSettings.Require(
-            Reading.FetchBytesMin is >= 1 and <= 100_000_000, "`fetch.min.bytes` must be from 1 to 100000000");
+            Reading.FetchBytesMin is >= 1 and <= 100_000_000,
+            "`fetch.min.bytes` must be from 1 to 100000000");
         RdKafkaSettings.Require(
             given.Number("fetch.max.bytes", int.MaxValue) >= given.Number("message.max.bytes", 1_000_000),
             "`fetch.max.bytes` must be >= `message.max.bytes`");

@@ -28,9 +28,14 @@ internal sealed class RdKafkaProducerSettings
         Sending = new ProducerOptions
         {
             IsIdempotent = isIdempotent,
-            Acks = given.Text("acks") switch { "0" => EngineAcks.None, "1" => EngineAcks.Leader, _ => EngineAcks.All },
+            Acks = given.Text("acks") switch
+            {
+                "0" => EngineAcks.None,
+                "1" => EngineAcks.Leader,
+                _ => EngineAcks.All,
+            },
             Codec = Enum.Parse<CompressionCodec>(given.Text("compression.type") ?? "none", ignoreCase: true),
-            LingerMs = given.Number("linger.ms", timeoutMs == 0 ? 5 : Math.Min(5, timeoutMs - 1)),
+            LingerMs = Math.Min(given.Number("linger.ms", 5), timeoutMs == 0 ? int.MaxValue : timeoutMs - 1),
             BatchSizeBytes = given.Number("batch.num.messages", 10_000) == 1
                 ? 1
                 : given.Number("batch.size", 1_000_000),
@@ -44,7 +49,6 @@ internal sealed class RdKafkaProducerSettings
         QueueLengthMax = given.Number("queue.buffering.max.messages", 100_000) is > 0 and var max
             ? max
             : int.MaxValue;
-        TopicWaitMs = given.Number("topic.metadata.propagation.max.ms", 30_000);
         QueueBytesMax = given.Number("queue.buffering.max.kbytes", 1_048_576) * 1_024L;
         _partitioner = given.Word("partitioner") ?? "consistent_random";
         IsSticky = given.Number("sticky.partitioning.linger.ms", 2 * (int)Sending.LingerMs) > 0
@@ -69,9 +73,6 @@ internal sealed class RdKafkaProducerSettings
     public TransactionalOptions? Transactions { get; }
 
     public int QueueLengthMax { get; }
-
-    /// <summary>How long records wait for a topic that does not exist.</summary>
-    public int TopicWaitMs { get; }
 
     /// <summary>True if records without a key bypass a custom partitioner.</summary>
     public bool IsSticky { get; }
@@ -115,7 +116,8 @@ internal sealed class RdKafkaProducerSettings
             "`max.in.flight` must be set <= 5 when `enable.idempotence` is true",
         { IsIdempotent: true, RetriesMax: 0 } =>
             "`retries` must be set >= 1 when `enable.idempotence` is true",
-        _ when Sending.DeliveryTimeoutMs <= Sending.LingerMs =>
+        _ when given.Number("message.timeout.ms", 0) is > 0 and var ms
+            && ms <= given.Number("linger.ms", 0) =>
             "`message.timeout.ms` must be greater than `linger.ms`",
         _ when given.Number("message.timeout.ms", 0) > Transactions?.TransactionTimeoutMs =>
             "`message.timeout.ms` must be set <= `transaction.timeout.ms`",

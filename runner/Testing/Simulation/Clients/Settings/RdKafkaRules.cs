@@ -79,11 +79,19 @@ internal static class RdKafkaRules
         var name = Aliases.GetValueOrDefault(plain, plain);
         return !Rules.TryGetValue(name, out var rule) ? throw Unknown(given)
             : rule.Accepts(value) ? name
-            : throw new ArgumentException($"\"{value}\" is no valid value for {given}. Use {rule.Words}.", given);
+            : throw Refusal(given, value, $"\"{value}\" is no valid value for {given}. Use {rule.Words}.");
     }
 
     public static InvalidOperationException Unknown(string name) =>
         new($"No such configuration property: \"{name}\"");
+
+    /// <summary>Confluent.Kafka reads its own settings itself, and throws other exceptions.</summary>
+    private static Exception Refusal(string name, string value, string words) => name.Split('.') switch
+    {
+        ["dotnet", "producer", ..] => new FormatException(words),
+        ["dotnet", ..] when int.TryParse(value, out _) => new ArgumentOutOfRangeException(name, words),
+        _ => new ArgumentException(words, name),
+    };
 
     private static Dictionary<string, Rule> AllRules()
     {
@@ -96,18 +104,20 @@ internal static class RdKafkaRules
         Add(Anything, "sasl.mechanism");
         Add(OneOf("fifo", "lifo"), "queuing.strategy");
         Add(OneOf("none", "file", "broker"), "offset.store.method");
-        Add(OneOf("earliest", "smallest", "beginning", "latest", "largest", "end", "error"), "auto.offset.reset");
+        Add(OneOf("earliest smallest beginning latest largest end error".Split(' ')), "auto.offset.reset");
         Add(OneOf("all", "-1", "0", "1"), "acks");
         Add(Anything, "partition.assignment.strategy");
         Add(
-            OneOf("random", "consistent", "consistent_random", "murmur2", "murmur2_random", "fnv1a", "fnv1a_random"),
+            OneOf("random consistent consistent_random murmur2 murmur2_random fnv1a fnv1a_random".Split(' ')),
             "partitioner");
         return rules;
 
         void Add(Rule rule, string names) => Array.ForEach(names.Split(' '), name => rules[name] = rule);
     }
 
-    /// <summary>Sets each property of a config class, to learn the name and the words that it writes.</summary>
+    /// <summary>
+    /// Sets each property of a config class, to learn the name and the words that it writes.
+    /// </summary>
     private static void AddProperties<T>(Dictionary<string, Rule> rules)
         where T : ClientConfig, new()
     {
@@ -129,12 +139,14 @@ internal static class RdKafkaRules
         }
     }
 
-    private static Rule OneOf(params string[] words) =>
-        new($"one of {string.Join(", ", words)}", text => words.Contains(text, StringComparer.OrdinalIgnoreCase));
+    private static Rule OneOf(params string[] words) => new(
+        $"one of {string.Join(", ", words)}",
+        text => words.Contains(text, StringComparer.OrdinalIgnoreCase));
 
     private static Rule Between(int least, int most) => new(
         $"a number from {least} to {most}",
-        text => double.TryParse(text, CultureInfo.InvariantCulture, out var value) && value >= least && value <= most);
+        text => double.TryParse(text, CultureInfo.InvariantCulture, out var value) && value >= least
+            && value <= most);
 
     private sealed record Rule(string Words, Predicate<string> Accepts);
 }

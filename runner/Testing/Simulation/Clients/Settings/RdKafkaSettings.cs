@@ -35,6 +35,9 @@ internal sealed class RdKafkaSettings
 
     public ClientKind Kind { get; }
 
+    /// <summary>How long a client waits for a topic that does not exist.</summary>
+    public int TopicWaitMs => Number("topic.metadata.propagation.max.ms", 30_000);
+
     /// <summary>Refuses settings that contradict each other.</summary>
     public static void Require(bool condition, string rule)
     {
@@ -49,10 +52,13 @@ internal sealed class RdKafkaSettings
     /// <summary>Returns a choice in lower case.</summary>
     public string? Word(string name) => Text(name)?.ToLowerInvariant();
 
-    public bool Flag(string name, bool byDefault) => Word(name) is { } word ? word is "true" or "t" or "1" : byDefault;
+    public bool Flag(string name, bool byDefault) =>
+        Word(name) is { } word ? word is "true" or "t" or "1" : byDefault;
 
     public int Number(string name, int byDefault) =>
-        Text(name) is { } text ? (int)Math.Ceiling(double.Parse(text, CultureInfo.InvariantCulture)) : byDefault;
+        Text(name) is { } text
+            ? (int)Math.Ceiling(double.Parse(text, CultureInfo.InvariantCulture))
+            : byDefault;
 
     /// <summary>Reads a list of field names, "all" by default. Returns whether it selects a field.</summary>
     public Predicate<string> Fields(string name, params string[] known)
@@ -63,15 +69,19 @@ internal sealed class RdKafkaSettings
             : throw new ArgumentException($"Use all, none, or a list of {string.Join(", ", known)}.", name);
     }
 
-    public ClusterOptions Cluster(IReadOnlyList<NetworkAddress> bootstrap, Action<NetworkAddress, bool> onConnect) => new()
+    public ClusterOptions Cluster(
+        IReadOnlyList<NetworkAddress> bootstrap, Action<NetworkAddress, bool> onConnect) => new()
     {
         Bootstrap = bootstrap,
         AllowAutoTopicCreation = Flag("allow.auto.create.topics", Kind != ClientKind.Consumer),
         RequestTimeoutMs = Number("socket.timeout.ms", 60_000),
         RetryBackoffMs = Number("retry.backoff.ms", 100),
         RetryBackoffMaxMs = Math.Max(Number("retry.backoff.max.ms", 1_000), Number("retry.backoff.ms", 100)),
-        MetadataMaxAgeMs = Number("topic.metadata.refresh.interval.ms", 300_000) is > 0 and var ms ? ms : 900_000,
-        Connections = new ConnectionOptions { ClientId = Text("client.id") ?? "rdkafka", OnConnect = onConnect },
+        MetadataMaxAgeMs = Number("topic.metadata.refresh.interval.ms", 300_000) is > 0 and var ms
+            ? ms
+            : 900_000,
+        Connections =
+            new ConnectionOptions { ClientId = Text("client.id") ?? "rdkafka", OnConnect = onConnect },
     };
 }
 

@@ -30,18 +30,21 @@ internal static class ClientBuilderShims
     public static IAdminClient Build(AdminClientBuilder self) => Override(self.Build) ?? BaseBuild(self);
 
     [Replaces(typeof(AdminClientBuilder))]
-    public static IAdminClient BaseBuild(AdminClientBuilder self) => self.On(ProgramProcess.Current.Host).Build();
+    public static IAdminClient BaseBuild(AdminClientBuilder self) =>
+        self.On(ProgramProcess.Current.Host).Build();
 
     [Replaces(typeof(DependentProducerBuilder<,>))]
     public static IProducer<TKey, TValue> Build<TKey, TValue>(DependentProducerBuilder<TKey, TValue> self) =>
         Override(self.Build) ?? BaseBuild(self);
 
     [Replaces(typeof(DependentProducerBuilder<,>))]
-    public static IProducer<TKey, TValue> BaseBuild<TKey, TValue>(DependentProducerBuilder<TKey, TValue> self) =>
+    public static IProducer<TKey, TValue> BaseBuild<TKey, TValue>(
+        DependentProducerBuilder<TKey, TValue> self) =>
         SimulatedProducerBuilder<TKey, TValue>.BuildDependent(self);
 
     [Replaces(typeof(DependentAdminClientBuilder))]
-    public static IAdminClient Build(DependentAdminClientBuilder self) => Override(self.Build) ?? BaseBuild(self);
+    public static IAdminClient Build(DependentAdminClientBuilder self) =>
+        Override(self.Build) ?? BaseBuild(self);
 
     [Replaces(typeof(DependentAdminClientBuilder))]
     public static IAdminClient BaseBuild(DependentAdminClientBuilder self)

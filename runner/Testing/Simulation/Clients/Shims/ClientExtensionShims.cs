@@ -6,14 +6,17 @@ using Confluent.Kafka.Admin;
 
 namespace Testbed.Testing.Simulation;
 
-/// <summary>Replaces the members of Confluent.Kafka that work only with its own clients and handles.</summary>
+/// <summary>
+/// Replaces the members of Confluent.Kafka that work only with its own clients and handles.
+/// </summary>
 internal static class ClientExtensionShims
 {
     // Confluent's own methods throw for every other class, including a wrapper.
     [Replaces(typeof(IAdminClientExtensions))]
     public static Task<DescribeTopicsResult> DescribeTopicsAsync(
         IAdminClient client, TopicCollection topics, DescribeTopicsOptions? options) =>
-        CallsOf(client)?.DescribeTopics(topics, options ?? new()) ?? client.DescribeTopicsAsync(topics, options);
+        CallsOf(client)?.DescribeTopics(topics, options ?? new())
+            ?? client.DescribeTopicsAsync(topics, options);
 
     [Replaces(typeof(IAdminClientExtensions))]
     public static Task<DescribeClusterResult> DescribeClusterAsync(
@@ -31,7 +34,8 @@ internal static class ClientExtensionShims
         ElectionType type,
         IEnumerable<TopicPartition>? partitions,
         ElectLeadersOptions? options) =>
-        CallsOf(client)?.ElectLeaders(type, partitions) ?? client.ElectLeadersAsync(type, partitions, options);
+        CallsOf(client)?.ElectLeaders(type, partitions)
+            ?? client.ElectLeadersAsync(type, partitions, options);
 
     [Replaces(typeof(IConsumerExtensions))]
     public static TopicPartitionOffset PositionTopicPartitionOffset<TKey, TValue>(
@@ -48,12 +52,17 @@ internal static class ClientExtensionShims
 
     [Replaces(typeof(ClientExtensions))]
     public static void OAuthBearerSetToken(
-        IClient client, string token, long lifetimeMs, string principal, IDictionary<string, string>? extensions)
+        IClient client,
+        string token,
+        long lifetimeMs,
+        string principal,
+        IDictionary<string, string>? extensions)
     {
         ArgumentNullException.ThrowIfNull(token);
         if (lifetimeMs <= WithOAuth(client).Shard.WallMs || extensions?.ContainsKey("auth") == true)
         {
-            throw Errors.Invalid($"The token of {principal} has expired, or has the reserved extension `auth`.");
+            throw Errors.Invalid(
+                $"The token of {principal} has expired, or has the reserved extension `auth`.");
         }
     }
 
@@ -77,6 +86,7 @@ internal static class ClientExtensionShims
         return link.Settings.Text("sasl.mechanism") == "OAUTHBEARER"
             && link.Settings.Word("security.protocol") is "sasl_ssl" or "sasl_plaintext"
             ? link
-            : throw Errors.Exception(ErrorCode.Local_State, "The client is not configured for SASL/OAUTHBEARER.");
+            : throw Errors.Exception(
+                ErrorCode.Local_State, "The client is not configured for SASL/OAUTHBEARER.");
     }
 }
